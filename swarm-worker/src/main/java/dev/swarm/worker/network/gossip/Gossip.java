@@ -251,14 +251,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
             FAREWELL,
             () -> {
               last.port().close();
-              // It is free only when the threads have left that read there.
-              var _ =
-                  loop.schedule(
-                      TICK,
-                      () -> {
-                        leaving = false;
-                        follow();
-                      });
+              leaving = false;
+              follow();
             });
     LOG.info("stock engines are no longer told of this node's containers");
   }

@@ -23,8 +23,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ final class GossipPort implements AutoCloseable {
   /** Of one host: strangers are to leave room for members. */
   private static final int STREAMS_OF_ONE_MAX = 16;
 
+  private static final long LEFT_WITHIN_MILLIS = 500;
   private static final Duration STREAM_ENDS_AFTER = Duration.ofSeconds(10);
 
   private final String name;
@@ -56,6 +59,7 @@ final class GossipPort implements AutoCloseable {
   private final InetAddress host;
   private final DatagramChannel datagrams;
   private final ServerSocket server;
+  private final CountDownLatch listening = new CountDownLatch(2);
 
   /** Who is given what comes. From any thread. */
   interface Inbox {
@@ -103,8 +107,16 @@ final class GossipPort implements AutoCloseable {
       datagrams.close();
       throw e;
     }
-    reader.execute(this::readDatagrams);
-    workers.execute(this::acceptStreams);
+    reader.execute(() -> listen(this::readDatagrams));
+    workers.execute(() -> listen(this::acceptStreams));
+  }
+
+  private void listen(Runnable untilClosed) {
+    try {
+      untilClosed.run();
+    } finally {
+      listening.countDown();
+    }
   }
 
   private void readDatagrams() {
@@ -239,6 +251,9 @@ final class GossipPort implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns when another can have the port, which is once the threads have left that read there.
+   */
   @Override
   public void close() {
     try (datagrams;
@@ -246,6 +261,13 @@ final class GossipPort implements AutoCloseable {
       LOG.debug("{} no longer listens", name);
     } catch (IOException e) {
       LOG.debug("the port was not closed: {}", Reason.of(e));
+    }
+    try {
+      if (!listening.await(LEFT_WITHIN_MILLIS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("something still reads from the port of {}", name);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }

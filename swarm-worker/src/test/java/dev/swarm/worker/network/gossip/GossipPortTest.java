@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** What a member's port answers by itself, and what it does not. */
@@ -122,5 +123,11 @@ class GossipPortTest {
   @Test
   void onlyOneCanHaveIt() {
     assertThrows(IOException.class, this::open);
+  }
+
+  @RepeatedTest(100)
+  void itIsFreeOnceItWasClosed() throws IOException {
+    port.close();
+    open().close();
   }
 }
