@@ -33,8 +33,11 @@ public final class Image {
 
   private Image() {}
 
-  /** Its file tree, made in {@code directory} if it is not there yet. */
-  static Path at(Path directory) {
+  /**
+   * Its file tree, made in {@code directory} if it is not there yet. One at a time: engines that
+   * start together would take it half made.
+   */
+  static synchronized Path at(Path directory) {
     Path root = directory.resolve("image");
     if (Files.exists(root)) {
       return root;

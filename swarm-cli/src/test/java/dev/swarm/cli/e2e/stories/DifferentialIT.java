@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Lab;
@@ -89,6 +90,7 @@ final class DifferentialIT {
           lab,
           "scenario.txt",
           "differences.txt",
+          120,
           side(stock, stock.engine().url(), Optional.empty()),
           side(ours, ours.daemon().url(), Optional.empty()));
     }
@@ -109,12 +111,14 @@ final class DifferentialIT {
           lab,
           "mixed-scenario.txt",
           "mixed-differences.txt",
+          40,
           side(stock, stock.engine().url(), Optional.of(stockWorker)),
           side(ours, ours.daemon().url(), Optional.of(oursWorker)));
     }
   }
 
-  private static void compare(Lab lab, String scenario, String differences, Side stock, Side ours)
+  private static void compare(
+      Lab lab, String scenario, String differences, int atLeast, Side stock, Side ours)
       throws IOException {
     Map<String, String> explained = explained(differences);
     List<String> unexplained = new ArrayList<>();
@@ -142,6 +146,7 @@ final class DifferentialIT {
       }
     }
     lab.journal().step(differing.size() + " of " + compared + " commands differ from docker's");
+    assertTrue(compared >= atLeast, "only " + compared + " commands were compared");
     assertEquals("", String.join("\n", unexplained), "differences that nothing explains");
     explained.keySet().removeAll(differing);
     assertEquals(Map.of(), explained, "explained differences that are gone: take them out");

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,26 +59,17 @@ final class MixedNetworkIT {
 
       lab.journal().step("a service with a task on each node");
       manager.daemon().docker("network", "create", "-d", "overlay", "--attachable", NETWORK).ok();
-      manager
-          .swarm(
-              "service",
-              "create",
-              "-d",
-              "--name",
-              "web",
-              "--mode",
-              "global",
-              "--network",
-              NETWORK,
-              "--stop-grace-period",
-              "1s",
-              "--env",
-              "HOST={{.Node.Hostname}}",
-              "busybox",
-              "sh",
-              "-c",
-              SERVER)
-          .ok();
+      onEachNode(
+          manager,
+          "web",
+          "--stop-grace-period",
+          "1s",
+          "--env",
+          "HOST={{.Node.Hostname}}",
+          "busybox",
+          "sh",
+          "-c",
+          SERVER);
       swarm.awaitReplicas("web", 4);
 
       lab.journal().step("everybody finds and reaches everybody, by name and address");
@@ -110,21 +102,7 @@ final class MixedNetworkIT {
 
       lab.journal().step("with other keys than they began with they find who comes");
       Until.holds("three rotations", LIMIT.multipliedBy(2), () -> rotations(manager) >= keys + 3);
-      manager
-          .swarm(
-              "service",
-              "create",
-              "-d",
-              "--name",
-              "late",
-              "--mode",
-              "global",
-              "--network",
-              NETWORK,
-              "busybox",
-              "sleep",
-              "100000")
-          .ok();
+      onEachNode(manager, "late", "busybox", "sleep", "100000");
       for (Host from : all) {
         Until.holds(from + " finds all four", LIMIT, () -> found(from, "tasks.late") == 4);
       }
@@ -141,6 +119,14 @@ final class MixedNetworkIT {
       ours.powerOff();
       Until.holds("stock engines forget it", LIMIT, () -> found(older, "tasks.web") == 3);
     }
+  }
+
+  /** A service on the network with a task on each node. */
+  private static void onEachNode(Host manager, String name, String... rest) {
+    List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
+    words.addAll(List.of("--mode", "global", "--network", NETWORK));
+    words.addAll(List.of(rest));
+    manager.swarm(words.toArray(String[]::new)).ok();
   }
 
   private static Output attached(Host stock) {
