@@ -99,7 +99,7 @@ final class Assemble {
 
   /**
    * So many that the JVM compiles what answers them, and remembers what of it was worth that: calls
-   * after a start then take a quarter less than with 20, for 15 s of the build.
+   * after a start then take a quarter less than with 20, for some seconds of the build.
    */
   private static final int TRAINING_CALLS = 300;
 
@@ -313,7 +313,6 @@ final class Assemble {
       client(home, socket, "service", "rm", "training");
       calls(home, socket);
       trainManagers(home, folder, socket, address);
-      client(home, socket, "leave", "--force");
     } catch (IOException e) {
       System.out.println("Daemons will start slower: " + e.getMessage());
     } finally {
@@ -350,6 +349,7 @@ final class Assemble {
       client(home, socket, "leave", "--force");
       client(home, second, "init", "--advertise-addr", own, "--listen-addr", own);
       join(home, socket, address, second, own);
+      client(home, socket, "leave", "--force");
     } finally {
       other.destroyForcibly().waitFor();
     }

@@ -4,9 +4,9 @@ import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Judges a cluster by the facts: what is wrong, how bad that is, and what to do about it. */
 public final class HealthRules {
@@ -37,16 +37,13 @@ public final class HealthRules {
           "two managers: the loss of either stops the swarm, so they are no safer than one; add a"
               + " third ('swarm join-token manager' on a manager prints how), or demote one");
     }
-    Set<String> once = new HashSet<>();
-    Set<String> often = new HashSet<>();
-    facts.nodes().forEach(node -> (once.add(node.name()) ? once : often).add(node.name()));
-    facts
-        .nodes()
-        .forEach(
-            node -> {
-              String called = often.contains(node.name()) ? node.id().value() : node.name();
-              NodeRules.judge(node, called, facts.at(), problems);
-            });
+    Map<String, Long> named =
+        facts.nodes().stream()
+            .collect(Collectors.groupingBy(NodeHealth::name, Collectors.counting()));
+    for (NodeHealth node : facts.nodes()) {
+      boolean shared = named.getOrDefault(node.name(), 0L) > 1;
+      NodeRules.judge(node, shared ? node.id().value() : node.name(), facts.at(), problems);
+    }
     facts.setAside().forEach(what -> problems.add(setAside(what)));
     facts.pending().forEach(tasks -> PendingRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkRules.judge(network, problems));

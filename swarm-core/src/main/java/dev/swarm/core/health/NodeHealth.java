@@ -61,7 +61,7 @@ public record NodeHealth(
     Instant until = node.issued().until();
     return new NodeHealth(
         node.id(),
-        nameOf(node),
+        node.name(),
         node.status().state(),
         node.status().since(),
         node.isDrained(),
@@ -69,11 +69,6 @@ public record NodeHealth(
         beat,
         until.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(until),
         life);
-  }
-
-  /** What people call a node. */
-  public static String nameOf(Node node) {
-    return node.hostname().isEmpty() ? node.id().value() : node.hostname();
   }
 
   private static Duration certificateLife(Snapshot state) {

@@ -154,6 +154,11 @@ public record Node(
     return description.getHostname();
   }
 
+  /** What people call it: its host's name, or its id before it has said that. */
+  public String name() {
+    return hostname().isEmpty() ? id.value() : hostname();
+  }
+
   @Override
   public String address() {
     return status.addr();

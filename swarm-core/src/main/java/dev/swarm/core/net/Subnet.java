@@ -70,8 +70,7 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
 
   /** The block as it is written by rule: an address in its middle is its lowest instead. */
   public String prefix() {
-    boolean lowest =
-        address(text.split("/", 2)[0]).map(Subnet::number).equals(Optional.of(first()));
+    boolean lowest = find(text.split("/", 2)[0]).equals(Optional.of(first()));
     return lowest ? text : text(first()) + "/" + bits;
   }
 

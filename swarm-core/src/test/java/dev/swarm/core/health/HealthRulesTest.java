@@ -78,23 +78,35 @@ class HealthRulesTest {
   }
 
   private static HealthFacts facts(List<ManagerHealth> managers) {
-    return new HealthFacts(
-        NOW, managers, List.of(), List.of(), List.of(), List.of(), false, Instant.MIN, true);
+    return facts(managers, List.of(), List.of(), List.of(), List.of());
   }
 
-  private static HealthFacts with(NodeHealth node) {
-    return new HealthFacts(
-        NOW, three(), List.of(node), List.of(), List.of(), List.of(), false, Instant.MIN, true);
+  private static HealthFacts with(NodeHealth... nodes) {
+    return facts(three(), List.of(nodes), List.of(), List.of(), List.of());
   }
 
   private static HealthFacts with(PendingTasks tasks) {
-    return new HealthFacts(
-        NOW, three(), List.of(), List.of(tasks), List.of(), List.of(), false, Instant.MIN, true);
+    return facts(three(), List.of(), List.of(tasks), List.of(), List.of());
   }
 
   private static HealthFacts with(NetworkHealth network) {
+    return facts(three(), List.of(), List.of(), List.of(network), List.of());
+  }
+
+  private static HealthFacts facts(
+      List<ManagerHealth> managers,
+      List<NodeHealth> nodes,
+      List<PendingTasks> tasks,
+      List<NetworkHealth> networks,
+      List<String> setAside) {
     return new HealthFacts(
-        NOW, three(), List.of(), List.of(), List.of(network), List.of(), false, Instant.MIN, true);
+        NOW, managers, nodes, tasks, networks, setAside, false, Instant.MIN, true);
+  }
+
+  /** Three managers, and nothing else. */
+  private static HealthFacts still(boolean holdsStill, Instant tasksStayUntil) {
+    return new HealthFacts(
+        NOW, three(), List.of(), List.of(), List.of(), List.of(), holdsStill, tasksStayUntil, true);
   }
 
   static Stream<Row> rows() {
@@ -177,16 +189,7 @@ class HealthRulesTest {
             "swarm node rm w1"),
         new Row(
             "a node that left, and joined again",
-            new HealthFacts(
-                NOW,
-                three(),
-                List.of(node(down, false, false, beat(0)), node(ready, false, false, beat(0))),
-                List.of(),
-                List.of(),
-                List.of(),
-                false,
-                Instant.MIN,
-                true),
+            with(node(down, false, false, beat(0)), node(ready, false, false, beat(0))),
             Status.DEGRADED,
             "swarm node rm id1"),
         new Row(
@@ -247,37 +250,18 @@ class HealthRulesTest {
         new Row("a network going", with(new NetworkHealth("n", 3, 253, 253, true)), Status.HEALTHY),
         new Row(
             "set aside",
-            new HealthFacts(
-                NOW,
-                three(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of("service web"),
-                false,
-                Instant.MIN,
-                true),
+            facts(three(), List.of(), List.of(), List.of(), List.of("service web")),
             Status.DEGRADED,
             "service web is set aside after a fault"),
         new Row(
             "restored, and not told to go on",
-            new HealthFacts(
-                NOW, three(), List.of(), List.of(), List.of(), List.of(), true, Instant.MIN, true),
+            still(true, Instant.MIN),
             Status.DEGRADED,
             "holds still",
             "swarm restore --finish"),
         new Row(
             "nodes that vanished together",
-            new HealthFacts(
-                NOW,
-                three(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                false,
-                NOW.plusSeconds(20),
-                true),
+            still(false, NOW.plusSeconds(20)),
             Status.DEGRADED,
             "vanished at once",
             "replaced elsewhere in 20 s"));

@@ -8,6 +8,7 @@ import dev.swarm.core.health.ManagerHealth.Answer;
 import dev.swarm.core.health.ManagerHealth.Disk;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.NodeHealth.Beat;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Promises;
@@ -192,7 +193,7 @@ public final class Checkup {
   private ManagerHealth found(Peer peer, Optional<Answer> answer, String silence) {
     return new ManagerHealth(
         peer.id(),
-        state.get().nodes().find(new NodeId(peer.id())).map(NodeHealth::nameOf).orElse(peer.id()),
+        state.get().nodes().find(new NodeId(peer.id())).map(Node::name).orElse(peer.id()),
         peer.address(),
         peer.id().equals(log.leadership().leaderId()),
         answer,

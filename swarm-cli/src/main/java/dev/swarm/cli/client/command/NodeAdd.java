@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -118,8 +117,9 @@ final class NodeAdd {
   private void copy(SshSession there) throws IOException {
     Path home = home();
     // Most of it is hard to compress: trying harder takes longer than sending the rest.
-    List<String> words = new ArrayList<>(List.of("tar", "-c", "-I", "gzip -1", "-f", "-"));
-    words.addAll(List.of("--owner=0", "--group=0", "-C", home.toString(), "."));
+    String[] words = {
+      "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
+    };
     Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
     try (InputStream archive = tar.getInputStream()) {
       there.send(archive);

@@ -163,7 +163,7 @@ public final class NetworkControl {
     if (!spec.hasAttachment()) {
       return "";
     }
-    String node = draft.nodes().find(task.node()).map(Node::hostname).orElse(task.node().value());
+    String node = draft.nodes().find(task.node()).map(Node::name).orElse(task.node().value());
     return ", which is container %s on node %s: disconnect or remove it there"
         .formatted(spec.getAttachment().getContainerId(), node);
   }

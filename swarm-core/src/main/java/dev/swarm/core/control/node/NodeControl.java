@@ -147,17 +147,12 @@ public final class NodeControl {
     };
   }
 
-  /** As people call it. */
-  private static String name(Node node) {
-    return node.hostname().isEmpty() ? node.id().value() : node.hostname();
-  }
-
   private static Optional<Rejection> irremovable(Node node, boolean force) {
     if (node.spec().getDesiredRole() == NodeRole.MANAGER || node.role() == NodeRole.MANAGER) {
       return Optional.of(
           Refuse.precondition(
               "node %s is a cluster manager: it must be demoted to worker before removal"
-                  .formatted(name(node))));
+                  .formatted(node.name())));
     }
     // Unknown is every node for a while after the leader changed: most of them live.
     boolean maybeAlive =
@@ -170,7 +165,7 @@ public final class NodeControl {
         ? Optional.of(
             Refuse.precondition(
                 "node %s is not down and can't be removed: stop it first, or use force"
-                    .formatted(name(node))))
+                    .formatted(node.name())))
         : Checks.OK;
   }
 
