@@ -111,6 +111,7 @@ public final class OwnRows {
         ServiceRow.newBuilder()
             .setName(endpoint.names().stream().findFirst().orElse(endpoint.task().value()))
             .setVirtualIp(NO_ADDRESS)
+            .addAllTaskAliases(endpoint.names().stream().skip(1).toList())
             .setEndpointIp(endpoint.address().toString());
     service.ifPresentOrElse(
         of -> name(row, of).addAllAliases(endpoint.aliases()),

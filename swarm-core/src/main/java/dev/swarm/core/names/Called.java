@@ -30,6 +30,8 @@ record Called(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> pointers
     Set<String> names = new HashSet<>();
     service.ifPresent(known -> names.add(known.name()));
     tasks.forEach(task -> names.addAll(task.aliases()));
+    // Many a service gives its tasks its own name as their host name: it stays the service's.
+    names.forEach(name -> called.addresses.remove(name.toLowerCase(Locale.ROOT)));
     Optional<Ipv4> virtualIp = service.flatMap(NetworkService::virtualIp);
     if (service.isPresent()) {
       for (String name : names) {

@@ -6,7 +6,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.template.TaskContext;
 import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.Task;
@@ -42,13 +41,14 @@ public final class AssignedNetworks {
       if (own.isPresent() && !network.isEncrypted()) {
         NetworkNode self = new NetworkNode(new NodeId(node.getId()), dataPath, own);
         NetworkRecords.shape(network)
-            .ifPresent(shape -> all.put(shape.id(), state(shape, self, tasks)));
+            .ifPresent(shape -> all.put(shape.id(), state(shape, node, self, tasks)));
       }
     }
     return all;
   }
 
-  private static NetworkState state(NetworkShape shape, NetworkNode self, Collection<Task> tasks) {
+  private static NetworkState state(
+      NetworkShape shape, Node node, NetworkNode self, Collection<Task> tasks) {
     Table.Builder<TaskId, NetworkEndpoint> endpoints =
         Table.<TaskId, NetworkEndpoint>empty().edit();
     Table.Builder<ServiceId, NetworkService> services =
@@ -60,7 +60,7 @@ public final class AssignedNetworks {
       for (NetworkAttachment attachment : task.getNetworksList()) {
         Optional<Ipv4> address = address(attachment);
         if (attachment.getNetwork().getId().equals(shape.id()) && address.isPresent()) {
-          NetworkEndpoint endpoint = endpoint(task, address.get(), self.id(), attachment);
+          NetworkEndpoint endpoint = endpoint(task, address.get(), node, attachment);
           endpoints.put(endpoint.task(), endpoint);
           if (!endpoint.service().isNone()) {
             services.put(endpoint.service(), service(task, shape));
@@ -81,15 +81,15 @@ public final class AssignedNetworks {
   }
 
   private static NetworkEndpoint endpoint(
-      Task task, Ipv4 address, NodeId node, NetworkAttachment attachment) {
+      Task task, Ipv4 address, Node node, NetworkAttachment attachment) {
     return new NetworkEndpoint(
         new TaskId(task.getId()),
         address,
-        node,
+        new NodeId(node.getId()),
         new ServiceId(task.getServiceId()),
         task.getServiceId().isEmpty()
-            ? NetworkRecords.containerName(task.getSpec().getAttachment().getContainerId())
-            : List.of(TaskContext.nameOf(task)),
+            ? TaskNames.ofAttached(task.getSpec().getAttachment().getContainerId())
+            : TaskNames.of(task, node.getDescription()),
         attachment.getAliasesList(),
         task.getDesiredStateValue() > TaskState.RUNNING_VALUE,
         task.getStatus().getState() == TaskState.RUNNING);

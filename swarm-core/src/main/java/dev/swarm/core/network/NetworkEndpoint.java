@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param given its hardware address, where that does not follow from {@code address}
  * @param service {@link ServiceId#NONE} for a container that a node's user attached
- * @param names its own: of the container and of the task
+ * @param names its own: the container's first, then those of its host
  * @param aliases further names of its service on this network
  * @param draining it is being stopped: flows that exist live on, new ones are not sent to it
  * @param healthy it runs, and its health check, if it has one, passes

@@ -6,12 +6,12 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.template.TaskContext;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
@@ -22,13 +22,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Reads from the managers' records who is on a network. Of IPv6 nothing is said. */
 final class NetworkRecords {
-  private static final Pattern CONTAINER_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}");
-  private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
-
   private NetworkRecords() {}
 
   /** Absent for a network that every node has for itself, or that has been given nothing yet. */
@@ -73,8 +69,15 @@ final class NetworkRecords {
    * Whether others reach the tasks of the node: it is not known to be down. A node that is not
    * heard of may well be there.
    */
-  static boolean isThere(Node node) {
+  private static boolean isThere(Node node) {
     return !node.isDown();
+  }
+
+  /** Whether the endpoints of its tasks are the same with the node as it was and as it is. */
+  static boolean isAlike(Node before, Node after) {
+    return isThere(before) == isThere(after)
+        && before.hostname().equals(after.hostname())
+        && before.description().getPlatform().equals(after.description().getPlatform());
   }
 
   /** Absent unless the task holds an address there, and a node to have it on that is there. */
@@ -90,36 +93,37 @@ final class NetworkRecords {
     return holder.flatMap(
         task ->
             address(task.networks(), network)
-                .map(address -> endpoint(task, address, aliases(snapshot, network, task))));
+                .map(address -> endpoint(snapshot, network, task, address)));
   }
 
-  private static NetworkEndpoint endpoint(Task task, Ipv4 address, List<String> aliases) {
+  private static NetworkEndpoint endpoint(
+      Snapshot snapshot, String network, Task task, Ipv4 address) {
     return new NetworkEndpoint(
         task.id(),
         address,
         task.node(),
         task.serviceId(),
-        names(task),
-        aliases,
+        names(task, snapshot.nodes().find(task.node()).orElseThrow()),
+        aliases(snapshot, network, task),
         !task.isRunnable(),
         // An agent says so of a container only once its health check, if it has one, has passed.
         task.state() == TaskState.RUNNING);
   }
 
-  private static List<String> names(Task task) {
+  private static List<String> names(Task task, Node node) {
     if (task.serviceId().isNone()) {
-      return containerName(task.template().spec().getAttachment().getContainerId());
+      return TaskNames.ofAttached(task.template().spec().getAttachment().getContainerId());
     }
-    return List.of(
-        TaskContext.nameOf(
-            task.template().service().getName(), task.slot().toString(), task.id().value()));
-  }
-
-  /** That of one without a service. A container that its user gave no name has none here. */
-  static List<String> containerName(String container) {
-    return CONTAINER_NAME.matcher(container).matches() && !CONTAINER_ID.matcher(container).matches()
-        ? List.of(container)
-        : List.of();
+    docker.swarmkit.v1.Task.Builder told =
+        docker.swarmkit.v1.Task.newBuilder()
+            .setId(task.id().value())
+            .setServiceId(task.serviceId().value())
+            .setServiceAnnotations(task.template().service())
+            .setNodeId(task.node().value())
+            .setSlot(task.slot() instanceof Slot.Replica replica ? replica.number() : 0)
+            .setSpec(task.template().spec());
+    told.getStatusBuilder().getContainerBuilder().setContainerId(task.status().run().containerId());
+    return TaskNames.of(told.build(), node.description());
   }
 
   private static List<String> aliases(Snapshot snapshot, String network, Task task) {

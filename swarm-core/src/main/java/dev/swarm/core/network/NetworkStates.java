@@ -72,13 +72,13 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     for (Delta.Changed<Node> changed : delta.nodes()) {
       changed.before().ifPresent(node -> touched.node(snapshot, node));
       changed.after().ifPresent(node -> touched.node(snapshot, node));
-      if (changed
-          .before()
-          .map(NetworkRecords::isThere)
-          .equals(changed.after().map(NetworkRecords::isThere))) {
+      if (changed.before().isPresent()
+          && changed.after().isPresent()
+          && NetworkRecords.isAlike(changed.before().get(), changed.after().get())) {
         continue;
       }
       // Nobody reaches the tasks of a node that is gone, and all of them come back with it.
+      // Their host names may be made of its own.
       snapshot
           .tasksOn(changed.latest().id())
           .tasks()

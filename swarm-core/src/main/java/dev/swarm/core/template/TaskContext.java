@@ -92,6 +92,15 @@ public final class TaskContext {
     }
   }
 
+  /**
+   * The host name that {@code template} gives the task.
+   *
+   * @throws TemplateError if it cannot be rendered
+   */
+  public String hostname(String template) {
+    return expand(template, "hostname");
+  }
+
   /** Whether anything in {@code spec} is a template. */
   public static boolean isTemplated(ContainerSpec spec) {
     return spec.getHostname().contains("{{")
@@ -120,7 +129,7 @@ public final class TaskContext {
       return spec;
     }
     ContainerSpec.Builder next = spec.toBuilder();
-    next.setHostname(expand(spec.getHostname(), "hostname"));
+    next.setHostname(hostname(spec.getHostname()));
     for (int i = 0; i < spec.getEnvCount(); i++) {
       String entry = spec.getEnv(i);
       int equals = entry.indexOf('=');

@@ -132,6 +132,13 @@ class NamesTest {
   }
 
   @Test
+  void aTaskThatIsCalledAsItsServiceDoesNotShareTheName() {
+    twoServices();
+    task(1, "WWW", 9, THERE, WEB, "www");
+    assertEquals(addresses("10.0.1.100"), ask(1, 7, "www"));
+  }
+
+  @Test
   void aServiceWithoutOneIsItsTasks() {
     twoServices();
 

@@ -115,4 +115,22 @@ class AssignedNetworksTest {
     secret.getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
     assertEquals(Map.of(), assigned(on(secret, "10.0.1.2")));
   }
+
+  @Test
+  void aTaskIsFoundByItsHostNames() {
+    task.getStatusBuilder().getContainerBuilder().setContainerId("0123456789abcdef".repeat(4));
+    task.getSpecBuilder().getContainerBuilder().setHostname("{{.Service.Name}}-{{.Task.Slot}}");
+    assertEquals(List.of("web.3.t1", "0123456789ab", "web-3"), names());
+  }
+
+  @Test
+  void aNodeCannotReportItsWayToANameAndABrokenTemplateGivesNone() {
+    task.getStatusBuilder().getContainerBuilder().setContainerId("the-database");
+    task.getSpecBuilder().getContainerBuilder().setHostname("{{.Nothing}}");
+    assertEquals(List.of("web.3.t1"), names());
+  }
+
+  private List<String> names() {
+    return back().endpoints().stream().findFirst().orElseThrow().names();
+  }
 }

@@ -1,0 +1,55 @@
+package dev.swarm.core.network;
+
+import dev.swarm.core.template.TaskContext;
+import dev.swarm.core.template.TemplateError;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The names by which others on its networks find a container, as among stock engines. */
+final class TaskNames {
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}");
+  private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
+  private static final int SHORT_ID = 12;
+
+  private TaskNames() {}
+
+  /**
+   * Its own name first; then its container's short id, which is the host name unless the service
+   * gives one, and that one. Members of a clustered program call each other by their host names.
+   *
+   * @param node on which it runs
+   */
+  static List<String> of(Task task, NodeDescription node) {
+    List<String> names = new ArrayList<>(List.of(TaskContext.nameOf(task)));
+    String container = task.getStatus().getContainer().getContainerId();
+    if (CONTAINER_ID.matcher(container).matches()) {
+      names.add(container.substring(0, SHORT_ID));
+    }
+    String host = hostname(task, node);
+    if (NAME.matcher(host).matches() && !names.contains(host)) {
+      names.add(host);
+    }
+    return names;
+  }
+
+  private static String hostname(Task task, NodeDescription node) {
+    String given = task.getSpec().getContainer().getHostname();
+    try {
+      return given.isEmpty()
+          ? ""
+          : TaskContext.of(task, node.getHostname(), node.getPlatform()).hostname(given);
+    } catch (TemplateError e) {
+      return ""; // its node finds the same, and rejects the task
+    }
+  }
+
+  /** That of a container without a service. One that its user gave no name has none here. */
+  static List<String> ofAttached(String container) {
+    return NAME.matcher(container).matches() && !CONTAINER_ID.matcher(container).matches()
+        ? List.of(container)
+        : List.of();
+  }
+}
