@@ -139,9 +139,13 @@ public final class Worker implements AutoCloseable {
     hostname = need(b.hostname, "hostname");
     Engine plain =
         new TemplatingEngine(new GuardedEngine(need(b.engine, "engine"), loop), hostname);
+    Supplier<String> nodeId = need(b.nodeId, "nodeId");
     networks =
         Optional.ofNullable(b.dataPlane)
-            .map(plane -> new NetworkFollower(plane, loop, this::explain));
+            .map(
+                plane ->
+                    new NetworkFollower(
+                        plane, Optional.ofNullable(b.hearsay), nodeId, loop, this::explain));
     engine =
         networks
             .<Engine>map(
@@ -152,7 +156,7 @@ public final class Worker implements AutoCloseable {
     program = b.program;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
-    Supplier<String> nodeId = need(b.nodeId, "nodeId");
+
     reporter = new StatusReporter(loop);
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());
     generation = new Generation(b.disk);
@@ -250,6 +254,7 @@ public final class Worker implements AutoCloseable {
         () -> {
           if (!left.isDone()) {
             agent.close();
+            networks.ifPresent(NetworkFollower::close);
             loop.schedule(tasks.longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
             tasks.removeAll(() -> ended(left));
           }
@@ -303,6 +308,7 @@ public final class Worker implements AutoCloseable {
         () -> {
           tasks.close();
           agent.close();
+          networks.ifPresent(NetworkFollower::close);
           endLoop.run();
         });
   }

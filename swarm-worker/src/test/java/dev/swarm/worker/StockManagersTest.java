@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -83,6 +84,9 @@ final class StockManagersTest {
       heard = to;
       return !deaf;
     }
+
+    @Override
+    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> to) {}
 
     @Override
     public void ignore() {}

@@ -56,7 +56,7 @@ public final class OthersRows {
   private OthersRows(NetworkState own, NetworkNode self) {
     this.own = own;
     here = self.dataPath();
-    self.address().ifPresent(taken::add);
+    own.nodes().values().forEach(node -> node.address().ifPresent(taken::add));
     own.endpoints().values().forEach(endpoint -> taken.add(endpoint.address()));
     endpoints = own.endpoints().edit();
     services = own.services().edit();
@@ -64,7 +64,8 @@ public final class OthersRows {
   }
 
   /**
-   * @param own the network with nobody on it but {@code self} and its tasks
+   * @param own the network with those on it who are known for sure: {@code self} and its tasks at
+   *     least
    * @param rows of the others, the latest last
    */
   public static NetworkState in(NetworkState own, NodeId self, List<TableRow> rows) {

@@ -1,18 +1,20 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.network.Ipv4;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * What other nodes say of themselves, for a node whose managers are stock engines and do not tell
- * it. Safe for use by many threads.
+ * What other nodes say of themselves, in the gossip of stock engines. Safe for use by many threads.
  */
 public interface Hearsay {
   /**
-   * Takes part from now on, on all of this node's networks.
+   * Takes part from now on, on all of this node's networks: its managers are stock engines, and do
+   * not tell who is where.
    *
    * @param hosts of managers, by which the others are found
    * @param heard gets the others' rows on each network, the latest last, whenever they changed; on
@@ -21,6 +23,14 @@ public interface Hearsay {
    */
   boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard);
 
-  /** The managers tell who is where. */
+  /**
+   * Takes part from now on where stock engines are, beside managers who tell who is where.
+   *
+   * @param stock the hosts of those engines; with none, it takes no part
+   * @param heard as for {@link #listen}
+   */
+  void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard);
+
+  /** Takes no part any more. */
   void ignore();
 }

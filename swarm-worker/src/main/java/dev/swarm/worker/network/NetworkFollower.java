@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Follows what the managers say of this node's networks, and holds its tasks to that: none is made
@@ -41,6 +42,7 @@ public final class NetworkFollower {
 
   private final DataPlane plane;
   private final EventLoop loop;
+  private final Optional<Overheard> overheard;
   private final BiConsumer<String, String> explain;
   private final Map<String, Waiting> waiting = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> stopping = new HashMap<>();
@@ -56,14 +58,21 @@ public final class NetworkFollower {
   private record Waiting(Task task, CompletableFuture<Void> placed) {}
 
   /**
+   * @param hearsay absent where the node takes no part in gossip
    * @param explain is told, by a task's id, why it is not prepared yet
    */
-  public NetworkFollower(DataPlane plane, EventLoop loop, BiConsumer<String, String> explain) {
+  public NetworkFollower(
+      DataPlane plane,
+      Optional<Hearsay> hearsay,
+      Supplier<String> nodeId,
+      EventLoop loop,
+      BiConsumer<String, String> explain) {
     this.plane = plane;
     this.loop = loop;
     this.explain = explain;
     told = plane.wanted();
     applied = NetworkView.EMPTY;
+    overheard = hearsay.map(others -> new Overheard(others, loop, nodeId, () -> follow(told)));
     follow(told);
   }
 
@@ -81,6 +90,12 @@ public final class NetworkFollower {
   /** Nobody says anything for now. */
   public void end() {
     acknowledge = index -> {};
+    overheard.ifPresent(Overheard::silent);
+  }
+
+  /** The worker ends. */
+  public void close() {
+    overheard.ifPresent(Overheard::close);
   }
 
   /**
@@ -100,6 +115,7 @@ public final class NetworkFollower {
   private void accept(ViewChange change) {
     told = fresh ? anew(change) : told.apply(change);
     fresh = false;
+    overheard.ifPresent(gossip -> gossip.told(told));
     ended.removeIf(task -> !isKnown(told, task));
     follow(told);
   }
@@ -139,7 +155,8 @@ public final class NetworkFollower {
   }
 
   private void follow(NetworkView view) {
-    NetworkView wanted = withoutEnded(view);
+    NetworkView wanted =
+        withoutEnded(overheard.map(gossip -> gossip.beside(view, plane.wanted())).orElse(view));
     long mine = ++asked;
     var _ =
         plane

@@ -4,6 +4,7 @@ import dev.swarm.cli.node.plugin.EnginePlugin;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -154,6 +156,9 @@ final class OwnNetworks implements AutoCloseable {
       missesGossip = true;
       return false;
     }
+
+    @Override
+    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {}
 
     @Override
     public void ignore() {

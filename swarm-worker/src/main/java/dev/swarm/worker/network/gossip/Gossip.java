@@ -10,7 +10,6 @@ import dev.swarm.core.gossip.Sending;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
@@ -34,15 +33,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Tells stock engines of this node's containers, in their own way, while there are any on this
- * node's networks or its managers are some. Nothing listens before, nor after. Who is where this
- * node hears from its managers; from others only if those are stock engines. Safe for use by many
- * threads.
+ * node's networks or its managers are some. Nothing listens before, nor after. What the others say
+ * is passed on. Safe for use by many threads.
  */
 public final class Gossip implements Hearsay, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -66,16 +65,23 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private Optional<Ipv4> address = Optional.empty();
   private NetworkView view = NetworkView.EMPTY;
   private NodeId self = new NodeId("");
-  private Set<MemberAddress> stock = Set.of();
+
   private Optional<Listening> listening = Optional.empty();
   private volatile @Nullable Running running;
   private boolean leaving;
   private Cancellable next = () -> {};
   private volatile boolean closed;
 
-  /** To the others, who are found by the managers. */
+  /**
+   * To the others.
+   *
+   * @param partners by whom they are found
+   * @param everywhere also on networks where no stock engine is known to be
+   */
   private record Listening(
-      Set<MemberAddress> managers, Consumer<SortedMap<String, List<TableRow>>> heard) {}
+      Set<MemberAddress> partners,
+      boolean everywhere,
+      Consumer<SortedMap<String, List<TableRow>>> heard) {}
 
   private record Running(GossipMember member, GossipPort port, MemberAddress address) {
     void send(List<Sending> sendings) {
@@ -118,18 +124,11 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
   /** What this node's networks are now. */
   public void networks(NetworkView next, NodeId own) {
-    Set<MemberAddress> there = new TreeSet<>();
-    next.networks().values().stream()
-        .flatMap(state -> state.nodes().values().stream())
-        .filter(node -> node.stock() && node.isReachable())
-        .map(NetworkNode::dataPath)
-        .map(MemberAddress::at)
-        .forEach(there::add);
     loop.execute(
         () -> {
           view = next;
           self = own;
-          stock = there;
+
           follow();
         });
   }
@@ -142,19 +141,25 @@ public final class Gossip implements Hearsay, AutoCloseable {
         .flatMap(host -> Ipv4.parse(host).stream())
         .map(MemberAddress::at)
         .forEach(managers::add);
-    loop.execute(
-        () -> {
-          listening = Optional.of(new Listening(managers, heard));
-          follow();
-        });
+    take(Optional.of(new Listening(managers, true, heard)));
     return true;
   }
 
   @Override
+  public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {
+    Set<MemberAddress> partners = stock.stream().map(MemberAddress::at).collect(Collectors.toSet());
+    take(Optional.of(new Listening(partners, false, heard)));
+  }
+
+  @Override
   public void ignore() {
+    take(Optional.empty());
+  }
+
+  private void take(Optional<Listening> part) {
     loop.execute(
         () -> {
-          listening = Optional.empty();
+          listening = part;
           follow();
         });
   }
@@ -168,7 +173,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     if (closed) {
       return;
     }
-    Set<MemberAddress> partners = listening.map(Listening::managers).orElse(stock);
+    Set<MemberAddress> partners = listening.map(Listening::partners).orElse(Set.of());
     boolean wanted = !partners.isEmpty() && keys.isPresent() && address.isPresent();
     if (running != null && (!wanted || !running.address().ip().equals(address.orElseThrow()))) {
       end(running);
@@ -180,8 +185,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
     if (running != null) {
       running.member().seek(partners);
       GossipMember member = running.member();
-      running.send(
-          member.have(OwnRows.of(view, self, member.name(), listening.isPresent()), now()));
+      boolean everywhere = listening.filter(Listening::everywhere).isPresent();
+      running.send(member.have(OwnRows.of(view, self, member.name(), everywhere), now()));
     } else if (!wanted) {
       problem = "";
       next.cancel();

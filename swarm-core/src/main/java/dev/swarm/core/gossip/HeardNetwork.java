@@ -1,0 +1,170 @@
+package dev.swarm.core.gossip;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.store.Table;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What gossip says of a network, to be put beside the word of managers of ours. While they are
+ * heard they alone say who is there, and gossip adds what stock engines do not tell managers: where
+ * their frames are to go, and what else their containers are called. Without them gossip says who
+ * has gone and who has come. Nothing here changes what a node knows of itself. Immutable.
+ */
+public final class HeardNetwork {
+  private final NodeId self;
+  private final List<TableRow> rows;
+  private final NetworkState heard;
+
+  /** Several where a node of ours speaks for its services on the ingress network. */
+  private final Map<Ipv4, List<NetworkEndpoint>> byAddress;
+
+  /**
+   * @param rows of the others, the latest last
+   */
+  public HeardNetwork(NetworkShape shape, NetworkNode self, List<TableRow> rows) {
+    this.self = self.id();
+    this.rows = rows;
+    Table.Builder<NodeId, NetworkNode> alone = Table.<NodeId, NetworkNode>empty().edit();
+    alone.put(self.id(), self);
+    heard =
+        OthersRows.in(
+            new NetworkState(shape, Table.empty(), Table.empty(), alone.build()), self.id(), rows);
+    byAddress =
+        heard.endpoints().stream()
+            .sorted(Comparator.comparing(NetworkEndpoint::task))
+            .collect(Collectors.groupingBy(NetworkEndpoint::address));
+  }
+
+  /** Whether it was made of these very rows. */
+  public boolean isOf(List<TableRow> others) {
+    return rows == others;
+  }
+
+  /** The network while managers are heard, who have {@code told} it so. */
+  public NetworkState beside(NetworkState told) {
+    Table.Builder<TaskId, NetworkEndpoint> endpoints = told.endpoints().edit();
+    for (NetworkEndpoint endpoint : told.endpoints().values()) {
+      if (told.nodes().find(endpoint.node()).filter(NetworkNode::stock).isPresent()) {
+        at(endpoint.address())
+            .filter(said -> said.service().equals(endpoint.service()))
+            .findFirst()
+            .map(said -> completed(endpoint, said))
+            .filter(completed -> !completed.equals(endpoint))
+            .ifPresent(completed -> endpoints.put(endpoint.task(), completed));
+      }
+    }
+    return new NetworkState(
+        told.shape(), endpoints.build(), told.services(), withDataPaths(told, this::hostOf));
+  }
+
+  /**
+   * The network before anybody has spoken of it, as after a restart: frames for stock engines go
+   * where they went {@code before}.
+   */
+  public static NetworkState unheard(NetworkState told, NetworkState before) {
+    Table<NodeId, NetworkNode> nodes =
+        withDataPaths(
+            told,
+            node ->
+                before
+                    .nodes()
+                    .find(node.id())
+                    .filter(NetworkNode::isReachable)
+                    .map(NetworkNode::dataPath));
+    return nodes == told.nodes()
+        ? told
+        : new NetworkState(told.shape(), told.endpoints(), told.services(), nodes);
+  }
+
+  /**
+   * The network while no manager is heard.
+   *
+   * @param told what they said last
+   * @param known the rows that were there then: whom of these the managers left out they knew to be
+   *     dead
+   */
+  public NetworkState instead(NetworkState told, Set<TableRow> known) {
+    List<TaskId> gone =
+        told.endpoints().stream()
+            .filter(endpoint -> hasGone(told, endpoint))
+            .map(NetworkEndpoint::task)
+            .toList();
+    List<TableRow> news = rows.stream().filter(row -> !known.contains(row)).toList();
+    return OthersRows.in(beside(told).withSilent(gone), self, news);
+  }
+
+  private boolean hasGone(NetworkState told, NetworkEndpoint endpoint) {
+    NetworkNode node = told.nodes().get(endpoint.node());
+    if (node == null || node.id().equals(self)) {
+      return false;
+    }
+    if (node.stock()) {
+      return !serves(endpoint.address(), endpoint.service());
+    }
+    // Containers of ours outlive their daemon: only a node that still speaks takes one back.
+    return hostOf(node).isPresent()
+        && !serves(
+            told.shape().ingress() ? node.address().orElseThrow() : endpoint.address(),
+            endpoint.service());
+  }
+
+  private boolean serves(Ipv4 address, ServiceId service) {
+    return at(address).anyMatch(said -> said.serves() && said.service().equals(service));
+  }
+
+  private Stream<NetworkEndpoint> at(Ipv4 address) {
+    return byAddress.getOrDefault(address, List.of()).stream();
+  }
+
+  /** Where the node's own address on the network is said to be. */
+  private Optional<Ipv4> hostOf(NetworkNode node) {
+    return node.address()
+        .flatMap(own -> at(own).findFirst())
+        .flatMap(said -> heard.nodes().find(said.node()))
+        .map(NetworkNode::dataPath);
+  }
+
+  private static Table<NodeId, NetworkNode> withDataPaths(
+      NetworkState told, Function<NetworkNode, Optional<Ipv4>> better) {
+    Table.Builder<NodeId, NetworkNode> nodes = told.nodes().edit();
+    for (NetworkNode node : told.nodes().values()) {
+      if (node.stock()) {
+        better
+            .apply(node)
+            .filter(host -> !host.equals(node.dataPath()))
+            .ifPresent(
+                host ->
+                    nodes.put(node.id(), new NetworkNode(node.id(), host, node.address(), true)));
+      }
+    }
+    return nodes.build();
+  }
+
+  private static NetworkEndpoint completed(NetworkEndpoint told, NetworkEndpoint said) {
+    boolean attached = told.service().isNone();
+    return new NetworkEndpoint(
+        told.task(),
+        told.address(),
+        said.given(),
+        told.node(),
+        told.service(),
+        attached ? said.names() : told.names(),
+        attached ? said.aliases() : told.aliases(),
+        told.draining(),
+        told.healthy());
+  }
+}

@@ -1,0 +1,133 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.gossip.HeardNetwork;
+import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Puts gossip beside the word of managers of ours, on networks that stock engines are on. Touched
+ * only from the worker's event loop.
+ */
+final class Overheard {
+  /** Longer than an election takes, and than gossip needs for what the managers said last. */
+  static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+
+  private final Hearsay hearsay;
+  private final EventLoop loop;
+  private final Supplier<String> nodeId;
+  private final Runnable changed;
+  private final Map<String, HeardNetwork> heard = new HashMap<>();
+  private Set<Ipv4> stock = Set.of();
+  private Map<String, List<TableRow>> rows = Map.of();
+
+  /** While gossip speaks in the managers' place: the rows that were there when they fell silent. */
+  private Optional<Set<TableRow>> alone = Optional.empty();
+
+  private Optional<Cancellable> silence = Optional.empty();
+
+  /**
+   * @param changed is told when {@link #beside} may come to another result
+   */
+  Overheard(Hearsay hearsay, EventLoop loop, Supplier<String> nodeId, Runnable changed) {
+    this.hearsay = hearsay;
+    this.loop = loop;
+    this.nodeId = nodeId;
+    this.changed = changed;
+  }
+
+  /** A manager has said that the networks are so. */
+  void told(NetworkView view) {
+    silence.ifPresent(Cancellable::cancel);
+    silence = Optional.empty();
+    alone = Optional.empty();
+    Set<Ipv4> hosts =
+        view.networks().values().stream()
+            .flatMap(state -> state.nodes().stream())
+            .filter(node -> node.stock() && node.isReachable())
+            .map(NetworkNode::dataPath)
+            .collect(Collectors.toSet());
+    if (hosts.isEmpty()) {
+      rows = Map.of();
+      heard.clear();
+    }
+    if (!hosts.equals(stock)) {
+      stock = hosts;
+      hearsay.overhear(hosts, news -> loop.execute(() -> hear(news)));
+    }
+  }
+
+  /** No manager says anything for now. */
+  void silent() {
+    if (silence.isEmpty() && !stock.isEmpty()) {
+      Set<TableRow> known =
+          rows.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+      silence =
+          Optional.of(
+              loop.schedule(
+                  ALONE_AFTER,
+                  () -> {
+                    alone = Optional.of(known);
+                    changed.run();
+                  }));
+    }
+  }
+
+  /** The worker ends: what it wanted last stays, whatever is heard. */
+  void close() {
+    silence.ifPresent(Cancellable::cancel);
+    stock = Set.of();
+  }
+
+  private void hear(Map<String, List<TableRow>> news) {
+    if (!stock.isEmpty()) {
+      rows = news;
+      heard
+          .entrySet()
+          .removeIf(of -> !of.getValue().isOf(news.getOrDefault(of.getKey(), List.of())));
+      changed.run();
+    }
+  }
+
+  /**
+   * The networks by all that is known of them.
+   *
+   * @param told what the managers said last
+   * @param before what this came to the last time, perhaps in an earlier life of this process
+   */
+  NetworkView beside(NetworkView told, NetworkView before) {
+    if (stock.isEmpty()) {
+      return told;
+    }
+    SortedMap<String, NetworkState> next = new TreeMap<>(told.networks());
+    next.replaceAll((id, state) -> beside(state, before.networks().getOrDefault(id, state)));
+    return new NetworkView(told.index(), next);
+  }
+
+  private NetworkState beside(NetworkState told, NetworkState before) {
+    String id = told.shape().id();
+    List<TableRow> others = rows.get(id);
+    NetworkNode self = told.nodes().get(new NodeId(nodeId.get()));
+    if (others == null || self == null) {
+      return HeardNetwork.unheard(told, before);
+    }
+    HeardNetwork network =
+        heard.computeIfAbsent(id, _ -> new HeardNetwork(told.shape(), self, others));
+    return alone.map(known -> network.instead(told, known)).orElseGet(() -> network.beside(told));
+  }
+}
