@@ -20,7 +20,9 @@ public record OnDisconnect(Duration stopAfter) {
   public static final String LABEL = "dev.swarm.on-disconnect";
 
   public static final String REFUSAL =
-      "the label " + LABEL + " must be like stop=30s, stop=5m or stop=1h, from 10s to 24h";
+      "--on-disconnect (the label "
+          + LABEL
+          + ") must be like stop=30s, stop=5m or stop=1h, from 10s to 24h";
 
   /** A node that begins anew does not know when it was heard, and waits so long for a session. */
   public static final Duration UNKNOWN_FOR = Duration.ofSeconds(5);

@@ -6,6 +6,9 @@ import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.OnDisconnect;
+import java.util.List;
+import java.util.Map;
 
 /** Writes the parts of a spec that create and update share: policies, health, resources. */
 final class Policies {
@@ -132,6 +135,15 @@ final class Policies {
   private void text(String flag, ObjectNode node, String field) {
     if (flags.has(flag)) {
       node.put(field, flags.text(flag));
+    }
+  }
+
+  /** {@code --on-disconnect}, which is a label so that stock clients can say it, too. */
+  static void onDisconnect(Flags flags, ObjectNode spec) {
+    switch (flags.text("on-disconnect")) {
+      case "" -> {}
+      case "run" -> Tree.editMap(spec, "Labels", List.of(OnDisconnect.LABEL), Map.of());
+      case String stop -> Tree.setMap(spec, "Labels", Map.of(OnDisconnect.LABEL, stop));
     }
   }
 }

@@ -178,6 +178,12 @@ public final class ServiceFlags {
             toggle(
                 "no-resolve-image", "Do not ask the registry for the image's digest and platforms"),
             value(
+                    "on-disconnect",
+                    "string",
+                    "What tasks do on a node that hears no manager (\"run\", \"stop=30s\")"
+                        + " (default \"run\")")
+                .notEmpty(),
+            value(
                 "oom-score-adj",
                 "number",
                 "Whom the kernel kills first when memory is short (-1000 to 1000)"),

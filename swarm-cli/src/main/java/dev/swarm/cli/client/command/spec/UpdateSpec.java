@@ -55,6 +55,7 @@ public final class UpdateSpec {
   private void apply() throws IOException {
     Tree.editMap(
         spec, "Labels", flags.all("label-rm"), Words.map(flags.values("label-add", Syntax::label)));
+    Policies.onDisconnect(flags, spec);
     if (ProcessRuntime.is(template)) {
       ProcessRuntime.check(flags);
       process(Tree.child(template, "ProcessSpec"));

@@ -116,6 +116,10 @@ class ServiceFlagsTest {
         c("--hostname h", C + "/Hostname", "'h'"),
         c("--init", C + "/Init", "true"),
         c("--isolation default", C + "/Isolation", "'default'"),
+        c(
+            "-l a=b --on-disconnect stop=30s",
+            "/Labels",
+            "{'a':'b','dev.swarm.on-disconnect':'stop=30s'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
             "--limit-cpu .5 --limit-memory 64m --limit-pids 9",
@@ -312,6 +316,11 @@ class ServiceFlagsTest {
         c("--image img:2", C + "/Image", "'img:2'", "'img:1'"),
         c("--init=false", C + "/Init", "false", "true"),
         c("--isolation hyperv", C + "/Isolation", "'hyperv'", "'default'"),
+        c(
+            "--on-disconnect run",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.on-disconnect':'stop=30s'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
             "--limit-cpu 1 --limit-memory 1k",
