@@ -21,6 +21,9 @@ final class AgentSession {
   final String id;
   final String addr;
 
+  /** The manager that passes its calls on; none if they come directly. */
+  final NodeId relay;
+
   /** Whether the agent is of this project: it hedges its beats, so its silence means more. */
   final boolean isOurAgent;
 
@@ -42,17 +45,22 @@ final class AgentSession {
   /** Whether the host of a silent stock engine answered since its last beat. */
   private volatile boolean hostAnswers;
 
+  /** Whether its relay was missed since its last beat. */
+  private volatile boolean stranded;
+
   private boolean suspect;
 
   AgentSession(
       NodeId node,
       String id,
       String addr,
+      NodeId relay,
       boolean isOurAgent,
       StreamReceiver<SessionMessage> messages) {
     this.node = node;
     this.id = id;
     this.addr = addr;
+    this.relay = relay;
     this.isOurAgent = isOurAgent;
     this.messages = messages;
   }
@@ -61,6 +69,7 @@ final class AgentSession {
   void beat() {
     BEATS.incrementAndGet(this);
     hostAnswers = false;
+    stranded = false;
   }
 
   /** How many beats were heard. From any thread. */
@@ -94,6 +103,14 @@ final class AgentSession {
     boolean fresh = now && !suspect;
     suspect = now;
     return fresh;
+  }
+
+  void strand() {
+    stranded = true;
+  }
+
+  boolean isStranded() {
+    return stranded;
   }
 
   void hostAnswered() {

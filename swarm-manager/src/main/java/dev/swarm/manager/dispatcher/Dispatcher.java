@@ -199,7 +199,17 @@ public final class Dispatcher implements CommitListener {
   /** Registers a node and opens its session; see {@code Dispatcher.Session}. Any thread. */
   public Cancellable session(
       NodeId node, String addr, SessionRequest request, StreamReceiver<SessionMessage> receiver) {
-    events.execute(() -> register(node, addr, request, receiver));
+    return session(node, addr, NodeId.NONE, request, receiver);
+  }
+
+  /** The same for a node whose calls the manager {@code relay} passes on. */
+  Cancellable session(
+      NodeId node,
+      String addr,
+      NodeId relay,
+      SessionRequest request,
+      StreamReceiver<SessionMessage> receiver) {
+    events.execute(() -> register(node, addr, relay, request, receiver));
     return () ->
         events.execute(
             () -> {
@@ -212,7 +222,11 @@ public final class Dispatcher implements CommitListener {
   }
 
   private void register(
-      NodeId node, String addr, SessionRequest request, StreamReceiver<SessionMessage> receiver) {
+      NodeId node,
+      String addr,
+      NodeId relay,
+      SessionRequest request,
+      StreamReceiver<SessionMessage> receiver) {
     if (!leading) {
       receiver.closed(NOT_LEADING);
       return;
@@ -234,7 +248,7 @@ public final class Dispatcher implements CommitListener {
                       if (failure != null) {
                         receiver.closed(String.valueOf(failure.getMessage()));
                       } else {
-                        open(node, addr, description, receiver);
+                        open(node, addr, relay, description, receiver);
                       }
                       watch.registered(node);
                     }));
@@ -243,6 +257,7 @@ public final class Dispatcher implements CommitListener {
   private void open(
       NodeId node,
       String addr,
+      NodeId relay,
       NodeDescription description,
       StreamReceiver<SessionMessage> receiver) {
     if (!leading) {
@@ -253,7 +268,7 @@ public final class Dispatcher implements CommitListener {
     boolean isOurAgent =
         description.getEngine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
-    AgentSession session = new AgentSession(node, ids.next(), addr, isOurAgent, receiver);
+    AgentSession session = new AgentSession(node, ids.next(), addr, relay, isOurAgent, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
     teller.sendSession(session, true);

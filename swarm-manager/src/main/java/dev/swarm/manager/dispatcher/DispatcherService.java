@@ -29,7 +29,8 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
   public void session(SessionRequest request, StreamObserver<SessionMessage> out) {
     NodeId node = Caller.currentNode();
     String addr = CallerAddress.current();
-    CallReceiver.stream(out, receiver -> dispatcher.session(node, addr, request, receiver));
+    NodeId relay = Caller.currentRelay();
+    CallReceiver.stream(out, receiver -> dispatcher.session(node, addr, relay, request, receiver));
   }
 
   @Override

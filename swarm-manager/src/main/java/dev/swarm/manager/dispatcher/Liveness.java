@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Finds agents that have been silent for too long. Silence counts only while this manager was awake
  * to hear: a late check counts as much of it as one in time; after a pause of its own every agent
- * gets a whole timeout, and after one that agents may have noticed, the time to register again.
+ * gets a whole timeout, and after one that agents may have noticed, the time to register again. So
+ * does an agent whose beats came by way of a manager that is lost.
  */
 final class Liveness {
   static final Duration LOOK_EVERY = Duration.ofMillis(100);
@@ -23,6 +25,7 @@ final class Liveness {
   /**
    * One look at all sessions.
    *
+   * @param hears whether this manager hears another
    * @param suspect is told of a stock engine that has become silent and may be probed
    * @return the nodes to be declared down
    */
@@ -30,6 +33,7 @@ final class Liveness {
       Collection<AgentSession> sessions,
       HeartbeatPlan plan,
       PauseDetector.Passed passed,
+      Predicate<NodeId> hears,
       Consumer<AgentSession> suspect) {
     List<NodeId> down = new ArrayList<>();
     for (AgentSession session : sessions) {
@@ -38,6 +42,12 @@ final class Liveness {
           passed.paused()
               ? session.silent(forgiven(timeout, passed.pause()))
               : session.stillSilent(passed.counted());
+      if (silence.compareTo(plan.period()) > 0 && hasLostRelay(session, hears)) {
+        session.strand();
+      }
+      if (session.isStranded()) {
+        silence = silence.minus(REGISTER_WITHIN);
+      }
       if (session.isOurAgent
           ? silence.compareTo(timeout) > 0
           : isDown(session, timeout, silence, suspect)) {
@@ -45,6 +55,13 @@ final class Liveness {
       }
     }
     return down;
+  }
+
+  /** A manager's own agent is lost with it. */
+  private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> hears) {
+    return !session.relay.equals(NodeId.NONE)
+        && !session.relay.equals(session.node)
+        && !hears.test(session.relay);
   }
 
   /** How long everybody counts as silent after a pause: not at all, or less than that. */

@@ -125,7 +125,7 @@ final class NodeWatch {
       awaited.beginAnew(); // Nobody is missed yet: that would set tasks in motion.
       return;
     }
-    judge(Liveness.silent(sessions.all(), plan.get(), passed, this::probe));
+    judge(Liveness.silent(sessions.all(), plan.get(), passed, control::hears, this::probe));
     if (passed.paused() && !awaited.isOver()) {
       awaited.beginAnew();
     }

@@ -121,6 +121,11 @@ public final class ControlLoop implements Requests {
     return faults;
   }
 
+  /** Whether another manager has answered lately, while this one leads. Any thread. */
+  public boolean hears(NodeId manager) {
+    return log.reachable(manager.value());
+  }
+
   @Override
   public Snapshot snapshot() {
     return replica.snapshot();

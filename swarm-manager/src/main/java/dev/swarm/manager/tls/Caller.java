@@ -21,6 +21,16 @@ public sealed interface Caller {
     return current() instanceof Node node ? node.nodeId() : NodeId.NONE;
   }
 
+  /** The manager that passed on the call that runs now; none if it came directly. */
+  static NodeId currentRelay() {
+    return CallerCredentials.KEY.get() instanceof CallerCredentials.Forwarded forwarded
+        ? forwarded
+            .forwarder()
+            .map(relay -> new NodeId(relay.holder().nodeId()))
+            .orElse(NodeId.NONE)
+        : NodeId.NONE;
+  }
+
   /** Showed no certificate that counts here; only reaches methods open to anyone. */
   enum Anonymous implements Caller {
     INSTANCE

@@ -19,6 +19,7 @@ import net.jqwik.api.constraints.Size;
 class LivenessTest {
   private static final HeartbeatPlan PLAN = HeartbeatPlan.of(1, Duration.ZERO);
   private static final NodeId NODE = new NodeId("n");
+  private static final NodeId RELAY = new NodeId("follower");
   private static final long LOOK_MILLIS = Liveness.LOOK_EVERY.toMillis();
   private static final long TIMEOUT_MILLIS = PLAN.timeout().toMillis();
   private static final long STOCK_MILLIS = PLAN.stockTimeout().toMillis();
@@ -30,6 +31,7 @@ class LivenessTest {
 
   private long nowMillis = 1000;
   private long suspendedMillis;
+  private boolean relayIsHeard = true;
   private PauseDetector pauses = pauses();
   private final AgentSession ours = session(true);
   private final AgentSession stock = session(false);
@@ -48,6 +50,10 @@ class LivenessTest {
   }
 
   private AgentSession session(boolean isOurAgent) {
+    return session(isOurAgent, RELAY);
+  }
+
+  private AgentSession session(boolean isOurAgent, NodeId relay) {
     StreamReceiver<SessionMessage> nobody =
         new StreamReceiver<>() {
           @Override
@@ -56,12 +62,17 @@ class LivenessTest {
           @Override
           public void closed(String cause) {}
         };
-    return new AgentSession(NODE, "s", "192.0.2.1", isOurAgent, nobody);
+    return new AgentSession(NODE, "s", "192.0.2.1", relay, isOurAgent, nobody);
   }
 
   private boolean downAfter(AgentSession session, long millis) {
     nowMillis += millis;
-    return !Liveness.silent(List.of(session), PLAN, pauses.measure(nanos(), time()), suspects::add)
+    return !Liveness.silent(
+            List.of(session),
+            PLAN,
+            pauses.measure(nanos(), time()),
+            _ -> relayIsHeard,
+            suspects::add)
         .isEmpty();
   }
 
@@ -85,6 +96,19 @@ class LivenessTest {
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
     heard(stock);
     assertEquals(STOCK_MILLIS + LOOK_MILLIS, lives(stock));
+  }
+
+  @Example
+  void whoseRelayIsLostHasTheTimeToFindAnother() {
+    relayIsHeard = false;
+    assertEquals(REGISTER_MILLIS + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+    assertEquals(REGISTER_MILLIS + STOCK_MILLIS + LOOK_MILLIS, lives(stock));
+    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(session(true, NodeId.NONE)));
+    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(session(true, NODE)), "the relay's own");
+
+    relayIsHeard = true;
+    heard(ours);
+    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }
 
   @Example

@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.torture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Lab;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A worker that is lost together with the leader is replaced soon, and one whose daemon is only
- * restarted is not.
+ * restarted is not, nor one that only loses the manager that it talks to.
  */
 @NeedsHosts
 final class LostTogetherIT {
@@ -43,6 +44,8 @@ final class LostTogetherIT {
       cluster.awaitRest();
       assertEquals(before, worker.tasks().stream().sorted().toList());
 
+      loseRelay(lab, cluster, worker);
+
       Machine leader = cluster.leader();
       lab.journal().step(leader + ", which leads, and " + worker + " are cut off together");
       List<Machine> lost = List.of(leader, worker);
@@ -57,6 +60,21 @@ final class LostTogetherIT {
       cluster.awaitRest();
       assertTrue(elsewhere.compareTo(ELSEWHERE.multipliedBy(SLACK)) < 0, elsewhere::toString);
     }
+  }
+
+  /** A follower that passes a worker's beats on falls silent, and the worker keeps its tasks. */
+  private static void loseRelay(Lab lab, Cluster cluster, Machine worker) {
+    Machine leader = cluster.leader();
+    Machine relay =
+        cluster.managers().stream().filter(one -> one != leader).findFirst().orElseThrow();
+    worker.host().swarm("join", "--rejoin", relay.host().address() + ":2377").ok();
+    lab.journal().step(relay + ", which " + worker + " talks to, is cut off");
+    List<RunningTask> before = worker.tasks();
+    assertFalse(before.isEmpty());
+    relay.host().cut();
+    Until.stays("its tasks run on", BREAK, () -> worker.tasks().containsAll(before));
+    relay.host().heal();
+    cluster.awaitRest();
   }
 
   private static long slots(List<Machine> machines) {
