@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,14 @@ public final class KernelPrograms {
   /** Does something with them at the same time as others. */
   <T> CompletableFuture<T> aside(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, pipes);
+  }
+
+  /** Has nftables do as {@code script} says, in the network namespace that this file is. */
+  public void nft(Path namespace, String script) throws KernelException {
+    Ran ran = run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
+    if (!ran.succeeded()) {
+      throw new KernelException("nft failed with code " + ran.code() + ": " + ran.message());
+    }
   }
 
   /** Runs it to its end. */

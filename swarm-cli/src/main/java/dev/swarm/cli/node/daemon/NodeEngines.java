@@ -45,7 +45,7 @@ record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {
               networks.map(own -> own.plane()::ownAddress),
               options.metrics().map(one -> one.figures().pulls()).orElse(ImagePulls.UNWATCHED));
       engines.add(docker);
-      attachments = Optional.of(docker.attachments());
+      attachments = Optional.of(docker.attachments(networks.map(OwnNetworks::latecomers)));
       engines.add(attachments.get());
     }
     if (options.processes().isPresent()) {

@@ -12,9 +12,11 @@ import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
+import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.network.SystemDataPlane;
 import dev.swarm.worker.network.SystemKernel;
 import dev.swarm.worker.network.gossip.Gossip;
+import dev.swarm.worker.network.names.InnerResolvers;
 import dev.swarm.worker.network.names.Resolver;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EncryptionKey;
@@ -57,6 +59,7 @@ final class OwnNetworks implements AutoCloseable {
   private final ThreadEventLoop gossipReader = loop("swarm-gossip-port");
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
   private final Resolver resolver;
+  private final Latecomers latecomers;
   private final SystemDataPlane plane;
   private final Gossip gossip;
   private final boolean gossips;
@@ -71,6 +74,9 @@ final class OwnNetworks implements AutoCloseable {
             RESOLV_CONF,
             (network, container) -> configured(plugin.nameservers(network, container)),
             new SecureRandom());
+    KernelPrograms programs = new KernelPrograms(List.of(), workers);
+    latecomers =
+        new InnerResolvers(namesLoop, workers, programs, resolver::names, new SecureRandom());
     gossips = options.gossips();
     gossip =
         new Gossip(
@@ -78,7 +84,7 @@ final class OwnNetworks implements AutoCloseable {
     plane =
         new SystemDataPlane(
             kernelLoop,
-            new SystemKernel(new KernelPrograms(List.of(), workers)),
+            new SystemKernel(programs),
             options.dataDir().resolve("networks"),
             new SystemDataPlane.Watcher() {
               @Override
@@ -134,6 +140,10 @@ final class OwnNetworks implements AutoCloseable {
     return new ThreadEventLoop(
         name,
         fault -> LOG.error("a fault in {}; its other work goes on. Please report it", name, fault));
+  }
+
+  Latecomers latecomers() {
+    return latecomers;
   }
 
   SystemDataPlane plane() {

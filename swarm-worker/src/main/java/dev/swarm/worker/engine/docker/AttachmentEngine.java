@@ -2,12 +2,15 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.network.Latecomers;
+import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Resources;
@@ -33,10 +36,11 @@ public final class AttachmentEngine implements Engine {
   static final Duration CLAIMED_WITHIN = Duration.ofSeconds(60);
 
   private static final String FILTERS =
-      "{\"type\":[\"container\",\"network\"],\"event\":[\"destroy\",\"disconnect\"]}";
+      "{\"type\":[\"container\",\"network\"],\"event\":[\"destroy\",\"connect\",\"disconnect\"]}";
 
   private final EngineApi api;
   private final NodeNetworks networks;
+  private final Optional<Latecomers> latecomers;
   private final ExecutorService executor;
   private final EventStream events;
   private final ConcurrentHashMap<String, Held> held = new ConcurrentHashMap<>();
@@ -50,11 +54,16 @@ public final class AttachmentEngine implements Engine {
     private volatile boolean expired;
   }
 
-  AttachmentEngine(EngineApi api, NodeNetworks networks, ExecutorService executor) {
+  AttachmentEngine(
+      EngineApi api,
+      NodeNetworks networks,
+      Optional<Latecomers> latecomers,
+      ExecutorService executor) {
     this.api = api;
     this.networks = networks;
+    this.latecomers = latecomers;
     this.executor = executor;
-    events = new EventStream(api, FILTERS, this::checkAll, () -> {}, event -> checkAll());
+    events = new EventStream(api, FILTERS, this::checkAll, () -> {}, this::heard);
     events.start(executor);
   }
 
@@ -116,6 +125,27 @@ public final class AttachmentEngine implements Engine {
     return mine.over;
   }
 
+  private void heard(JsonNode event) {
+    JsonNode about = event.at("/Actor/Attributes");
+    if (!event.path("Action").asText().equals("connect")) {
+      checkAll();
+    } else if (!held.isEmpty() && about.path("type").asText().equals(NetworkPlugin.DRIVER)) {
+      // The engine says so before its lists do, and shows the container only when it is done.
+      var _ =
+          async(() -> inspect(about.path("container").asText()))
+              .thenAccept(
+                  container -> {
+                    if (!container.at("/Config/Labels").has(ContainerRequest.LABEL + "task.id")) {
+                      checkAll();
+                    }
+                  });
+    }
+  }
+
+  private JsonNode inspect(String container) {
+    return api.get("/containers/" + EngineApi.escape(container) + "/json");
+  }
+
   private void checkAll() {
     held.values()
         .forEach(each -> each.awaited.ifPresent(task -> executor.execute(() -> check(each, task))));
@@ -126,15 +156,33 @@ public final class AttachmentEngine implements Engine {
       return;
     }
     try {
-      if (holder(networks.places(task).getFirst()).isPresent()) {
+      ContainerNetwork place = networks.places(task).getFirst();
+      Optional<String> holder = holder(place);
+      if (holder.isPresent()) {
         mine.claimed = true;
         networks.fulfilled(task.getId());
+        synchronized (mine) { // what the engine said last is told last
+          latecomers.ifPresent(late -> tell(late, task, place, inspect(holder.get())));
+        }
       } else if (mine.claimed || mine.expired) {
         networks.fulfilled(task.getId());
+        latecomers.ifPresent(late -> late.isGone(task.getId()));
         mine.over.complete(Exit.of(Unit.NONE, ""));
       }
     } catch (ApiException e) {
       // The engine is away: when it is back, its event stream begins anew.
+    }
+  }
+
+  private static void tell(Latecomers late, Task task, ContainerNetwork place, JsonNode container) {
+    long pid = container.at("/State/Pid").asLong();
+    List<String> asked =
+        container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
+    if (pid > 0 && place.resolver().filter(node -> !asked.contains(node.toString())).isPresent()) {
+      late.runs(
+          task.getId(), pid, task.getNetworks(0).getNetwork().getId(), Ipv4.of(place.address()));
+    } else {
+      late.isGone(task.getId());
     }
   }
 
@@ -185,6 +233,7 @@ public final class AttachmentEngine implements Engine {
   @Override
   public CompletionStage<Void> remove(String taskId) {
     networks.fulfilled(taskId);
+    latecomers.ifPresent(late -> late.isGone(taskId));
     Held known = held.remove(taskId);
     return known == null
         ? CompletableFuture.completedFuture(null)

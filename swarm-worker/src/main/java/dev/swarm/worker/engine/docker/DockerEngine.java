@@ -9,6 +9,7 @@ import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.ContainerStatus;
@@ -115,8 +116,8 @@ public final class DockerEngine implements Engine {
   }
 
   /** An engine for the places of containers that are not tasks; it ends with this one. */
-  public AttachmentEngine attachments() {
-    return new AttachmentEngine(api, networks, executor);
+  public AttachmentEngine attachments(Optional<Latecomers> latecomers) {
+    return new AttachmentEngine(api, networks, latecomers, executor);
   }
 
   @Override

@@ -6,7 +6,10 @@ import dev.swarm.core.names.Question;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.names.Forwarder.Transport;
 import dev.swarm.worker.network.names.Query.Received;
+import dev.swarm.worker.network.names.Servers.Server;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -18,10 +21,15 @@ final class Answering {
   private static final Logger LOG = LoggerFactory.getLogger(Answering.class);
   private static final int STREAM_BYTES_MAX = 65_535;
 
-  private final Supplier<Names> names;
-  private final Servers servers;
+  private final Lookup lookup;
+  private final Function<Answer.Elsewhere, List<Server>> servers;
   private final Forwarder forwarder;
   private final RandomGenerator random;
+
+  /** As {@link Names#answer}. */
+  interface Lookup {
+    Answer answer(String network, Ipv4 asking, Question question, int turn);
+  }
 
   /** What becomes of a message. */
   sealed interface Outcome {
@@ -38,7 +46,19 @@ final class Answering {
    * @param random gives the addresses of a name their turn
    */
   Answering(Supplier<Names> names, Servers servers, Forwarder forwarder, RandomGenerator random) {
-    this.names = names;
+    this(
+        (network, asking, question, turn) -> names.get().answer(network, asking, question, turn),
+        servers::of,
+        forwarder,
+        random);
+  }
+
+  Answering(
+      Lookup lookup,
+      Function<Answer.Elsewhere, List<Server>> servers,
+      Forwarder forwarder,
+      RandomGenerator random) {
+    this.lookup = lookup;
     this.servers = servers;
     this.forwarder = forwarder;
     this.random = random;
@@ -60,7 +80,7 @@ final class Answering {
     }
     Answer answer;
     try {
-      answer = names.get().answer(network, asking, question.get(), random.nextInt());
+      answer = lookup.answer(network, asking, question.get(), random.nextInt());
     } catch (RuntimeException fault) {
       LOG.error("names: cannot answer {}", question.get(), fault);
       return new Outcome.Reply(failure(query, Rcode.SERVFAIL));
@@ -78,7 +98,7 @@ final class Answering {
 
   /** Asks the container's servers; blocks. */
   byte[] ask(Outcome.Ask ask) {
-    return forwarder.ask(ask.query(), servers.of(ask.elsewhere()), ask.transport());
+    return forwarder.ask(ask.query(), servers.apply(ask.elsewhere()), ask.transport());
   }
 
   /** The answer where there are too many questions for others. */

@@ -1,5 +1,6 @@
 package dev.swarm.worker.network.names;
 
+import dev.swarm.core.port.EventLoop;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -9,13 +10,23 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens sockets in other network namespaces. A socket belongs for ever to the namespace that its
  * thread was in when it was made; anyone may use it afterwards.
  */
 final class NamespaceSockets {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceSockets.class);
+  private static final int OPENING_SECONDS = 2;
   private static final int READ_ONLY = 0;
   private static final int CLOSE_ON_EXEC = 0x80000;
   private static final int NETWORK = 0x40000000;
@@ -86,6 +97,42 @@ final class NamespaceSockets {
         call(CLOSE, state, "cannot close " + OWN, back);
       }
     }
+  }
+
+  /** As {@link #in}, from any thread but that of {@code loop}, which does it. */
+  static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
+      throws IOException {
+    CompletableFuture<T> opened = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          try {
+            opened.complete(in(namespace, opening));
+          } catch (IOException e) {
+            opened.completeExceptionally(e);
+          }
+        });
+    try {
+      return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      var _ = opened.thenAccept(NamespaceSockets::drop); // it may come yet
+      throw new IOException("no socket in " + namespace, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    }
+  }
+
+  private static void drop(AutoCloseable socket) {
+    try {
+      socket.close();
+    } catch (Exception e) {
+      LOG.debug("names: a socket that nobody waited for", e);
+    }
+  }
+
+  /** What the system knows a namespace by: a path may come to mean another. */
+  static Object identity(Path namespace) throws IOException {
+    return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }
 
   private static int open(Path path, Arena arena, MemorySegment state) throws IOException {

@@ -12,9 +12,7 @@ import dev.swarm.worker.network.names.Servers.Server;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,11 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class Resolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
-  private static final int OPENING_SECONDS = 2;
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofSeconds(1);
 
@@ -124,6 +117,11 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
+  /** The names of now. */
+  public Names names() {
+    return names;
+  }
+
   /** Ways to other nodes that are blocked, each in a sentence that says what to do. */
   public List<String> blocked() {
     return blocked;
@@ -192,8 +190,7 @@ public final class Resolver implements AutoCloseable {
 
   private void keepOpen(String network, Wanted there) {
     try {
-      Object key = Files.readAttributes(there.namespace(), BasicFileAttributes.class).fileKey();
-      Place place = new Place(key, there.address());
+      Place place = new Place(NamespaceSockets.identity(there.namespace()), there.address());
       Open now = open.get(network);
       if (now != null && now.place().equals(place) && now.listener().isOpen()) {
         return;
@@ -223,14 +220,6 @@ public final class Resolver implements AutoCloseable {
     shutAllBut(Set.of());
   }
 
-  private static void drop(AutoCloseable socket) {
-    try {
-      socket.close();
-    } catch (Exception e) {
-      LOG.debug("names: a socket that nobody waited for", e);
-    }
-  }
-
   /** Sockets to other servers, made in the node's own network or in one of the containers'. */
   private final class Doors implements Forwarder.Door {
     @Override
@@ -252,24 +241,7 @@ public final class Resolver implements AutoCloseable {
       if (there == null) {
         throw new IOException("this node has no address on network " + server.network().get());
       }
-      CompletableFuture<T> opened = new CompletableFuture<>();
-      loop.execute(
-          () -> {
-            try {
-              opened.complete(NamespaceSockets.in(there.namespace(), opening));
-            } catch (IOException e) {
-              opened.completeExceptionally(e);
-            }
-          });
-      try {
-        return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        var _ = opened.thenAccept(Resolver::drop); // it may come yet
-        throw new IOException("no socket on network " + server.network().get(), e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException(e);
-      }
+      return NamespaceSockets.by(loop, there.namespace(), opening);
     }
   }
 }

@@ -33,7 +33,7 @@ class AttachmentEngineTest {
     tasks =
         new DockerEngine(
             docker.address(), () -> "n1", secrets, new VirtualTime(), true, Optional.empty());
-    places = tasks.attachments();
+    places = tasks.attachments(Optional.empty());
   }
 
   @AfterEach

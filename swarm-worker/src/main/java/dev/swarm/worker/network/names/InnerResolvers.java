@@ -1,0 +1,226 @@
+package dev.swarm.worker.network.names;
+
+import static java.net.StandardProtocolFamily.INET;
+
+import dev.swarm.core.names.Answer;
+import dev.swarm.core.names.Names;
+import dev.swarm.core.names.Question;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.network.KernelPrograms;
+import dev.swarm.worker.network.Latecomers;
+import dev.swarm.worker.network.names.Servers.Server;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.NetworkChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers {@link Latecomers} inside their own namespaces. What such a container asks its engine's
+ * resolver is turned to a socket of ours there; names that the swarm does not know go on to the
+ * engine, which knows the container's other networks and its servers. The turn is renewed as long
+ * as we answer, so without a daemon the container soon asks its engine again.
+ */
+public final class InnerResolvers implements Latecomers {
+  private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
+  private static final String ENGINE = "127.0.0.11";
+  private static final String OURS = "127.0.0.12";
+  private static final List<Server> ENGINES_RESOLVER =
+      List.of(new Server(new InetSocketAddress(ENGINE, Listener.PORT), Optional.empty()));
+  private static final Duration RENEWED_EVERY = Duration.ofSeconds(5);
+  private static final String TURN =
+      """
+      add table ip swarm
+      add set ip swarm turned { type ipv4_addr; timeout 12s; }
+      add chain ip swarm names { type nat hook output priority -110; }
+      flush chain ip swarm names
+      add rule ip swarm names ip daddr @turned ip saddr != %2$s meta l4proto { tcp, udp } \
+      th dport 53 dnat to %2$s
+      flush set ip swarm turned
+      add element ip swarm turned { %1$s }
+      """
+          .formatted(ENGINE, OURS);
+  private static final String TURN_BACK = "delete table ip swarm\n";
+
+  private record Place(long pid, String network, Ipv4 address) {}
+
+  private final EventLoop loop;
+  private final Executor workers;
+  private final KernelPrograms programs;
+  private final Supplier<Names> names;
+  private final RandomGenerator random;
+  private final Map<String, Place> places = new ConcurrentSkipListMap<>();
+  private final Map<Long, Inner> byProcess = new HashMap<>();
+
+  /**
+   * @param loop on a platform thread: it enters containers, and waits for programs. They are
+   *     answered for as long as it runs
+   * @param workers runs what waits, each on a virtual thread of its own
+   * @param names those of now
+   * @param random unforeseeable, and safe for use by many threads
+   */
+  public InnerResolvers(
+      EventLoop loop,
+      Executor workers,
+      KernelPrograms programs,
+      Supplier<Names> names,
+      RandomGenerator random) {
+    this.loop = loop;
+    this.workers = workers;
+    this.programs = programs;
+    this.names = names;
+    this.random = random;
+  }
+
+  @Override
+  public void runs(String attachment, long pid, String network, Ipv4 address) {
+    Place place = new Place(pid, network, address);
+    loop.execute(
+        () -> {
+          Optional.ofNullable(places.put(attachment, place)).ifPresent(this::release);
+          if (!byProcess.containsKey(pid)) {
+            enter(place);
+          }
+        });
+  }
+
+  @Override
+  public void isGone(String attachment) {
+    loop.execute(() -> Optional.ofNullable(places.remove(attachment)).ifPresent(this::release));
+  }
+
+  private Stream<Place> placesOf(long pid) {
+    return places.values().stream().filter(place -> place.pid() == pid);
+  }
+
+  private void enter(Place place) {
+    try {
+      Inner inner = new Inner(place);
+      byProcess.put(place.pid(), inner);
+      inner.listener.start();
+      inner.renew();
+    } catch (IOException e) {
+      LOG.warn(
+          "the container at {} does not learn the swarm's names; give it the network when it is"
+              + " made: {}",
+          place.address(),
+          Reason.of(e));
+    }
+  }
+
+  private void release(Place left) {
+    Inner inner = byProcess.get(left.pid());
+    if (inner != null && placesOf(left.pid()).findAny().isEmpty()) {
+      inner.close();
+    }
+  }
+
+  /** Our resolver in one container. */
+  private final class Inner implements Forwarder.Door {
+    private final long pid;
+    private final Path namespace;
+    private final Object identity;
+    private final Listener listener;
+    private Cancellable renewal = () -> {};
+
+    Inner(Place first) throws IOException {
+      pid = first.pid();
+      namespace = Path.of("/proc/" + pid + "/ns/net");
+      identity = NamespaceSockets.identity(namespace);
+      Answering answering =
+          new Answering(
+              this::answer,
+              _ -> ENGINES_RESOLVER,
+              new Forwarder(this, random, Forwarder.PATIENCE),
+              random);
+      listener =
+          NamespaceSockets.in(
+              namespace,
+              () -> {
+                // Only that container has the address: the number may be another process's by now.
+                bound(DatagramChannel.open(INET), first.address().toString()).close();
+                return Listener.open(first.network(), Ipv4.of(OURS), answering, workers);
+              });
+    }
+
+    private Answer answer(String network, Ipv4 asking, Question question, int turn) {
+      return placesOf(pid)
+          .map(place -> names.get().answer(place.network(), place.address(), question, turn))
+          .filter(
+              answer -> !(answer instanceof Answer.Elsewhere || answer instanceof Answer.Stranger))
+          .findFirst()
+          .orElseGet(() -> new Answer.Elsewhere(network, asking, List.of()));
+    }
+
+    void renew() {
+      if (listener.isOpen() && isThere()) {
+        change(TURN);
+        renewal = loop.schedule(RENEWED_EVERY, this::renew);
+      } else {
+        close();
+      }
+    }
+
+    void close() {
+      byProcess.remove(pid);
+      renewal.cancel();
+      if (isThere()) {
+        change(TURN_BACK);
+      }
+      listener.close();
+    }
+
+    private boolean isThere() {
+      try {
+        return identity.equals(NamespaceSockets.identity(namespace));
+      } catch (IOException ended) {
+        return false;
+      }
+    }
+
+    private void change(String script) {
+      try {
+        programs.nft(namespace, script);
+      } catch (KernelException e) {
+        LOG.warn("names in the container of process {}: {}", pid, Reason.of(e));
+      }
+    }
+
+    @Override
+    public DatagramChannel datagrams(Server server) throws IOException {
+      return NamespaceSockets.by(loop, namespace, () -> bound(DatagramChannel.open(INET), OURS));
+    }
+
+    @Override
+    public SocketChannel stream(Server server) throws IOException {
+      return NamespaceSockets.by(loop, namespace, () -> bound(SocketChannel.open(INET), OURS));
+    }
+  }
+
+  private static <T extends NetworkChannel> T bound(T socket, String address) throws IOException {
+    try {
+      socket.bind(new InetSocketAddress(address, 0));
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+}
