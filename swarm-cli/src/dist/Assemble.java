@@ -91,6 +91,8 @@ final class Assemble {
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
           "-XX:TrimNativeHeapInterval=10000",
+          // Counters in a mapped file would have each collection wait for a busy disk.
+          "-XX:+PerfDisableSharedMem",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 
