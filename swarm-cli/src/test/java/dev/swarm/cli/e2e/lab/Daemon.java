@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class Daemon {
 
   private final Host host;
   private final Map<String, String> environment = new TreeMap<>();
+  private Path program = program();
   private @Nullable Process process;
 
   Daemon(Host host) {
@@ -34,6 +36,21 @@ public final class Daemon {
     return Path.of(System.getProperty("swarm.e2e.home", "target/swarm"))
         .toAbsolutePath()
         .resolve("bin/swarm");
+  }
+
+  /** Is another build of the program from its next start on, and so is its client. */
+  public Daemon of(Path launcher) {
+    program = launcher;
+    return this;
+  }
+
+  /** A line of what the kernel says of its memory, as {@code VmRSS}. */
+  public long kilobytes(String kind) throws IOException {
+    long pid = Objects.requireNonNull(process).children().findFirst().orElseThrow().pid();
+    return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+        .filter(line -> line.startsWith(kind + ":"))
+        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+        .sum();
   }
 
   /** Sets a variable of the environment for the next start. */
@@ -57,7 +74,7 @@ public final class Daemon {
 
   /** Starts it with these options beside its directory, socket and address. */
   public void start(String... options) {
-    List<String> words = new ArrayList<>(List.of(program().toString(), "daemon"));
+    List<String> words = new ArrayList<>(List.of(program.toString(), "daemon"));
     words.addAll(List.of("--data-dir", data().toString(), "--host", url()));
     words.addAll(List.of("--listen-addr", "0.0.0.0:2377"));
     words.addAll(List.of(options));
@@ -129,7 +146,7 @@ public final class Daemon {
   }
 
   private Output quietly(String... arguments) {
-    List<String> words = new ArrayList<>(List.of(program().toString()));
+    List<String> words = new ArrayList<>(List.of(program.toString()));
     words.addAll(List.of(arguments));
     return Programs.run(words, Map.of("SWARM_HOST", url()), Programs.LIMIT);
   }
@@ -148,7 +165,7 @@ public final class Daemon {
     try {
       Path input = Files.createTempFile(host.disk(), "input", "");
       Files.writeString(input, line + "\n");
-      List<String> words = new ArrayList<>(List.of(program().toString()));
+      List<String> words = new ArrayList<>(List.of(program.toString()));
       words.addAll(List.of(arguments));
       Output output =
           Programs.run(words, Map.of("SWARM_HOST", url()), Programs.LIMIT, input.toFile());

@@ -39,6 +39,7 @@ public final class Host {
   private final Daemon daemon;
   private @Nullable Process power;
   private long firstProcess;
+  private Runnable endDelay = () -> {};
 
   Host(Lab lab, int number, String name) {
     this.lab = lab;
@@ -183,7 +184,15 @@ public final class Host {
     lab.unplug(port());
   }
 
+  /** Everything sent to and from this host takes so much longer. */
+  public void delay(Duration each) {
+    endDelay = lab.delay(port(), each);
+  }
+
+  /** Ends {@link #cut} and {@link #delay}. */
   public void heal() {
+    endDelay.run();
+    endDelay = () -> {};
     lab.plugIn(port());
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Whether this machine can make hosts. */
 class HostsCondition implements ExecutionCondition {
   private static final List<String> PROGRAMS =
-      List.of("dockerd", "docker", "ip", "nsenter", "unshare", "iptables");
+      List.of("dockerd", "docker", "ip", "nsenter", "unshare", "iptables", "faketime", "tcpdump");
 
   private final List<String> programs;
 

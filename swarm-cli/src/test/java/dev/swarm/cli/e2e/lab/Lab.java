@@ -85,15 +85,44 @@ public final class Lab implements AutoCloseable {
 
   /** Runs a program in the switch's network. */
   Output onSwitch(String... command) {
+    return Programs.run(onSwitch(List.of(command)));
+  }
+
+  private List<String> onSwitch(List<String> command) {
     List<String> words =
         new ArrayList<>(List.of("nsenter", "--net=/proc/" + wire.pid() + "/ns/net"));
-    words.addAll(List.of(command));
-    return Programs.run(words);
+    words.addAll(command);
+    return words;
   }
 
   void plugIn(String port) {
     onSwitch("ip", "link", "set", port, "master", BRIDGE).ok();
     onSwitch("ip", "link", "set", port, "up").ok();
+  }
+
+  /**
+   * Puts a {@link LongCable} between a port and the switch.
+   *
+   * @return takes it out again
+   */
+  Runnable delay(String port, Duration each) {
+    String near = port + "near";
+    String far = port + "far";
+    String joint = port + "joint";
+    List<String> words = new ArrayList<>(Programs.java(LongCable.class));
+    words.addAll(List.of(near, far, Long.toString(each.toMillis())));
+    Process cable = Programs.start(onSwitch(words), Map.of(), records.resolve("switch.log"));
+    Until.holds(
+        "the cable is there", Swarms.LIMIT, () -> onSwitch("ip", "link", "show", far).succeeded());
+    onSwitch("ip", "link", "add", joint, "up", "type", "bridge").ok();
+    onSwitch("ip", "link", "set", near, "master", joint, "up").ok();
+    plugIn(far);
+    onSwitch("ip", "link", "set", port, "master", joint).ok();
+    return () -> {
+      cable.destroyForcibly().onExit().join();
+      plugIn(port);
+      onSwitch("ip", "link", "delete", joint).ok();
+    };
   }
 
   /** Takes a port out: what is sent into it is lost, and neither side is told. */

@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.lab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,14 @@ final class LabIT {
       assertThrows(AssertionError.class, () -> two.page(one, 80));
       one.heal();
       Until.holds("the page is back", LIMIT, () -> two.page(one, 80).equals(Image.PAGE));
+
+      lab.journal().step("a delay: frames pass, and not sooner than they may");
+      Duration delay = Duration.ofMillis(200);
+      one.delay(delay);
+      Duration took =
+          Until.holds("the page comes", LIMIT, () -> two.page(one, 80).equals(Image.PAGE));
+      assertTrue(took.compareTo(delay.multipliedBy(4)) >= 0, took::toString);
+      one.heal();
 
       lab.journal().step("a loss of power");
       one.powerOff();

@@ -83,13 +83,33 @@ public final class NextVersion {
     return build(directory, EDITS);
   }
 
-  /** As {@link #build}: one whose managers rotate the keys of the networks' gossip so often. */
-  public static Map<String, String> rotatingKeys(Path directory, Duration every)
+  /**
+   * As {@link #build}: one whose managers rotate the keys of the networks' gossip so often.
+   *
+   * @param keys a file to which they add the bytes of each
+   */
+  public static Map<String, String> rotatingKeys(Path directory, Duration every, Path keys)
       throws IOException {
     String seconds = "Duration.ofSeconds(" + every.toSeconds() + ")";
+    String file = "allocator/BootstrapKeys.java";
+    String noted =
+        """
+        private static byte[] noted(byte[] key) {
+          try (var out = new java.io.FileOutputStream("%s", true)) {
+            out.write(key);
+            return key;
+          } catch (java.io.IOException e) {
+            throw new IllegalStateException(e);
+          }
+        }
+        """
+            .formatted(keys);
     return build(
         directory,
-        List.of(new Edit("allocator/BootstrapKeys.java", "Duration.ofHours(12)", seconds)));
+        List.of(
+            new Edit(file, "Duration.ofHours(12)", seconds),
+            new Edit(file, "source.secret(KEY_BYTES)", "noted(source.secret(KEY_BYTES))"),
+            new Edit(file, "private BootstrapKeys() {}", noted)));
   }
 
   private static Map<String, String> build(Path directory, List<Edit> edits) throws IOException {

@@ -47,6 +47,19 @@ public final class Programs {
     }
   }
 
+  /** The words that run a program of these tests. */
+  public static List<String> java(Class<?> program) {
+    return List.of(
+        System.getProperty("java.home") + "/bin/java",
+        "-Xmx64m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "--enable-native-access=ALL-UNNAMED",
+        "-cp",
+        program.getProtectionDomain().getCodeSource().getLocation().getPath(),
+        program.getName());
+  }
+
   /** Its exit code, or -1 after the limit. */
   private static int await(Process process, Duration limit) {
     try {

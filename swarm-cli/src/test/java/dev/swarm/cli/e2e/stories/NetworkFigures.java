@@ -8,6 +8,7 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.Load;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Programs;
 import dev.swarm.cli.e2e.lab.Swarms;
 import dev.swarm.cli.e2e.lab.Until;
 import java.io.IOException;
@@ -118,7 +119,7 @@ final class NetworkFigures {
   }
 
   private Process serve(Host node, String container, String name) {
-    List<String> words = new ArrayList<>(OverlayNode.java(AddressServer.class));
+    List<String> words = new ArrayList<>(Programs.java(AddressServer.class));
     words.addAll(List.of(name, "80"));
     Process server = startIn(node, container, words, name);
     Until.holds(name, LIMIT, () -> Files.readString(node.log(name)).contains("ready"));
@@ -297,7 +298,7 @@ final class NetworkFigures {
     String task = container(worker, "echo");
     List<Process> servers =
         List.of(serve(worker, task, "task"), serve(worker, "plain", "published"));
-    List<String> inside = OverlayNode.java(PingPong.class);
+    List<String> inside = Programs.java(PingPong.class);
     Calls caller = Calls.from(manager, Long.parseLong(pid(manager, container(manager, "shell"))));
     List<Long> direct =
         medians(caller, inside, address(worker, task) + ":80", virtualIp("echo") + ":80");

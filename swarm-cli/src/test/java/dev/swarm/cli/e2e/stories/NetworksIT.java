@@ -4,6 +4,7 @@ import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.Daemon;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Image;
@@ -11,6 +12,7 @@ import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.Load;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Programs;
 import dev.swarm.cli.e2e.lab.Swarms;
 import dev.swarm.cli.e2e.lab.Until;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -82,7 +85,7 @@ final class NetworksIT {
             command: ["sh", "-c", %1$s]
             environment: {NAME: store}
             networks: {default: {aliases: [keeper]}}
-            deploy: {replicas: 2}
+            deploy: {replicas: 2, update_config: {parallelism: 2, monitor: 1s}}
           shell:
             image: busybox
             command: ["sleep", "100000"]
@@ -166,6 +169,44 @@ final class NetworksIT {
   }
 
   @Test
+  void anInternalNetworkHasNamesAndNoWayOut() {
+    manager.swarm("network", "create", "--internal", "cellar").ok();
+    manager
+        .swarm(
+            "service",
+            "create",
+            "-d",
+            "--name=vault",
+            "--mode=global",
+            "--network=cellar",
+            "--hostname=in-{{.Node.Hostname}}",
+            "--stop-signal=KILL",
+            "busybox",
+            "httpd",
+            "-f",
+            "-h",
+            "/www")
+        .ok();
+    swarm.awaitReplicas("vault", nodes.size());
+    for (Host node : List.of(worker, newer)) {
+      String task = node.docker("ps", "-q", "--filter", "name=vault").line();
+      for (String name : List.of("vault", "in-" + manager)) {
+        Until.holds(
+            name + " answers",
+            LIMIT,
+            () -> node.docker("exec", task, "wget", "-qO-", name).ok().equals(Image.PAGE));
+      }
+      node.docker("exec", task, "wget", "-qO-", manager.address() + ":" + PORT)
+          .refused("unreachable");
+      node.docker("exec", task, "wget", "-qO-", "store").refused("bad address");
+    }
+    manager.swarm("service", "rm", "vault").ok();
+    for (Host node : nodes) {
+      Until.holds("it is gone", LIMIT, () -> !node.docker("ps").ok().contains("vault"));
+    }
+  }
+
+  @Test
   void containersOfOnesOwnTakePart() {
     for (Host node : nodes) {
       String name = "mine-" + node.name();
@@ -202,6 +243,48 @@ final class NetworksIT {
   }
 
   @Test
+  void aContainerThatIsConnectedLaterLearnsTheNamesAndKeepsThoseItHad() {
+    for (Host node : List.of(worker, newer)) {
+      Daemon daemon = node.daemon();
+      daemon.docker("network", "create", "local").ok();
+      for (String name : List.of("proxy", "neighbour")) {
+        daemon
+            .docker(
+                "run", "-d", "--name", name, "--network=local", "busybox", "httpd", "-fh", "/www")
+            .ok();
+      }
+      Function<String, Output> get = name -> node.docker("exec", "proxy", "wget", "-qO-", name);
+      List<Runnable> changes =
+          List.of(
+              () -> daemon.docker("network", "connect", "shop_default", "proxy").ok(),
+              () -> daemon.docker("restart", "-t", "0", "proxy").ok(),
+              () -> {
+                daemon.stop();
+                daemon.start();
+              });
+      for (Runnable change : changes) {
+        change.run();
+        Until.holds(
+            "it finds the stack", LIMIT, () -> get.apply("keeper").ok().startsWith("store "));
+        assertEquals(Image.PAGE, get.apply("neighbour").ok());
+      }
+      daemon.docker("network", "disconnect", "shop_default", "proxy").ok();
+      String pid = pid(node, "proxy");
+      Until.holds(
+          "nothing of ours is left in it",
+          LIMIT,
+          () ->
+              !node.run("nsenter", "-t", pid, "--net", "nft", "list", "tables")
+                  .ok()
+                  .contains("swarm"));
+      assertEquals(Image.PAGE, get.apply("neighbour").ok());
+      daemon.docker("rm", "-f", "proxy", "neighbour").ok();
+      daemon.docker("network", "rm", "local").ok();
+    }
+    awaitStack();
+  }
+
+  @Test
   void aPortOfOneNodeLeadsToItsTaskAlone() {
     manager
         .daemon()
@@ -231,8 +314,7 @@ final class NetworksIT {
     String ports =
         one.daemon().docker("ps", "--filter", "name=shop_store", "--format", "{{.Ports}}").line();
     assertTrue(ports.contains(":7002->80/tcp"), ports);
-    publish("--publish-rm", "80");
-    awaitStack();
+    unpublish();
   }
 
   @Test
@@ -369,7 +451,7 @@ final class NetworksIT {
   private static Process serve(Host node) {
     String task = node.daemon().docker("ps", "-q", "--filter", "name=echo").line();
     List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid(node, task), "--net", "--"));
-    words.addAll(OverlayNode.java(AddressServer.class));
+    words.addAll(Programs.java(AddressServer.class));
     words.addAll(List.of(node.name(), "80"));
     Path log = node.log("echo");
     Process server = node.start(words, Map.of(), log);
@@ -475,14 +557,29 @@ final class NetworksIT {
         "this one does, too, once it is free",
         LIMIT,
         () -> clients.page(worker, 9090).startsWith("store "));
-    publish("--publish-rm", "80");
-    awaitStack();
+    unpublish();
   }
 
   private boolean isOpen(Host node, int port) {
     return clients
         .run("bash", "-c", "exec 3<>/dev/tcp/$0/$1", node.address(), Integer.toString(port))
         .succeeded();
+  }
+
+  /** Waits for the last task: the next story is not to meet this update. */
+  private void unpublish() {
+    publish("--publish-rm", "80");
+    String format = "{{.UpdateStatus.State}}";
+    Until.holds(
+        "the update is completed",
+        LIMIT,
+        () ->
+            manager
+                .daemon()
+                .docker("service", "inspect", "-f", format, "shop_store")
+                .line()
+                .equals("completed"));
+    awaitStack();
   }
 
   private void publish(String flag, String port) {

@@ -8,6 +8,7 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Programs;
 import dev.swarm.cli.e2e.lab.Until;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -235,7 +236,7 @@ final class OverlayKernelIT {
     // Both are open at once, and both are with the same task.
     apply(view(everybody(), Map.of("two", 6)));
 
-    List<String> call = new ArrayList<>(OverlayNode.java(OnePortCaller.class));
+    List<String> call = new ArrayList<>(Programs.java(OnePortCaller.class));
     call.addAll(List.of("5555", Integer.toString(PUBLISHED)));
     call.addAll(List.of(node("alpha").host().address(), node("gamma").host().address()));
     String answers = stranger.run(call.toArray(String[]::new)).ok();

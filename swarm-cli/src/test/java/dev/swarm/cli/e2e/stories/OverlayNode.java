@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Programs;
 import dev.swarm.cli.e2e.lab.Until;
 import dev.swarm.core.kernel.DesiredKernel;
 import dev.swarm.core.kernel.KernelDifference;
@@ -150,24 +151,12 @@ final class OverlayNode implements AutoCloseable {
     return host.run(words.toArray(String[]::new));
   }
 
-  /** The words that run a program of these tests. */
-  static List<String> java(Class<?> program) {
-    return List.of(
-        System.getProperty("java.home") + "/bin/java",
-        "-Xmx64m",
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-cp",
-        program.getProtectionDomain().getCodeSource().getLocation().getPath(),
-        program.getName());
-  }
-
   /** Starts the program that tells who called, and waits until it listens. */
   void serve(String container) {
     Path log = host.log(container);
     List<String> command =
         new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + container, "--"));
-    command.addAll(java(AddressServer.class));
+    command.addAll(Programs.java(AddressServer.class));
     command.addAll(List.of(container, Integer.toString(PORT)));
     host.start(command, Map.of(), log);
     Until.holds(container + " listens", LIMIT, () -> Files.readString(log).contains("ready"));

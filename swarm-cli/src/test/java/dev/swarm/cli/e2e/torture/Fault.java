@@ -1,5 +1,7 @@
 package dev.swarm.cli.e2e.torture;
 
+import java.time.Duration;
+
 /** What happens to a machine, and how it ends. */
 enum Fault {
   KILL("kill -9 of the daemon", true) {
@@ -69,6 +71,28 @@ enum Fault {
       machine.host().daemon().thaw();
     }
   },
+  DELAY("a delay of 300 ms each way", false) {
+    @Override
+    void strike(Machine machine) {
+      machine.host().delay(Duration.ofMillis(300));
+    }
+
+    @Override
+    void heal(Machine machine) {
+      machine.host().heal();
+    }
+  },
+  CLOCK("a clock that jumps a day ahead, and back", false) {
+    @Override
+    void strike(Machine machine) {
+      machine.setClock(Duration.ofDays(1));
+    }
+
+    @Override
+    void heal(Machine machine) {
+      machine.setClock(Duration.ZERO);
+    }
+  },
   FULL_DISK("a full disk", false) {
     @Override
     void strike(Machine machine) {
@@ -103,7 +127,7 @@ enum Fault {
     return switch (this) {
       case POWER_OFF -> !machine.hasSmallDisk();
       case FULL_DISK -> machine.hasSmallDisk();
-      case KILL, CUT, DEAF, MUTE, FROZEN -> true;
+      case KILL, CUT, DEAF, MUTE, FROZEN, DELAY, CLOCK -> true;
     };
   }
 

@@ -2,6 +2,11 @@ package dev.swarm.cli.e2e.torture;
 
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Until;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,6 +27,15 @@ final class Machine {
   Machine(Host host, boolean smallDisk) {
     this.host = host;
     this.smallDisk = smallDisk;
+    setClock(Duration.ZERO);
+    // Namespaces share the time of day: libfaketime gives the daemon its own.
+    host.daemon()
+        .with("LD_PRELOAD", host.run("faketime", "-m", "now", "printenv", "LD_PRELOAD").line())
+        .with("FAKETIME_TIMESTAMP_FILE", clock().toString())
+        .with("FAKETIME_CACHE_DURATION", "1")
+        .with("FAKETIME_DONT_FAKE_MONOTONIC", "1")
+        .with("FAKETIME_FORCE_MONOTONIC_FIX", "0")
+        .with("NO_FAKE_STAT", "1");
     if (smallDisk) {
       String data = host.daemon().data().toString();
       host.run("mkdir", "-p", data).ok();
@@ -49,6 +63,21 @@ final class Machine {
         host + " is in the swarm",
         LIMIT,
         () -> host.swarm("info", "--format", "{{.Swarm.LocalNodeState}}").line().equals("active"));
+  }
+
+  /** Within two seconds the daemon's time of day is so far ahead of the true one. */
+  void setClock(Duration ahead) {
+    try {
+      Path next =
+          Files.writeString(host.disk().resolve("clock.next"), "+" + ahead.toSeconds() + "\n");
+      Files.move(next, clock(), StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Path clock() {
+    return host.disk().resolve("clock");
   }
 
   void fillDisk() {

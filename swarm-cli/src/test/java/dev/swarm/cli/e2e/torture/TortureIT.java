@@ -27,7 +27,7 @@ final class TortureIT {
   private static final Duration MEDIAN_GAP = Duration.ofMillis(1500);
   private static final Duration WORST_GAP = Duration.ofSeconds(3);
 
-  /** After a fault, so long its consequences for writers are looked at. */
+  /** No machine is so busy that a fault keeps writers waiting for longer. */
   private static final Duration CONSEQUENCES = Duration.ofSeconds(15);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -39,8 +39,8 @@ final class TortureIT {
   private final History history = new History();
   private final Writes writes = new Writes();
 
-  /** When a leader was silenced. */
-  private final List<Long> losses = new ArrayList<>();
+  /** The longest time without a write, from each silencing of a leader to the next fault. */
+  private final List<Duration> losses = new ArrayList<>();
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -83,13 +83,15 @@ final class TortureIT {
     boolean hitsLeader = fault.canHit(leader) && random.nextInt(3) > 0;
     Machine hit = hitsLeader ? leader : any(cluster.machines(), fault, leader);
     lab.journal().step(fault + " of " + hit + (hit == leader ? ", which leads" : ""));
-    if (hit == leader && fault.silences()) {
-      losses.add(System.nanoTime());
-    }
+    long struck = System.nanoTime();
     fault.strike(hit);
     Until.pause(Duration.ofMillis(3000 + random.nextInt(3000)));
     fault.heal(hit);
     awaitWrites();
+    if (hit == leader && fault.silences()) {
+      losses.add(writes.longestGapSince(struck));
+      lab.journal().step("no write for " + losses.getLast().toMillis() + " ms");
+    }
   }
 
   private Machine any(List<Machine> machines, Fault fault, Machine except) {
@@ -104,8 +106,7 @@ final class TortureIT {
   }
 
   private void tell(Lab lab) {
-    List<Duration> gaps =
-        losses.stream().map(loss -> writes.longestGap(loss, CONSEQUENCES)).sorted().toList();
+    List<Duration> gaps = losses.stream().sorted().toList();
     if (!gaps.isEmpty()) {
       Duration median = gaps.get(gaps.size() / 2);
       String of = "no write acknowledged after a leader's loss, of " + gaps.size() + ": ";

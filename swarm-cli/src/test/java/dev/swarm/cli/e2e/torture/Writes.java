@@ -16,12 +16,11 @@ final class Writes {
     return nanos.size();
   }
 
-  /** The longest time between two acknowledgements that follow each other, around that window. */
-  synchronized Duration longestGap(long fromNanos, Duration window) {
+  /** The longest time between two acknowledgements that follow each other, from then on. */
+  synchronized Duration longestGapSince(long fromNanos) {
     long longest = 0;
     for (int i = 1; i < nanos.size(); i++) {
-      boolean within =
-          nanos.get(i) - fromNanos > 0 && nanos.get(i - 1) - fromNanos < window.toNanos();
+      boolean within = nanos.get(i) - fromNanos > 0;
       longest = within ? Math.max(longest, nanos.get(i) - nanos.get(i - 1)) : longest;
     }
     return Duration.ofNanos(longest);

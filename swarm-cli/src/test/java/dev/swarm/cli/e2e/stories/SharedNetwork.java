@@ -1,0 +1,88 @@
+package dev.swarm.cli.e2e.stories;
+
+import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Until;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A network with a web server on each node, of whatever kind, and what these see of each other. */
+final class SharedNetwork {
+  static final String NETWORK = "shared";
+  static final String BYTES = "20971520";
+
+  /** Answers with its host's name, and with as many bytes as {@link #BYTES} says. */
+  private static final String SERVER =
+      "mkdir -p /tmp/www && echo $HOST > /tmp/www/index.html"
+          + " && busybox dd if=/dev/zero of=/tmp/www/large bs=1048576 count=20 2>/dev/null"
+          + " && exec httpd -f -p 80 -h /tmp/www";
+
+  private SharedNetwork() {}
+
+  /** Makes the network and the service {@code web}. */
+  static void create(Host manager) {
+    manager.daemon().docker("network", "create", "-d", "overlay", "--attachable", NETWORK).ok();
+    onEachNode(
+        manager,
+        "web",
+        "--stop-signal=KILL",
+        "--restart-delay=1s",
+        "--hostname=on-{{.Node.Hostname}}",
+        "--env=HOST={{.Node.Hostname}}",
+        "busybox",
+        "sh",
+        "-c",
+        SERVER);
+  }
+
+  /** Until the servers on these nodes reach each other by their host names, and find no others. */
+  static void awaitOnly(Host... nodes) {
+    for (Host from : nodes) {
+      Until.holds(
+          from + " finds " + nodes.length, LIMIT, () -> found(from, "tasks.web") == nodes.length);
+      for (Host to : nodes) {
+        awaitAnswer(from, "on-" + to.name(), to);
+      }
+    }
+  }
+
+  static void awaitAnswer(Host from, String name, Host to) {
+    Until.holds(
+        name + " answers " + from, LIMIT, () -> get(from, name, "").line().equals(to.name()));
+  }
+
+  static String container(Host host, String format) {
+    return host.docker(
+            "ps", "--format", format, "--filter", "label=com.docker.swarm.service.name=web")
+        .line();
+  }
+
+  static Output inside(Host host, String script) {
+    return host.docker("exec", container(host, "{{.ID}}"), "sh", "-c", script);
+  }
+
+  static Output get(Host from, String name, String file) {
+    return inside(from, "busybox timeout 10 wget -q -O - http://" + name + "/" + file);
+  }
+
+  /** How many addresses a name has. */
+  static long found(Host from, String name) {
+    return inside(from, "busybox nslookup " + name + " | grep -c 'Address.* 10\\.0\\.'")
+        .out()
+        .strip()
+        .lines()
+        .mapToLong(Long::parseLong)
+        .findFirst()
+        .orElse(0);
+  }
+
+  /** A service on the network with a task on each node. */
+  static void onEachNode(Host manager, String name, String... rest) {
+    List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
+    words.addAll(List.of("--mode", "global", "--network", NETWORK));
+    words.addAll(List.of(rest));
+    manager.swarm(words.toArray(String[]::new)).ok();
+  }
+}
