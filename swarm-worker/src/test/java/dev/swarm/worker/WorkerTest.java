@@ -293,14 +293,33 @@ final class WorkerTest {
     assertEquals("no answer to a heartbeat", heard.lost.getFirst());
   }
 
-  @Test
-  void whoPassesOnToAnotherLeaderIsAskedFirstAndWhoIsSilentLast() {
+  private void threeManagers() {
     List<WeightedPeer> managers = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       Peer peer = Peer.newBuilder().setNodeId("m" + i).setAddr("m" + i + ":2377").build();
       managers.add(WeightedPeer.newBuilder().setPeer(peer).setWeight(10).build());
     }
     manager.send(SessionMessage.newBuilder().addAllManagers(managers).build());
+  }
+
+  @Test
+  void itFindsTheNextLeaderInTimeWhoeverFellSilentAndHoweverOften() {
+    threeManagers();
+    loop.passMillis(100);
+    for (int i = 0; i < 90; i++) {
+      int before = manager.registrations.size();
+      manager.frozen = "m" + (1 + i % 3) + ":2377";
+      if (!manager.addresses.getLast().equals(manager.frozen)) {
+        manager.reset(); // as a follower does that has lost its leader
+      }
+      loop.passMillis(4700); // so long the next leader waits
+      assertEquals(before + 1, manager.registrations.size(), "after loss " + i);
+    }
+  }
+
+  @Test
+  void whoPassesOnToAnotherLeaderIsAskedFirstAndWhoIsSilentLast() {
+    threeManagers();
     for (int i = 0; i < 20; i++) {
       loop.passMillis(10_000);
       manager.reset();

@@ -17,8 +17,11 @@ import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -96,6 +99,7 @@ public final class Agent {
   private final Work work;
   private final AgentListener listener;
   private final SessionPauses pauses = new SessionPauses();
+  private final Map<String, Long> silentSince = new HashMap<>();
   private final Repeats repeats = new Repeats();
   private final Session.Listener sessionListener = new SessionEvents();
 
@@ -103,6 +107,7 @@ public final class Agent {
   private String address = "";
   private Optional<String> back = Optional.empty();
   private String lastSessionId = "";
+  private long triedAt;
   private long registeredAt;
   private Node lastNode = Node.getDefaultInstance();
   private ByteString lastRoot = ByteString.EMPTY;
@@ -255,7 +260,9 @@ public final class Agent {
   private void register(NodeDescription description) {
     attempt++;
     timer.cancel();
-    Optional<String> chosen = back.or(() -> managers.choose(random));
+    triedAt = clock.nanoTime();
+    silentSince.values().removeIf(since -> triedAt - since > Timing.SILENT_AVOIDED.toNanos());
+    Optional<String> chosen = back.or(() -> managers.choose(random, silentSince.keySet()));
     back = Optional.empty();
     if (chosen.isEmpty()) {
       retry("no manager is known");
@@ -273,7 +280,10 @@ public final class Agent {
     }
     Session next = new Session(loop, clock, link, description, sessionListener);
     session = next;
-    next.register(lastSessionId);
+    boolean hurried =
+        !lastSessionId.isEmpty() && silentSince.isEmpty() && managers.hasOtherThan(Set.of(address));
+    next.register(
+        lastSessionId, hurried ? Timing.FIRST_MESSAGE_AMONG_OTHERS : Timing.FIRST_MESSAGE);
   }
 
   private void retry(String cause) {
@@ -383,6 +393,7 @@ public final class Agent {
       lastSessionId = current.id();
       registeredAt = clock.nanoTime();
       managers.observe(address, true);
+      silentSince.clear();
       LOG.info("registered with the manager at {}", address);
       repeats.over();
       work.opened(current.link(), current.id(), current::fail);
@@ -438,8 +449,15 @@ public final class Agent {
       }
       boolean proven =
           !current.id().isEmpty() && clock.nanoTime() - registeredAt >= Timing.PROVEN.toNanos();
-      boolean silent = cause.equals(HeartbeatSender.NO_ANSWER);
-      if (proven) {
+      boolean silent =
+          current.id().isEmpty()
+              ? clock.nanoTime() - triedAt >= Timing.SILENT_TRY.toNanos()
+              : cause.equals(HeartbeatSender.NO_ANSWER);
+      if (silent) {
+        silentSince.put(address, clock.nanoTime());
+      }
+      // Its silence was pause enough.
+      if (proven || (silent && managers.hasOtherThan(silentSince.keySet()))) {
         pauses.reset();
       }
       if (proven && !silent) {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -56,15 +57,23 @@ public final class Managers {
     }
   }
 
-  /** The address of one of them, the heavier the likelier; nothing if none is known. */
-  public Optional<String> choose(RandomGenerator random) {
+  /**
+   * The address of one of them, the heavier the likelier; nothing if none is known.
+   *
+   * @param avoided addresses that are chosen only if there are no others
+   */
+  public Optional<String> choose(RandomGenerator random, Set<String> avoided) {
+    Map<Peer, Double> among = new LinkedHashMap<>(weights);
+    if (hasOtherThan(avoided)) {
+      among.keySet().removeIf(peer -> avoided.contains(peer.getAddr()));
+    }
     double total = 0;
-    for (double weight : weights.values()) {
+    for (double weight : among.values()) {
       total += Math.max(weight, 0) + BIAS;
     }
     double point = random.nextDouble() * total;
     String last = "";
-    for (Map.Entry<Peer, Double> entry : weights.entrySet()) {
+    for (Map.Entry<Peer, Double> entry : among.entrySet()) {
       last = entry.getKey().getAddr();
       point -= Math.max(entry.getValue(), 0) + BIAS;
       if (point < 0) {
@@ -72,6 +81,10 @@ public final class Managers {
       }
     }
     return last.isEmpty() ? Optional.empty() : Optional.of(last);
+  }
+
+  boolean hasOtherThan(Set<String> addresses) {
+    return !addresses.containsAll(addresses());
   }
 
   /** Remembers how a conversation with the manager at {@code address} went. */

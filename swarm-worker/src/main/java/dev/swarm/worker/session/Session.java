@@ -14,6 +14,7 @@ import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SessionRequest;
 import docker.swarmkit.v1.SubscriptionMessage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,11 +98,12 @@ final class Session {
 
   /**
    * @param previousId of the session before, which the manager may take up again; or empty
+   * @param patience with a manager that says nothing
    */
-  void register(String previousId) {
+  void register(String previousId, Duration patience) {
     open.add(
         loop.schedule(
-            Timing.FIRST_MESSAGE,
+            patience,
             () -> {
               if (id.isEmpty()) {
                 fail("the manager did not answer the registration");

@@ -6,6 +6,11 @@ import java.time.Duration;
 /** The durations of the agent's side of a session. */
 final class Timing {
   static final Duration FIRST_MESSAGE = Duration.ofSeconds(5);
+  // Who has lost a session may meet the lost leader first, and the next one waits some 5 s in all.
+  static final Duration FIRST_MESSAGE_AMONG_OTHERS = Duration.ofMillis(2500);
+  // A try that failed after so long met silence, not a refusal; others are asked for a while.
+  static final Duration SILENT_TRY = Duration.ofMillis(1500);
+  static final Duration SILENT_AVOIDED = Duration.ofSeconds(8);
   static final Duration DESCRIBE = Duration.ofSeconds(15);
   static final Duration DESCRIPTION_CHECK = Duration.ofSeconds(20);
   // A timer that rings this much later than meant tells of a pause of this node's own.

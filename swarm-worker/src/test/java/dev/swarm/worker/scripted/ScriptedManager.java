@@ -50,6 +50,9 @@ public final class ScriptedManager {
   public boolean refusing;
   public boolean mute;
 
+  /** The address of a manager that stands still, while the others answer. */
+  public String frozen = "";
+
   /** How often the node said that it will be back soon. */
   public int breaks;
 
@@ -67,7 +70,7 @@ public final class ScriptedManager {
 
   public AgentLink connect(String address) {
     addresses.add(address);
-    return new Link();
+    return new Link(address);
   }
 
   /** Assigns or updates, and tells the agent. */
@@ -136,6 +139,11 @@ public final class ScriptedManager {
     private @Nullable StreamReceiver<SubscriptionMessage> subscriptions;
     private String id = "";
     private boolean closed;
+    private final String address;
+
+    private Link(String address) {
+      this.address = address;
+    }
 
     private <T> void deliver(StreamReceiver<T> receiver, T message) {
       var _ =
@@ -154,7 +162,7 @@ public final class ScriptedManager {
         receiver.closed("UNAVAILABLE: connection refused");
         return () -> {};
       }
-      if (standingSilent || mute) {
+      if (standingSilent || mute || address.equals(frozen)) {
         return () -> {};
       }
       registrations.add(request);
@@ -167,12 +175,12 @@ public final class ScriptedManager {
 
     @Override
     public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
-      return beat(request, beats, standingSilent);
+      return beat(request, beats, standingSilent || address.equals(frozen));
     }
 
     @Override
     public CompletionStage<HeartbeatResponse> heartbeatOnFreshConnection(HeartbeatRequest request) {
-      return beat(request, hedges, freshSilent);
+      return beat(request, hedges, freshSilent || address.equals(frozen));
     }
 
     private CompletionStage<HeartbeatResponse> beat(

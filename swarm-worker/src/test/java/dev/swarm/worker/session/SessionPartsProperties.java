@@ -7,6 +7,7 @@ import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -55,7 +56,7 @@ final class SessionPartsProperties {
     managers.observe("a:1", false);
     int a = 0;
     for (int i = 0; i < 1000; i++) {
-      a += managers.choose(random).orElse("").equals("a:1") ? 1 : 0;
+      a += managers.choose(random, Set.of()).orElse("").equals("a:1") ? 1 : 0;
     }
     assertTrue(a < 100, () -> "chosen too often");
   }
@@ -73,6 +74,6 @@ final class SessionPartsProperties {
                 .setWeight(10)
                 .build()));
     assertEquals(List.of("b:1"), managers.addresses());
-    assertTrue(new Managers(List.of()).choose(new SplittableRandom(1)).isEmpty());
+    assertTrue(new Managers(List.of()).choose(new SplittableRandom(1), Set.of()).isEmpty());
   }
 }
