@@ -130,7 +130,9 @@ public final class ManagerJoin {
         LOG.warn(
             "this manager has not joined the others' log yet, trying again: {}", e.getMessage());
       }
-      sleep(pause);
+      if (!log.peers().contains(self)) {
+        sleep(pause);
+      }
       pause = PAUSES.after(pause);
     }
   }
