@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 record Churn(Host manager, List<Host> workers, Function<List<String>, Output> control) {
   private static final int KILLS = 20;
 
+  /** After each, before the next: a call that fails does not say whose it was. */
+  private static final Duration WATCHED = Duration.ofSeconds(2);
+
   /** Each fails so seldom that it is replaced at once. */
   private static final int PROBES = 10;
 
@@ -138,6 +141,7 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
           LIMIT,
           () -> workers.stream().mapToInt(each -> probes(each).size()).sum() == PROBES);
       look(seen);
+      Until.pause(WATCHED);
     }
     return killed;
   }
@@ -189,10 +193,10 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
         .orElseThrow(() -> new AssertionError("never " + what + " " + word));
   }
 
-  /** The same for the last within five seconds, or {@code start} where there was none. */
+  /** The same for the last within {@link #WATCHED}, or {@code start} where there was none. */
   private static long last(List<String> lines, String what, String word, long start) {
     return times(lines, what, word, start)
-        .filter(time -> time < start + 5_000_000)
+        .filter(time -> time < start + WATCHED.toNanos() / 1_000)
         .max(Long::compare)
         .orElse(start);
   }

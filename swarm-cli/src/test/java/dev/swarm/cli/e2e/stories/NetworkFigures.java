@@ -169,9 +169,16 @@ final class NetworkFigures {
     Churn.Seen theirs =
         new Churn(first, others, words -> first.docker(words.toArray(String[]::new))).run(false);
     stock.forEach(Host::powerOff);
-    Duration reference = Duration.ofDays(1);
-    figures("stock: a task runs, its name is known", theirs.named(), reference, reference);
-    figures("stock: a killed task's name is told last", theirs.stillNamed(), reference, reference);
+
+    reference("a task runs, its name is known", theirs.named());
+    reference("a killed task's name is told last", theirs.stillNamed());
+  }
+
+  private void reference(String what, List<Duration> times) {
+    lab.journal()
+        .step(
+            "stock: %s: median %d ms, p99 %d ms"
+                .formatted(what, at(times, 50).toMillis(), at(times, 99).toMillis()));
   }
 
   /** Both ways to a service, and both orders of an update. */
@@ -234,7 +241,7 @@ final class NetworkFigures {
     both.forEach(node -> rules(node, "save"));
     List<Duration> with = new ArrayList<>();
     List<Duration> without = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 11; i++) {
       with.add(time(() -> from.send(to, 81, BYTES)));
       both.forEach(node -> rules(node, "drop"));
       without.add(time(() -> from.send(to, 81, BYTES)));
@@ -334,7 +341,7 @@ final class NetworkFigures {
   void startsOfContainers() {
     List<Duration> ours = new ArrayList<>();
     List<Duration> bridged = new ArrayList<>();
-    for (int i = 0; i < 12; i++) {
+    for (int i = 0; i < 30; i++) {
       ours.add(start(NETWORKS));
       bridged.add(start(BRIDGES));
     }
