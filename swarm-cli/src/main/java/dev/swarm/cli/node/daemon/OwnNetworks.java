@@ -89,7 +89,7 @@ final class OwnNetworks implements AutoCloseable {
             new SystemDataPlane.Watcher() {
               @Override
               public void coming(NetworkView view) {
-                resolver.release(view);
+                resolver.expect(view);
               }
 
               @Override

@@ -264,7 +264,8 @@ public final class DockerEngine implements Engine {
         container.isRunning()
             ? Exit.of(containers.end(task, container), UNHEALTHY)
             : container.exit(task);
-    networks.sweep();
+    // Clients are sent to it until its end is told. What fails here is swept when it is removed.
+    var _ = CompletableFuture.runAsync(networks::sweep, executor);
     return exit;
   }
 

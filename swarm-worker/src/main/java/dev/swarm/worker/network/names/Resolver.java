@@ -64,6 +64,10 @@ public final class Resolver implements AutoCloseable {
   private final PathCheck paths;
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
+
+  /** The latest view, while the kernel does not have it. */
+  private Optional<NetworkView> ahead = Optional.empty();
+
   private boolean closed;
 
   /**
@@ -133,7 +137,9 @@ public final class Resolver implements AutoCloseable {
    */
   public synchronized void update(NetworkView view, NodeFacts facts) {
     Names before = names;
-    names = (before.isOf(facts.node()) ? before : Names.none(facts.node())).after(view);
+    names =
+        (before.isOf(facts.node()) ? before : Names.none(facts.node())).after(ahead.orElse(view));
+    ahead = ahead.filter(later -> later != view);
     Map<String, Wanted> next = new HashMap<>();
     view.networks()
         .forEach(
@@ -159,13 +165,21 @@ public final class Resolver implements AutoCloseable {
 
   /**
    * Lets go of networks that are not in {@code next}. To be called before the kernel gets that
-   * view: a namespace lives on, and its VXLAN with it, as long as a socket in it is open.
+   * view: a namespace lives on, and its VXLAN with it, as long as a socket in it is open. Its names
+   * do not wait for the kernel either: a task's way is laid long before it serves, and one that
+   * died is to be named no more.
    */
-  public synchronized void release(NetworkView next) {
+  public synchronized void expect(NetworkView next) {
     Map<String, Wanted> kept = new HashMap<>(wanted);
     kept.keySet().retainAll(next.networks().keySet());
     wanted = Map.copyOf(kept);
     shutAllBut(kept.keySet());
+    ahead = Optional.of(next);
+    loop.execute(this::nameAhead);
+  }
+
+  private synchronized void nameAhead() {
+    ahead.ifPresent(view -> names = names.after(view));
   }
 
   private void shutAllBut(Set<String> networks) {
