@@ -548,13 +548,20 @@ final class Membership implements AutoCloseable {
     if (state.managers().isEmpty()) {
       return Optional.empty();
     }
-    String address = isManager() ? state.advertise() : state.managers().getFirst().addr();
-    ManagedChannel channel = channels.open(HostPort.manager(address), identity);
-    try {
-      return call.apply(channel);
-    } finally {
-      channel.shutdownNow();
-    }
+    List<String> addresses =
+        isManager()
+            ? List.of(state.advertise())
+            : state.managers().stream().map(known -> known.addr()).toList();
+    return AnyManager.ask(
+        addresses,
+        address -> {
+          ManagedChannel channel = channels.open(HostPort.manager(address), identity);
+          try {
+            return call.apply(channel);
+          } finally {
+            channel.shutdownNow();
+          }
+        });
   }
 
   /** What this manager's disk is sealed with now. */
