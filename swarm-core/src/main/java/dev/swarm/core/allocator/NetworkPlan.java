@@ -112,7 +112,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       for (IPAMConfig config : spec.getIpam().getConfigsList()) {
         Optional<Subnet> subnet = Subnet.parse(config.getSubnet());
         if (subnet.isEmpty() || subnetsTaken.stream().anyMatch(subnet.get()::overlaps)) {
-          return refuse("invalid pool request: Pool overlaps with other one on this address space");
+          return refuse(
+              "invalid pool request: Pool overlaps with other one on this address space: another"
+                  + " network has a part of "
+                  + config.getSubnet());
         }
         configs.add(withGateway(subnet.get(), config));
       }

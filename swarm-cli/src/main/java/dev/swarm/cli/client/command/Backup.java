@@ -49,6 +49,9 @@ final class Backup {
       if (!operands.getFirst().equals(INSPECT)) {
         throw UsageError.conflict("'swarm backup' takes one file");
       }
+      if (flags.has("key-file")) {
+        throw UsageError.conflict("'swarm backup inspect' needs no key, and checks none");
+      }
       return inspect(context, Path.of(operands.getLast()));
     }
     if (operands.isEmpty() != flags.has("to")) {

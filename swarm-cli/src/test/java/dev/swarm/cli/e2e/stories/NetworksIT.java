@@ -260,6 +260,8 @@ final class NetworksIT {
               () -> daemon.docker("restart", "-t", "0", "proxy").ok(),
               () -> {
                 daemon.stop();
+                Until.holds(
+                    "it asks its engine again", LIMIT, () -> get.apply("neighbour").succeeded());
                 daemon.start();
               });
       for (Runnable change : changes) {

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.flag.Words;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.OnDisconnect;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,9 +54,14 @@ public final class UpdateSpec {
   }
 
   private void apply() throws IOException {
+    JsonNode onDisconnect = spec.path("Labels").path(OnDisconnect.LABEL);
     Tree.editMap(
         spec, "Labels", flags.all("label-rm"), Words.map(flags.values("label-add", Syntax::label)));
     Policies.onDisconnect(flags, spec);
+    if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
+      // A task keeps the labels that it was made with.
+      replaceTasks();
+    }
     if (ProcessRuntime.is(template)) {
       ProcessRuntime.check(flags);
       process(Tree.child(template, "ProcessSpec"));
@@ -76,7 +82,7 @@ public final class UpdateSpec {
       Tree.setMap(driver, "Options", Words.map(flags.all("log-opt")));
     }
     if (flags.on("force")) {
-      template.put("ForceUpdate", template.path("ForceUpdate").asLong() + 1);
+      replaceTasks();
     }
   }
 
@@ -377,5 +383,9 @@ public final class UpdateSpec {
     if (flags.has(flag)) {
       node.put(field, flags.on(flag));
     }
+  }
+
+  private void replaceTasks() {
+    template.put("ForceUpdate", template.path("ForceUpdate").asLong() + 1);
   }
 }

@@ -321,6 +321,8 @@ class ServiceFlagsTest {
             "/Labels",
             "{'a':'1'}",
             "{'a':'1','dev.swarm.on-disconnect':'stop=30s'}"),
+        c("--on-disconnect stop=30s", "/TaskTemplate/ForceUpdate", "4", "3"),
+        c("--on-disconnect run", "/TaskTemplate/ForceUpdate", "3", "3"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
             "--limit-cpu 1 --limit-memory 1k",
