@@ -47,7 +47,7 @@ public final class Batches {
           KernelCommand.DeleteBridgeRow _,
           KernelCommand.PutTunnelRow _,
           KernelCommand.DeleteTunnelRow _,
-          KernelCommand.ForgetDatagrams _ ->
+          KernelCommand.ForgetFlows _ ->
           true;
       case KernelCommand.AddNamespace _,
           KernelCommand.DeleteNamespace _,
@@ -90,7 +90,7 @@ public final class Batches {
           KernelCommand.AddRule _,
           KernelCommand.DeleteRule _ ->
           new Place(Tool.IP, command.namespace());
-      case KernelCommand.ForgetDatagrams forget -> new Place(Tool.CONNTRACK, forget.namespace());
+      case KernelCommand.ForgetFlows forget -> new Place(Tool.CONNTRACK, forget.namespace());
       case KernelCommand.Nft nft -> new Place(Tool.NFT, nft.namespace());
     };
   }

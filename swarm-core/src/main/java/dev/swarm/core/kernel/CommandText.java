@@ -14,6 +14,10 @@ final class CommandText {
     switch (command) {
       case KernelCommand.AddLink add -> addLink(add, lines);
       case KernelCommand.Nft nft -> lines.add(nft(nft));
+      case KernelCommand.ForgetFlows forget -> {
+        lines.add("-D -p udp --dst-nat --reply-src " + forget.backend());
+        lines.add("-D -p tcp --state SYN_SENT --dst-nat --reply-src " + forget.backend());
+      }
       case KernelCommand other -> lines.add(line(other));
     }
   }
@@ -73,9 +77,7 @@ final class CommandText {
           "fdb replace " + put.mac() + " dev vxlan0 dst " + put.node() + " self static";
       case KernelCommand.DeleteTunnelRow delete ->
           "fdb delete " + delete.mac() + " dev vxlan0 dst " + delete.node() + " self";
-      case KernelCommand.ForgetDatagrams forget ->
-          "-D -p udp --dst-nat --reply-src " + forget.backend();
-      case KernelCommand.AddLink _, KernelCommand.Nft _ ->
+      case KernelCommand.ForgetFlows _, KernelCommand.AddLink _, KernelCommand.Nft _ ->
           throw new IllegalStateException("written elsewhere");
     };
   }

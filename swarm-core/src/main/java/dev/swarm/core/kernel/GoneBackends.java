@@ -12,7 +12,8 @@ import java.util.TreeSet;
 /**
  * Finds backends that no longer exist, whose flows must be forgotten. A socket that sends datagrams
  * to a virtual address keeps the backend that it was given, and gets another one only when that is
- * forgotten.
+ * forgotten. So does a connection that was never answered, and for two minutes every later one from
+ * the same port.
  */
 public final class GoneBackends {
   private GoneBackends() {}
@@ -28,7 +29,7 @@ public final class GoneBackends {
               NetworkState old = before.networks().get(id);
               if (old != null && old.endpoints() != state.endpoints()) {
                 for (Ipv4 address : gone(old, state)) {
-                  commands.add(new KernelCommand.ForgetDatagrams(facts.namespaceOf(id), address));
+                  commands.add(new KernelCommand.ForgetFlows(facts.namespaceOf(id), address));
                 }
               }
             });

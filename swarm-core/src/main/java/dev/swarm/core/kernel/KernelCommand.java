@@ -57,8 +57,11 @@ public sealed interface KernelCommand {
 
   record DeleteTunnelRow(String namespace, MacAddress mac, Ipv4 node) implements KernelCommand {}
 
-  /** Forgets where datagrams went that were sent to a virtual address or port and met this one. */
-  record ForgetDatagrams(String namespace, Ipv4 backend) implements KernelCommand {}
+  /**
+   * Forgets what was sent to a virtual address or port and met this backend: datagrams, and
+   * connections that it never answered.
+   */
+  record ForgetFlows(String namespace, Ipv4 backend) implements KernelCommand {}
 
   /** A step of nftables; those that follow each other take effect at once or not at all. */
   sealed interface Nft extends KernelCommand {

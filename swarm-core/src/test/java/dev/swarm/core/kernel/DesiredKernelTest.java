@@ -235,10 +235,10 @@ class DesiredKernelTest {
     NetworkView before = view(network(1, LOCAL, REMOTE));
 
     assertEquals(
-        List.of(new KernelCommand.ForgetDatagrams("swarm-nodea-network1", REMOTE.address())),
+        List.of(new KernelCommand.ForgetFlows("swarm-nodea-network1", REMOTE.address())),
         GoneBackends.between(before, view(network(1, LOCAL)), facts()));
     assertEquals(
-        List.of(new KernelCommand.ForgetDatagrams("swarm-nodea-network1", LOCAL.address())),
+        List.of(new KernelCommand.ForgetFlows("swarm-nodea-network1", LOCAL.address())),
         GoneBackends.between(before, view(network(1, ill, REMOTE)), facts()));
     assertEquals(
         List.of(), GoneBackends.between(before, view(network(1, draining, REMOTE)), facts()));

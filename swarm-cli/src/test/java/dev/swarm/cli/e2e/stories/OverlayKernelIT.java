@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -338,6 +339,33 @@ final class OverlayKernelIT {
     } finally {
       sender.descendants().forEach(ProcessHandle::destroyForcibly);
       sender.destroyForcibly();
+    }
+  }
+
+  @Test
+  void aCallThatADeadBackendNeverAnsweredGoesToAnother() {
+    OverlayNode alpha = node("alpha");
+    String inside = "--net=/run/netns/" + alpha.namespaceOf(BACK);
+    alpha.apply(view(everybody(), Map.of("two", 6)));
+    node("beta").host().cut();
+    try {
+      var call =
+          CompletableFuture.supplyAsync(
+              () -> Calls.from(alpha, "one").tcp(VIRTUAL, 80), Thread::startVirtualThread);
+      Until.holds(
+          "it waits",
+          LIMIT,
+          () ->
+              alpha
+                  .host()
+                  .run("nsenter", inside, "conntrack", "-L", "-d", VIRTUAL)
+                  .ok()
+                  .contains("SYN_SENT"));
+      alpha.apply(view(everybody(), Map.of("one", 5)));
+      assertEquals("one", call.join().line().split(" ", -1)[0]);
+    } finally {
+      node("beta").host().heal();
+      alpha.apply(view(everybody(), Map.of("one", 5, "two", 6)));
     }
   }
 

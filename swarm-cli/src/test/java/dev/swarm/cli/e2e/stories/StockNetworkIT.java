@@ -1,6 +1,9 @@
 package dev.swarm.cli.e2e.stories;
 
 import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.stories.SharedNetwork.container;
+import static dev.swarm.cli.e2e.stories.SharedNetwork.found;
+import static dev.swarm.cli.e2e.stories.SharedNetwork.inside;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,28 +147,7 @@ final class StockNetworkIT {
     }
   }
 
-  private static String container(Host host, String format) {
-    return host.docker(
-            "ps", "--format", format, "--filter", "label=com.docker.swarm.service.name=web")
-        .line();
-  }
-
-  private static Output inside(Host host, String script) {
-    return host.docker("exec", container(host, "{{.ID}}"), "sh", "-c", script);
-  }
-
   private static Output get(Host from, String name) {
     return inside(from, "wget -q -O - http://" + name);
-  }
-
-  /** How many addresses a name has. */
-  private static long found(Host from, String name) {
-    return inside(from, "busybox nslookup " + name + " | grep -c 'Address.* 10\\.0\\.'")
-        .out()
-        .strip()
-        .lines()
-        .mapToLong(Long::parseLong)
-        .findFirst()
-        .orElse(0);
   }
 }
