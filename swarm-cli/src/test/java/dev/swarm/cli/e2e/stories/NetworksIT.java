@@ -298,6 +298,7 @@ final class NetworksIT {
             "mode=host,published=7002,target=80",
             "shop_store")
         .ok();
+    awaitStoreUpdated();
     String said = "store " + clients.address();
     Until.holds(
         "each node with a task answers, and only those",
@@ -316,7 +317,8 @@ final class NetworksIT {
     String ports =
         one.daemon().docker("ps", "--filter", "name=shop_store", "--format", "{{.Ports}}").line();
     assertTrue(ports.contains(":7002->80/tcp"), ports);
-    unpublish();
+    publish("--publish-rm", "mode=host,published=7002,target=80");
+    awaitStoreUpdated();
   }
 
   @Test
@@ -559,7 +561,8 @@ final class NetworksIT {
         "this one does, too, once it is free",
         LIMIT,
         () -> clients.page(worker, 9090).startsWith("store "));
-    unpublish();
+    publish("--publish-rm", "80");
+    awaitStoreUpdated();
   }
 
   private boolean isOpen(Host node, int port) {
@@ -568,9 +571,8 @@ final class NetworksIT {
         .succeeded();
   }
 
-  /** Waits for the last task: the next story is not to meet this update. */
-  private void unpublish() {
-    publish("--publish-rm", "80");
+  /** Waits for the last task: what follows is not to meet this update. */
+  private void awaitStoreUpdated() {
     String format = "{{.UpdateStatus.State}}";
     Until.holds(
         "the update is completed",
