@@ -44,7 +44,7 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
    * @param named from its start until its name led to it
    * @param called from its start until the service's virtual address led to it
    * @param stillNamed from its end until its name was told last
-   * @param stillCalled from its end until a call was sent to it last
+   * @param stillCalled from its end until a call failed last
    */
   record Seen(
       List<Duration> named,

@@ -149,7 +149,7 @@ final class NetworkFigures {
     figures("a task runs, its name is known on another node", ours.named(), soon, second);
     figures("a task runs, its virtual address leads to it", ours.called(), soon, second);
     figures("a task is killed, its name is told last", ours.stillNamed(), atOnce, half);
-    figures("a task is killed, a call is sent to it last", ours.stillCalled(), atOnce, half);
+    figures("a task is killed, a call fails last", ours.stillCalled(), atOnce, half);
   }
 
   /** Of stock engines alone; their virtual addresses need IPVS, which not every kernel has. */
