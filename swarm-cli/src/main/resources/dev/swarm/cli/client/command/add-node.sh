@@ -9,6 +9,7 @@ touched=
 joined=
 daemon=
 plugins=
+namespaces=
 
 say() { printf '%s' "$*" | tr '\n' ' ' >&3 && echo >&3; }
 fail() {
@@ -38,6 +39,10 @@ undo() {
   rm -f /usr/bin/swarm /var/log/swarm.log /var/run/swarm.sock
   rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints
   [ -n "$plugins" ] || rmdir /run/docker/plugins
+  if [ -z "$namespaces" ] && [ -z "$(ls -A /run/netns)" ]; then
+    umount /run/netns # 'ip netns add' has mounted it on itself
+    rmdir /run/netns
+  fi
   say "undone it is as it was"
   exit 1
 }
@@ -91,6 +96,7 @@ trap 'exit 1' HUP INT TERM
 trap '' PIPE
 touched=yes
 [ ! -d /run/docker/plugins ] || plugins=yes
+[ ! -d /run/netns ] || namespaces=yes
 mkdir /opt/swarm || fail "/opt/swarm cannot be made"
 receive | tar -xzf - -C /opt/swarm || fail "the program could not be unpacked in /opt"
 ln -s /opt/swarm/bin/swarm /usr/bin/swarm

@@ -1,14 +1,16 @@
 package dev.swarm.cli.e2e.lab;
 
-import static java.util.stream.Collectors.joining;
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.toSet;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A host with an ssh server, whose users see a disk of their own: the machine's, with what they
@@ -33,13 +35,16 @@ public final class SshHost {
       mount --bind "$2" ".$2"
       ln -s "$2/docker.sock" run/docker.sock
       rm -rf usr/bin/swarm opt/swarm var/lib/swarm
+      touch opt usr/bin var/lib var/log etc # into the upper layer: they are not new when written to
       exec chroot . /usr/sbin/sshd -D -e -f "$2/sshd_config"
       """;
 
   private final Host host;
+  private final Set<String> atFirst;
 
   private SshHost(Host host) {
     this.host = host;
+    atFirst = files();
   }
 
   /** Starts the server on a host that runs an engine. */
@@ -95,14 +100,31 @@ public final class SshHost {
     client.run("mount", "--bind", settings.toString(), "/etc/ssh/ssh_config").ok();
   }
 
-  /** Every file there where a program could have left one. */
-  public String files() {
-    List<String> words = new ArrayList<>(List.of("find"));
-    for (String place : List.of("opt", "usr/bin", "var/lib", "var/log", "etc", "run")) {
-      words.add(system(host).resolve("root").resolve(place).toString());
-    }
-    words.addAll(List.of("-xdev", "-not", "-path", "*/sshd*"));
-    return host.run(words.toArray(String[]::new)).ok().lines().sorted().collect(joining("\n"));
+  /** The files that came ({@code +/path}) and went ({@code -/path}) since the server's start. */
+  public List<String> changes() {
+    Set<String> now = files();
+    return Stream.concat(
+            now.stream().filter(not(atFirst::contains)).map(file -> "+" + file),
+            atFirst.stream().filter(not(now::contains)).map(file -> "-" + file))
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Those where a program could have left one. Not what shows through from this machine, where
+   * others are at work.
+   */
+  private Set<String> files() {
+    String list =
+        """
+        cd "$0/upper" && find opt usr var etc -printf '/%p\\n' &&
+        cd "$0/root" && find run -xdev -printf '/%p\\n'
+        """;
+    return host.run("sh", "-c", list, system(host).toString())
+        .ok()
+        .lines()
+        .filter(file -> !file.contains("/sshd"))
+        .collect(toSet());
   }
 
   private static Path system(Host host) {

@@ -24,7 +24,9 @@ public final class Until {
         return waited;
       }
       if (waited.compareTo(limit) > 0) {
-        throw new AssertionError("waited " + limit.toSeconds() + " s for: " + what, why);
+        throw new AssertionError(
+            "waited %d s for: %s (%.500s)".formatted(limit.toSeconds(), what, why.getMessage()),
+            why);
       }
       pause(LOOK_EVERY);
     }

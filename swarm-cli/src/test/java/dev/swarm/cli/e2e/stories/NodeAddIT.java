@@ -13,8 +13,6 @@ import dev.swarm.cli.e2e.lab.SshHost;
 import dev.swarm.cli.e2e.lab.Swarms;
 import dev.swarm.cli.e2e.lab.Until;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A machine with nothing but a Docker Engine and an ssh server becomes a node by one command. */
 @NeedsHosts
 final class NodeAddIT {
-  private static final Duration LIMIT = Duration.ofMinutes(6);
+  private static final Duration LIMIT = Duration.ofMinutes(4);
 
   /** The command as a user of {@code manager} types it. */
   private static List<String> add(Host manager, SshHost there, String... flags) {
@@ -41,6 +39,22 @@ final class NodeAddIT {
     return output;
   }
 
+  /** A command that has handed the token over and hears no more, however fast the machine is. */
+  private static Process heldAfterItsJoin(Host manager, Host bare, SshHost there) {
+    // The check only connects, and passes; a join has something to say.
+    String silence = "iptables -I OUTPUT -p tcp --dport 2377 --tcp-flags PSH PSH -j DROP";
+    bare.run(silence.split(" ", -1)).ok();
+    Process command = manager.start(add(manager, there), Map.of(), manager.log("killed"));
+    Until.holds("it joins", LIMIT, () -> runs(bare, "join --token"));
+    manager.run("pkill", "-STOP", "-x", "ssh").ok();
+    bare.run("iptables", "-D", "OUTPUT", "1").ok();
+    return command;
+  }
+
+  private static boolean runs(Host host, String commandPattern) {
+    return host.run("pgrep", "-f", commandPattern).succeeded();
+  }
+
   @Test
   void aMachineBecomesAManagerOrStaysAsItWas() throws IOException {
     try (Lab lab = Lab.open("node-add")) {
@@ -50,7 +64,6 @@ final class NodeAddIT {
       bare.engine().start();
       SshHost there = SshHost.start(bare);
       there.knownTo(manager);
-      String before = there.files();
 
       lab.journal().step("a port is taken");
       Process other =
@@ -62,20 +75,17 @@ final class NodeAddIT {
           () -> bare.run("grep", "-q", ":0949 ", "/proc/net/tcp", "/proc/net/tcp6").succeeded());
       run(manager, add(manager, there)).refused("port 2377 (tcp) is taken there");
       other.children().forEach(ProcessHandle::destroyForcibly);
-      assertEquals(before, there.files());
+      assertEquals(List.of(), there.changes());
 
-      lab.journal().step("the command is killed in the middle");
-      Path said = manager.log("killed");
-      Process killed = manager.start(add(manager, there), Map.of(), said);
-      Until.holds("it joins", LIMIT, () -> Files.readString(said).contains("Joining"));
-      killed.children().forEach(ProcessHandle::destroyForcibly);
+      lab.journal().step("the command is killed when the machine has joined");
+      Process killed = heldAfterItsJoin(manager, bare, there);
       Until.holds(
-          "nothing is left",
-          LIMIT, // it leaves the swarm in good order before
-          () -> {
-            assertEquals(before, there.files());
-            return true;
-          });
+          "it has networks",
+          LIMIT,
+          () -> there.changes().stream().anyMatch(file -> file.startsWith("+/run/netns/")));
+      killed.descendants().toList().forEach(ProcessHandle::destroyForcibly);
+      Until.holds("the script has ended", LIMIT, () -> !runs(bare, "^sh -c eval"));
+      assertEquals(List.of(), there.changes());
 
       lab.journal().step("it is added");
       Output added = run(manager, add(manager, there, "--label", "zone=a", "--role", "manager"));
