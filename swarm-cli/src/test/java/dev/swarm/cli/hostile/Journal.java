@@ -3,6 +3,7 @@ package dev.swarm.cli.hostile;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
+import dev.swarm.cli.node.log.ProgramLog;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -17,16 +18,20 @@ final class Journal implements AutoCloseable {
 
   Journal() {
     System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
-    configure("/logback.xml");
+    ProgramLog.install(emptied());
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
   }
 
-  private static void configure(String resource) {
+  private static LoggerContext emptied() {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
+    return context;
+  }
+
+  private static void configure(String resource) {
     JoranConfigurator configurator = new JoranConfigurator();
-    configurator.setContext(context);
+    configurator.setContext(emptied());
     try {
       configurator.doConfigure(Journal.class.getResource(resource));
     } catch (JoranException e) {

@@ -6,6 +6,7 @@ import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonOption.CommandLineOnly;
 import dev.swarm.cli.config.Setting;
 import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.plugin.EnginePlugin;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
@@ -85,7 +86,7 @@ public final class DaemonCommand {
   }
 
   private int start(DaemonOptions options, Reload reload) throws InterruptedException {
-    System.setProperty("swarm.log.level", reload.logLevel());
+    ProgramLog.setLevel(reload.logLevel());
     LibraryLogs.bridge();
     Daemon daemon;
     try {

@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.daemon;
 
-import ch.qos.logback.classic.Level;
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.util.List;
@@ -53,9 +53,7 @@ final class Reload {
     }
     List<DaemonOption> changed = current.changed(next);
     current = current.reloaded(next);
-    if (LoggerFactory.getLogger("dev.swarm") instanceof ch.qos.logback.classic.Logger ours) {
-      ours.setLevel(Level.toLevel(logLevel()));
-    }
+    ProgramLog.setLevel(logLevel());
     LOG.info("reloaded {}", names(changed, true));
     if (!changed.stream().allMatch(DaemonOption::reloadable)) {
       LOG.warn("to take up {}, restart this daemon", names(changed, false));

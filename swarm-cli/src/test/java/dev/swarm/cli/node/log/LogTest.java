@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import dev.swarm.manager.edge.RemoteLog;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -27,13 +25,10 @@ class LogTest {
   private final LoggerContext context = new LoggerContext();
 
   @BeforeEach
-  void configure() throws Exception {
+  void configure() {
     System.setErr(new PrintStream(written, true, StandardCharsets.UTF_8));
     context.setMDCAdapter(new LogbackMDCAdapter());
-    JoranConfigurator configurator = new JoranConfigurator();
-    configurator.setContext(context);
-    URL configuration = LibraryLines.class.getResource("/logback.xml");
-    configurator.doConfigure(configuration);
+    ProgramLog.install(context);
   }
 
   @AfterEach
@@ -108,6 +103,6 @@ class LogTest {
     assertEquals(1, lines().size());
     assertTrue(lines().getFirst().endsWith("X: node a\\n2026 INFO b\\x1b[31m is down"));
     context.getLogger("dev.swarm.manager.X").info("x".repeat(1 << 20));
-    assertTrue(lines().getLast().length() < 2 * PrintableMessage.LENGTH_MAX);
+    assertTrue(lines().getLast().length() < 2 * LineLayout.LENGTH_MAX);
   }
 }
