@@ -35,8 +35,11 @@ final class FollowerFeed extends LogAppenderBase {
   private static final int HEARTBEATS_MAX = 4;
   private static final long PAUSE_MILLIS_MIN = 50;
   private static final long PAUSE_MILLIS_MAX = 500;
-  private static final long SNAPSHOT_PAUSE_MILLIS = 100;
+  private static final long SNAPSHOT_PAUSE_MILLIS = 20;
   private static final long FILLING_MILLIS = 1000;
+
+  /** The news of a commit waits so long for further entries, which would bring it for nothing. */
+  private static final long COMMIT_TOLD_MILLIS = 15;
 
   private final RaftTransport transport;
   private final AtomicLong callIds = new AtomicLong();
@@ -46,6 +49,7 @@ final class FollowerFeed extends LogAppenderBase {
   private boolean snapshotUnderWay;
   private int heartbeatsUnderWay;
   private int failures;
+  private long commitTold = RaftLog.INVALID_LOG_INDEX;
   private Timestamp pausedSince = Timestamp.currentTime();
   private long pauseMillis;
 
@@ -64,7 +68,7 @@ final class FollowerFeed extends LogAppenderBase {
       for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) {
         reply.run();
       }
-      if (getHeartbeatWaitTimeMs() <= 0 && heartbeatsUnderWay < HEARTBEATS_MAX) {
+      if (heartbeatDueMillis() <= 0 && heartbeatsUnderWay < HEARTBEATS_MAX) {
         sendHeartbeat();
       }
       if (!entriesUnderWay && !snapshotUnderWay && pauseLeftMillis() == 0) {
@@ -79,15 +83,28 @@ final class FollowerFeed extends LogAppenderBase {
 
   /** How long nothing is due unless a signal comes. */
   private long waitMillis() {
-    long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? getHeartbeatWaitTimeMs() : 100;
+    long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
     long pause = pauseLeftMillis();
     boolean wantsEntries = hasAppendEntries() && !entriesUnderWay && !snapshotUnderWay;
     return Math.max(1, wantsEntries && pause > 0 ? Math.min(pause, heartbeat) : heartbeat);
   }
 
+  /** Sooner than usual where the follower has all entries, and waits to hear that they count. */
+  private long heartbeatDueMillis() {
+    long usual = getHeartbeatWaitTimeMs();
+    if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= commitTold) {
+      return usual;
+    }
+    return Math.min(
+        usual, COMMIT_TOLD_MILLIS - getFollower().getLastRpcResponseTime().elapsedTimeMs());
+  }
+
   private void sendHeartbeat() throws RaftLogIOException {
     AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), true);
     resetHeartbeatTrigger();
+    if (!hasAppendEntries()) {
+      commitTold = request.getLeaderCommit();
+    }
     heartbeatsUnderWay++;
     getFollower().updateLastRpcSendTime(true);
     Timestamp sent = Timestamp.currentTime();

@@ -59,6 +59,19 @@ class ThreeManagersTest {
     assertEquals("one", follower.log().leadership().leaderId());
   }
 
+  /** The next heartbeat would come long after this. */
+  @Test
+  void aFollowerHearsOfACommitWithoutAnotherEntry() throws IOException {
+    UnaryOperator<RaftOptions> seldom =
+        options -> options.withElectionTimeouts(Duration.ofMinutes(20), Duration.ofMinutes(30));
+    try (Managers others = new Managers(directory.resolve("seldom"), seldom)) {
+      Manager leader = others.found("one");
+      Manager follower = others.join("two");
+      leader.propose("the last");
+      follower.diary().awaitEntry("the last");
+    }
+  }
+
   @Test
   void anotherLeadsWhenTheLeaderIsGone() throws IOException {
     three().getFirst().propose("before");
