@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Finds agents that have been silent for too long. Silence counts only while this manager was awake
@@ -55,6 +57,16 @@ final class Liveness {
       }
     }
     return down;
+  }
+
+  /**
+   * The silences that the next leader may go on counting. Not that of an agent which looks for
+   * another relay: it gets the whole time to register.
+   */
+  static Map<NodeId, Duration> toPassOn(Collection<AgentSession> sessions) {
+    return sessions.stream()
+        .filter(session -> session.isOurAgent && !session.isStranded())
+        .collect(Collectors.toMap(session -> session.node, AgentSession::silence));
   }
 
   /** A manager's own agent is lost with it. */

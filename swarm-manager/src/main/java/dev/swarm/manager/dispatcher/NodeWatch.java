@@ -196,11 +196,7 @@ final class NodeWatch {
       return Map.of();
     }
     Map<NodeId, Duration> silences = awaited.silences();
-    for (AgentSession session : sessions.all()) {
-      if (session.isOurAgent) {
-        silences.put(session.node, session.silence());
-      }
-    }
+    silences.putAll(Liveness.toPassOn(sessions.all()));
     return silences;
   }
 

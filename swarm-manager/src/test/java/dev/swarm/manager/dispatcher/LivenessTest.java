@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -109,6 +110,18 @@ class LivenessTest {
     relayIsHeard = true;
     heard(ours);
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
+  }
+
+  @Example
+  void silenceBehindALostRelayIsNotHeldAgainstItByTheNextLeader() {
+    relayIsHeard = false;
+    for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
+      assertEquals(false, downAfter(ours, LOOK_MILLIS));
+    }
+    assertEquals(Map.of(), Liveness.toPassOn(List.of(ours, stock)));
+
+    heard(ours);
+    assertEquals(Map.of(NODE, Duration.ZERO), Liveness.toPassOn(List.of(ours, stock)));
   }
 
   @Example
