@@ -54,6 +54,9 @@ final class Backup {
       }
       return inspect(context, Path.of(operands.getLast()));
     }
+    if (operands.equals(List.of(INSPECT))) {
+      throw UsageError.conflict("'swarm backup inspect' takes the file of a backup");
+    }
     if (operands.isEmpty() != flags.has("to")) {
       throw UsageError.conflict("'swarm backup' takes either a file or --to with a directory");
     }
@@ -69,6 +72,9 @@ final class Backup {
     Optional<Path> keyFile =
         flags.has("key-file") ? Optional.of(Path.of(flags.text("key-file"))) : Optional.empty();
     Optional<Path> file = operands.stream().findFirst().map(Path::of);
+    if (file.isPresent()) {
+      BackupFiles.requireFree(file.get(), keyFile);
+    }
     Path directory =
         file.map(to -> to.resolveSibling(".")).orElseGet(() -> Path.of(flags.text("to")));
     ObjectNode request = Json.object();

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.core.backup.BackupHead;
+import dev.swarm.core.backup.DamagedBackupException;
 import dev.swarm.core.backup.SummedInput;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.DurableFiles;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,6 +38,29 @@ final class BackupFiles {
     @Override
     public void close() throws IOException {
       Files.deleteIfExists(unfinished);
+    }
+  }
+
+  /** A backup takes the place of an older one or of an empty file, and of nothing else. */
+  static void requireFree(Path file, Optional<Path> keyFile) throws IOException {
+    Path place = file.toAbsolutePath().normalize();
+    if (keyFile.filter(key -> key.toAbsolutePath().normalize().equals(place)).isPresent()) {
+      throw new IOException(file + " cannot hold the backup and its key: name two files");
+    }
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory: name a file in it, or use --to");
+    }
+    if (Files.exists(file) && !(Files.isRegularFile(file) && isEmptyOrBackup(file))) {
+      throw new IOException(file + " is there already and is no backup: name another file");
+    }
+  }
+
+  private static boolean isEmptyOrBackup(Path file) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+      var _ = BackupHead.read(in);
+      return true;
+    } catch (DamagedBackupException e) {
+      return Files.size(file) == 0;
     }
   }
 

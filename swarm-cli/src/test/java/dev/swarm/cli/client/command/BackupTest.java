@@ -25,6 +25,9 @@ class BackupTest {
       value = {
         "backup | either a file or --to",
         "backup a b | takes one file",
+        "backup inspect | takes the file of a backup",
+        "backup --key-file ./k k | name two files",
+        "backup / | is a directory",
         "backup --to d --key-file k a | either a file or --to",
         "backup --to d | needs --key-file",
         "backup --keep 3 a | for --to only",
@@ -59,6 +62,15 @@ class BackupTest {
     try (Stream<Path> files = Files.list(target)) {
       assertEquals(List.of(), files.toList());
     }
+  }
+
+  @Test
+  void whatIsNoBackupIsNotWrittenOver() throws IOException {
+    Path file = Files.writeString(folder.resolve("notes"), "mine");
+    Outcome outcome =
+        new CommandRun(folder, request -> FakeDaemon.ok("{}")).run("backup", file.toString());
+    assertTrue(outcome.err().contains("is there already"), outcome.err());
+    assertEquals("mine", Files.readString(file));
   }
 
   @Test

@@ -93,6 +93,7 @@ final class RestoreIT {
   @Test
   void workersFindTheNewManagerAtTheOldAddressAndTheirTasksRunOn() {
     Path file = directory.resolve("swarm.backup");
+    manager.swarm("backup", file.toString()).ok(); // an older one, whose place is taken
     String made = manager.swarm("backup", file.toString()).ok();
     String key =
         made.lines()
