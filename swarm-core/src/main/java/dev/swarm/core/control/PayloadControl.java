@@ -41,7 +41,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
   private <R> Verdict<R> create(
       T asked, Snapshot draft, Decision.Context context, Function<T, R> reply) {
     String name = asked.name();
-    if (kind.table().apply(draft).stream().anyMatch(one -> one.name().equalsIgnoreCase(name))) {
+    if (kind.names().apply(draft).contains(name)) {
       return Verdict.reject(Refuse.exists("%s %s already exists".formatted(kind.noun(), name)));
     }
     return stored(asked.withId(context.ids().next()), context, reply);

@@ -37,6 +37,8 @@ final class SnapshotEdit {
   private final TaskIndex tasks;
   private final TaskEdit edit;
   private Rotation rotation;
+  private TakenNames secretNames;
+  private TakenNames configNames;
 
   private final List<Changed<Cluster>> changedClusters = new ArrayList<>();
   private final List<Changed<Node>> changedNodes = new ArrayList<>();
@@ -59,6 +61,8 @@ final class SnapshotEdit {
     globals = base.globals().edit();
     invitations = base.invitations().edit();
     rotation = base.rotation();
+    secretNames = base.secretNames();
+    configNames = base.configNames();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
     tasks = new TaskIndex(base, at, services, addresses);
     edit = new TaskEdit(at, this::touch, services, nodes, tasks);
@@ -84,8 +88,14 @@ final class SnapshotEdit {
   Snapshot restore(SnapshotImage image) {
     cluster = image.cluster();
     image.networks().forEach(network -> networks.put(network.id(), network));
-    image.secrets().forEach(secret -> secrets.put(secret.id(), secret));
-    image.configs().forEach(config -> configs.put(config.id(), config));
+    for (Secret secret : image.secrets()) {
+      secrets.put(secret.id(), secret);
+      secretNames = secretNames.after(null, secret);
+    }
+    for (Config config : image.configs()) {
+      configs.put(config.id(), config);
+      configNames = configNames.after(null, config);
+    }
     for (Node stored : image.nodes()) {
       Node node = stored.withIssued(issued(null, stored));
       nodes.put(node.id(), node);
@@ -126,6 +136,8 @@ final class SnapshotEdit {
         networks.build(),
         secrets.build(),
         configs.build(),
+        secretNames,
+        configNames,
         servicesByName.build(),
         tasks.byService(),
         tasks.byNode(),
@@ -165,16 +177,26 @@ final class SnapshotEdit {
         Secret old = secrets.get(put.secret().id());
         Secret made = put.secret().withMeta(touch(old == null ? Meta.NONE : old.meta()));
         secrets.put(made.id(), made);
+        secretNames = secretNames.after(old, made);
         changedSecrets.add(changed(old, made));
       }
-      case Change.RemoveSecret remove -> removed(secrets.remove(remove.id()), changedSecrets);
+      case Change.RemoveSecret remove -> {
+        Secret old = secrets.remove(remove.id());
+        secretNames = secretNames.after(old, null);
+        removed(old, changedSecrets);
+      }
       case Change.PutConfig put -> {
         Config old = configs.get(put.config().id());
         Config made = put.config().withMeta(touch(old == null ? Meta.NONE : old.meta()));
         configs.put(made.id(), made);
+        configNames = configNames.after(old, made);
         changedConfigs.add(changed(old, made));
       }
-      case Change.RemoveConfig remove -> removed(configs.remove(remove.id()), changedConfigs);
+      case Change.RemoveConfig remove -> {
+        Config old = configs.remove(remove.id());
+        configNames = configNames.after(old, null);
+        removed(old, changedConfigs);
+      }
       case Change.CreateTask create -> edit.create(create);
       case Change.AdvanceTask advance -> edit.advance(advance);
       case Change.AssignTask assign -> edit.assign(assign);

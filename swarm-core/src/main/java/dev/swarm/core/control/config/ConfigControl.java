@@ -34,6 +34,7 @@ public final class ConfigControl {
               "config",
               config -> PayloadRules.data("config", config.data().size(), DATA_BYTES_LIMIT),
               Snapshot::configs,
+              Snapshot::configNames,
               Change.PutConfig::new,
               Change.RemoveConfig::new,
               References::usesConfig));

@@ -36,6 +36,7 @@ public final class SecretControl {
               "secret",
               SecretControl::data,
               Snapshot::secrets,
+              Snapshot::secretNames,
               Change.PutSecret::new,
               Change.RemoveSecret::new,
               References::usesSecret));

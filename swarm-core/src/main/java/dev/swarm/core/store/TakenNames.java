@@ -1,0 +1,34 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Payload;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of all secrets, or of all configs, in which case does not count. Immutable.
+ *
+ * @param bearers how many have each name: requests see to it that it is one, the store does not
+ */
+public record TakenNames(Table<String, Integer> bearers) {
+  static final TakenNames NONE = new TakenNames(Table.empty());
+
+  public boolean contains(String name) {
+    return bearers.contains(key(name));
+  }
+
+  /** These after one was made, changed or removed. */
+  TakenNames after(@Nullable Payload<?> old, @Nullable Payload<?> made) {
+    Table.Builder<String, Integer> edit = bearers.edit();
+    if (old != null) {
+      edit.compute(key(old.name()), count -> count == null || count == 1 ? null : count - 1);
+    }
+    if (made != null) {
+      edit.compute(key(made.name()), count -> count == null ? 1 : count + 1);
+    }
+    return new TakenNames(edit.build());
+  }
+
+  private static String key(String name) {
+    return name.toLowerCase(Locale.ROOT);
+  }
+}
