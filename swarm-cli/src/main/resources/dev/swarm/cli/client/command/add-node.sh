@@ -40,7 +40,7 @@ undo() {
   rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints
   [ -n "$plugins" ] || rmdir /run/docker/plugins
   if [ -z "$namespaces" ] && [ -z "$(ls -A /run/netns)" ]; then
-    umount /run/netns # 'ip netns add' has mounted it on itself
+    umount -n /run/netns # 'ip netns add' has mounted it on itself
     rmdir /run/netns
   fi
   say "undone it is as it was"
