@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class FollowerFeed extends LogAppenderBase {
   private final RaftTransport transport;
   private final AtomicLong callIds = new AtomicLong();
   private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
+  private final Semaphore signals = new Semaphore(0);
   private volatile boolean entriesUnderWay;
   private volatile boolean filling;
   private boolean snapshotUnderWay;
@@ -75,10 +77,18 @@ final class FollowerFeed extends LogAppenderBase {
         sendWhatItLacks();
       }
       getLeaderState().checkHealth(getFollower());
-      if (replies.isEmpty()) {
-        getEventAwaitForSignal().await(waitMillis(), TimeUnit.MILLISECONDS);
+      if (signals.tryAcquire(waitMillis(), TimeUnit.MILLISECONDS)) {
+        signals.drainPermits();
       }
     }
+  }
+
+  /**
+   * The library's own signal is lost if it comes just before the wait: until the next heartbeat.
+   */
+  @Override
+  public void notifyLogAppender() {
+    signals.release();
   }
 
   /** How long nothing is due unless a signal comes. */
