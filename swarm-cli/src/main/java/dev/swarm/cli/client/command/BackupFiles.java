@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.core.backup.BackupHead;
-import dev.swarm.core.backup.DamagedBackupException;
 import dev.swarm.core.backup.SummedInput;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.DurableFiles;
@@ -43,8 +42,7 @@ final class BackupFiles {
 
   /** A backup takes the place of an older one or of an empty file, and of nothing else. */
   static void requireFree(Path file, Optional<Path> keyFile) throws IOException {
-    Path place = file.toAbsolutePath().normalize();
-    if (keyFile.filter(key -> key.toAbsolutePath().normalize().equals(place)).isPresent()) {
+    if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
       throw new IOException(file + " cannot hold the backup and its key: name two files");
     }
     if (Files.isDirectory(file)) {
@@ -55,11 +53,16 @@ final class BackupFiles {
     }
   }
 
+  /** Without links, though it may not be there yet. */
+  private static Path resolved(Path file) throws IOException {
+    return file.toFile().getCanonicalFile().toPath();
+  }
+
   private static boolean isEmptyOrBackup(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       var _ = BackupHead.read(in);
       return true;
-    } catch (DamagedBackupException e) {
+    } catch (IOException noBackup) {
       return Files.size(file) == 0;
     }
   }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,8 @@ class BackupTest {
         new CommandRun(folder, request -> FakeDaemon.ok("{}")).run("backup", file.toString());
     assertTrue(outcome.err().contains("is there already"), outcome.err());
     assertEquals("mine", Files.readString(file));
+
+    BackupFiles.requireFree(Files.createFile(folder.resolve("by-mktemp")), Optional.empty());
   }
 
   @Test
