@@ -1,0 +1,44 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** What a daemon's file says counts from its start, and anew after SIGHUP. */
+@NeedsHosts
+final class OptionsIT {
+  @Test
+  void theLogSaysAsMuchAsTheFileAsks() throws IOException {
+    try (Lab lab = Lab.open("options")) {
+      Host host = lab.host("alone");
+      Path log = host.log("swarm");
+      Path file = Files.writeString(host.disk().resolve("daemon.yaml"), "log-level: debug\n");
+      host.daemon().start("--engine", "none", "--config-file", file.toString());
+      host.swarm("init", "--advertise-addr", host.address()).ok();
+      Until.holds("it tells details", Swarms.LIMIT, () -> debugLines(log) > 0);
+      host.swarm("leave", "--force").ok();
+
+      Files.writeString(file, "log-level: info\n");
+      host.run("pkill", "-HUP", "-x", "java").ok();
+      Until.holds(
+          "it has read the file",
+          Swarms.LIMIT,
+          () -> Files.readString(log).contains("reloaded log-level"));
+      long before = debugLines(log);
+      host.swarm("init", "--advertise-addr", host.address()).ok();
+      assertEquals(before, debugLines(log));
+    }
+  }
+
+  private static long debugLines(Path log) throws IOException {
+    return Files.readAllLines(log).stream().filter(line -> line.contains(" DEBUG ")).count();
+  }
+}
