@@ -118,6 +118,10 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -250,6 +254,8 @@
             <configuration>
               <outputDirectory>${project.build.directory}/swarm/lib/daemon</outputDirectory>
               <includeScope>runtime</includeScope>
+              <!-- Those of the last build lack the classes that it did not need. -->
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>

@@ -30,7 +30,7 @@ public record Rejection(Kind kind, String message) {
     private final transient Rejection rejection;
 
     public RejectedException(Rejection rejection) {
-      super(rejection.message());
+      super(rejection.message(), null, true, false); // an answer, not a fault: no stack
       this.rejection = rejection;
     }
 

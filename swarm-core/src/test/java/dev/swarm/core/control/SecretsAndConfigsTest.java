@@ -139,6 +139,15 @@ class SecretsAndConfigsTest {
   }
 
   @Test
+  void aNameIsFreeForTheOtherKindAndAfterARemoval() {
+    String id = create("TLS", "x").getId();
+    swarm.accept(ConfigControl.create(config("tls", 1)));
+    swarm.accept(SecretControl.remove(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
+    create("tls", "y");
+    assertEquals(Kind.ALREADY_EXISTS, swarm.reject(ConfigControl.create(config("Tls", 1))).kind());
+  }
+
+  @Test
   void driversAreNotThereYet() {
     CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
     request.getSpecBuilder().getAnnotationsBuilder().setName("a");

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongFunction;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
@@ -23,6 +25,10 @@ public final class Sealer {
   public static final int OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
 
   private final SecureRandom random;
+
+  /** Kept between uses: to find a cipher and expand its key takes longer than to seal an entry. */
+  private final Queue<Cipher> idle = new ConcurrentLinkedQueue<>();
+
   private volatile DataKeys keys;
 
   public Sealer(DataKeys keys, SecureRandom random) {
@@ -39,7 +45,10 @@ public final class Sealer {
    * @param context opens only with an equal one; not part of the result
    */
   public byte[] seal(byte[] plain, byte[] context) {
-    return seal(keys.newest(), random, plain, context);
+    Cipher cipher = take();
+    byte[] sealed = seal(cipher, keys.newest(), random, plain, context);
+    idle.add(cipher);
+    return sealed;
   }
 
   /**
@@ -47,16 +56,25 @@ public final class Sealer {
    * @throws UnsealException when they were changed, or belong to another context or another key
    */
   public byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {
-    return open(keys::find, sealed, context, what);
+    Cipher cipher = take();
+    byte[] plain = open(cipher, keys::find, sealed, context, what);
+    idle.add(cipher);
+    return plain;
   }
 
-  static byte[] seal(DataKey key, SecureRandom random, byte[] plain, byte[] context) {
+  private Cipher take() {
+    Cipher kept = idle.poll();
+    return kept == null ? newCipher() : kept;
+  }
+
+  static byte[] seal(
+      Cipher cipher, DataKey key, SecureRandom random, byte[] plain, byte[] context) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     ByteBuffer sealed = ByteBuffer.allocate(OVERHEAD_BYTES + plain.length);
     sealed.put(FORMAT).putLong(key.id()).put(nonce);
     try {
-      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, nonce);
+      cipher.init(Cipher.ENCRYPT_MODE, key.secret(), parameters(nonce));
       authenticate(cipher, key.id(), context);
       cipher.doFinal(ByteBuffer.wrap(plain), sealed);
     } catch (GeneralSecurityException e) {
@@ -66,7 +84,11 @@ public final class Sealer {
   }
 
   static byte[] open(
-      LongFunction<Optional<DataKey>> find, byte[] sealed, byte[] context, String what)
+      Cipher cipher,
+      LongFunction<Optional<DataKey>> find,
+      byte[] sealed,
+      byte[] context,
+      String what)
       throws UnsealException {
     if (sealed.length < OVERHEAD_BYTES) {
       throw new UnsealException(what, "it is too short to be sealed");
@@ -81,7 +103,7 @@ public final class Sealer {
     byte[] nonce = new byte[NONCE_BYTES];
     in.get(nonce);
     try {
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce);
+      cipher.init(Cipher.DECRYPT_MODE, key.secret(), parameters(nonce));
       authenticate(cipher, id, context);
       return cipher.doFinal(sealed, HEADER_BYTES, sealed.length - HEADER_BYTES);
     } catch (AEADBadTagException e) {
@@ -97,11 +119,16 @@ public final class Sealer {
         "it is sealed with key " + Long.toHexString(id) + ", which this manager does not hold");
   }
 
-  private static Cipher cipher(int mode, DataKey key, byte[] nonce)
-      throws GeneralSecurityException {
-    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    cipher.init(mode, key.secret(), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
-    return cipher;
+  static Cipher newCipher() {
+    try {
+      return Cipher.getInstance("AES/GCM/NoPadding");
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has AES-256-GCM", e);
+    }
+  }
+
+  private static GCMParameterSpec parameters(byte[] nonce) {
+    return new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce);
   }
 
   private static void authenticate(Cipher cipher, long keyId, byte[] context) {

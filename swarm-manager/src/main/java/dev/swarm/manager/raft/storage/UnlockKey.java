@@ -36,11 +36,16 @@ public final class UnlockKey {
   }
 
   byte[] seal(byte[] plain, byte[] context, SecureRandom random) {
-    return Sealer.seal(key, random, plain, context);
+    return Sealer.seal(Sealer.newCipher(), key, random, plain, context);
   }
 
   byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {
-    return Sealer.open(id -> id == ID ? Optional.of(key) : Optional.empty(), sealed, context, what);
+    return Sealer.open(
+        Sealer.newCipher(),
+        id -> id == ID ? Optional.of(key) : Optional.empty(),
+        sealed,
+        context,
+        what);
   }
 
   @Override

@@ -88,32 +88,34 @@ record Field(String json, FieldDescriptor proto, JsonType type, Absence absence)
     if (absence == Absence.NEVER_WRITTEN) {
       return;
     }
-    if (isEmpty(from)) {
+    if (isAbsent(from)) {
+      writeEmpty(from, out);
+      return;
+    }
+    Object value = from.getField(proto);
+    if (!proto.isRepeated() && type.isEmpty(value)) {
       writeEmpty(from, out);
     } else {
-      out.set(json, value(from));
+      out.set(json, written(value));
     }
   }
 
-  private boolean isEmpty(Message from) {
-    if (proto.isRepeated()) {
-      return from.getRepeatedFieldCount(proto) == 0;
-    }
-    return (Shape.hasPresence(proto) && !from.hasField(proto))
-        || type.isEmpty(from.getField(proto));
+  private boolean isAbsent(Message from) {
+    return proto.isRepeated()
+        ? from.getRepeatedFieldCount(proto) == 0
+        : Shape.hasPresence(proto) && !from.hasField(proto);
   }
 
   private void writeEmpty(Message from, ObjectNode out) {
     switch (absence) {
       case OMITTED, NEVER_WRITTEN -> {}
-      case WRITTEN -> out.set(json, value(from));
+      case WRITTEN -> out.set(json, written(from.getField(proto)));
       case NULL -> out.set(json, NullNode.getInstance());
       case EMPTY_OBJECT -> out.set(json, Shape.emptyObject());
     }
   }
 
-  private JsonNode value(Message from) {
-    Object value = from.getField(proto);
+  private JsonNode written(Object value) {
     if (proto.isMapField()) {
       return writeMap((List<?>) value);
     }

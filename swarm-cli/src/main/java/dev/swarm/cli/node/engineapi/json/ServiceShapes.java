@@ -120,7 +120,8 @@ public final class ServiceShapes {
           .orEmpty("Endpoint", "endpoint", ENDPOINT)
           .field("UpdateStatus", "update_status", UPDATE_STATUS)
           .field("JobStatus", "job_status", JOB_STATUS)
-          .build();
+          .build()
+          .remembered();
 
   /** Counts of tasks, for lists with {@code status=true}. */
   public static final Shape SERVICE_STATUS =

@@ -37,6 +37,11 @@ public final class Shape implements JsonType {
     return new Builder(prototype);
   }
 
+  /** The same for messages that are written again and again, as a spec is for each of its tasks. */
+  Shape remembered() {
+    return new Shape(prototype, List.of(new Remembered(this)));
+  }
+
   /** A new message with what the JSON says and defaults elsewhere. */
   @Override
   public Message read(JsonIn in) {
@@ -57,7 +62,7 @@ public final class Shape implements JsonType {
     object.reportUnknown();
   }
 
-  private void merge(JsonIn.Members object, Message.Builder into) {
+  void merge(JsonIn.Members object, Message.Builder into) {
     for (Member member : members) {
       member.read(object, into);
     }

@@ -89,7 +89,8 @@ public final class TaskShapes {
           .field("Networks", "networks", NETWORK_TARGET)
           .field("LogDriver", "log_driver", CommonShapes.DRIVER)
           .always("ForceUpdate", "force_update")
-          .build();
+          .build()
+          .remembered();
 
   private static final Shape CONTAINER_STATUS =
       Shape.of(ContainerStatus.getDefaultInstance())

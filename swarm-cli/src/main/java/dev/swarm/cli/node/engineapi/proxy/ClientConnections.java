@@ -24,6 +24,8 @@ public final class ClientConnections extends HttpConnectionFactory {
     super(configuration);
     // A connection that comes back from the engine may bring as much.
     setInputBufferSize(EngineTunnel.BUFFER_BYTES);
+    // And it would build a table of its headers each time, for a request or two.
+    configuration.setHeaderCacheSize(0);
   }
 
   @Override

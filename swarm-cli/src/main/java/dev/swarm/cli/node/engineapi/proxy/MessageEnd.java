@@ -36,6 +36,7 @@ final class MessageEnd {
         request
             ? new HttpParser(new Requests(), HEAD_BYTES_MAX, HttpCompliance.RFC2616_LEGACY)
             : new HttpParser(new Replies(), HEAD_BYTES_MAX, HttpCompliance.RFC2616_LEGACY);
+    parser.setHeaderCacheSize(0);
     parser.setHeadResponse(toHead);
   }
 
