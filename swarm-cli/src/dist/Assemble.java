@@ -87,23 +87,36 @@ final class Assemble {
           "-Xms24m",
           "-XX:NewSize=8m",
           "-XX:TieredStopAtLevel=1",
+          // What every call runs through once is compiled after some thirty calls, not 250.
+          "-XX:CompileThresholdScaling=0.125",
+          // Else the heap is collected whole, and doubled, as soon as 7 MB are compiled.
+          "-XX:ReservedCodeCacheSize=240m",
           "-XX:+UseCompactObjectHeaders",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
+          // Profiles in the cache are for the thorough compiler.
+          "-XX:-AOTRecordTraining",
+          "-XX:-AOTReplayTraining",
           "-XX:TrimNativeHeapInterval=10000",
           // Counters in a mapped file would have each collection wait for a busy disk.
           "-XX:+PerfDisableSharedMem",
+          // Netty's pools grow by 512 KB, not 4 MB, and it does not start the flight recorder.
+          "-Dio.netty.allocator.maxOrder=6",
+          "-Dio.netty.jfr.enabled=false",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
+
+  /**
+   * Beyond the five of {@code java.base}. One that the runtime lacks is looked for on the class
+   * path, which wakes Bouncy Castle's: 600 classes, before the first handshake.
+   */
+  private static final String OTHER_PROVIDER = "security\\.provider\\.(?![1-5]=).*";
 
   private static final int SECONDS_MAX = 120;
   private static final String ENGINE = "engine.sock";
 
-  /**
-   * So many that the JVM compiles what answers them, and remembers what of it was worth that: calls
-   * after a start then take a quarter less than with 20, for some seconds of the build.
-   */
-  private static final int TRAINING_CALLS = 300;
+  /** A call loads most of its classes the first time, and a few when it comes again. */
+  private static final int TRAINING_CALLS = 20;
 
   private Assemble() {}
 
@@ -112,6 +125,7 @@ final class Assemble {
     Path home = Path.of(arguments[1]);
     Instant time = Instant.parse(arguments[2]);
     link(home.resolve("runtime"));
+    shorten(home.resolve("runtime/conf/security/java.security"));
     Jars.slim(home.resolve("lib/client"));
     Jars.slim(home.resolve("lib/daemon"));
     launcher(source.resolve("swarm"), home);
@@ -167,14 +181,14 @@ final class Assemble {
     if (code != 0) {
       throw new IllegalStateException("jlink failed with " + code);
     }
-    uncomment(runtime.resolve("conf/security/java.security"));
+
     Files.writeString(mark, wanted);
   }
 
   /** Every start that opens a socket reads this file; nine tenths of it are comments. */
-  private static void uncomment(Path properties) throws IOException {
+  private static void shorten(Path properties) throws IOException {
     List<String> lines = Files.readAllLines(properties, StandardCharsets.ISO_8859_1);
-    lines.removeIf(line -> line.isBlank() || line.startsWith("#"));
+    lines.removeIf(line -> line.isBlank() || line.startsWith("#") || line.matches(OTHER_PROVIDER));
     Files.write(properties, lines, StandardCharsets.ISO_8859_1);
   }
 
@@ -460,7 +474,7 @@ final class Assemble {
   private static void converse(SocketChannel channel) {
     try (channel) {
       for (String request = head(channel); !request.isEmpty(); request = head(channel)) {
-        String path = request.split(" ", 3)[1].replaceAll("\\?.*", "");
+        String path = request.split(" ", 3)[1].replaceAll("^/v1\\.\\d+|\\?.*", "");
         byte[] body = answer(path).getBytes(StandardCharsets.UTF_8);
         String head =
             "HTTP/1.1 "
@@ -532,6 +546,9 @@ final class Assemble {
     answers.put("/services/s1/update", "{}");
     answers.put("/tasks", "[" + task + "," + task + "]");
     answers.put("/tasks/t1", task);
+    // As an engine: a node that cannot learn that it has nothing left takes a minute to leave.
+    answers.put("/containers/json", "[]");
+    answers.put("/networks", "[]");
 
     return answers.getOrDefault(path, "").replace('\'', '"');
   }

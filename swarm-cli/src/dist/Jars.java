@@ -1,6 +1,7 @@
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassTransform;
 import java.net.URL;
@@ -33,12 +34,23 @@ final class Jars {
    */
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(?:SF|RSA|DSA|EC)");
 
+  /** The start-up cache takes no class that is older than stack maps, as picocli's are. */
+  private static final ClassTransform MODERN =
+      (builder, element) ->
+          builder.with(
+              element instanceof ClassFileVersion old
+                      && old.majorVersion() < ClassFile.JAVA_6_VERSION
+                  ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0)
+                  : element);
+
   private final ClassFile classes;
+  private final Unreached unreached;
 
   /**
    * @param loader finds the classes that those of the jars refer to
    */
-  private Jars(ClassLoader loader) {
+  private Jars(ClassLoader loader, Unreached unreached) {
+    this.unreached = unreached;
     // Names of local variables are for debuggers; lines stay, for stack traces.
     classes =
         ClassFile.of(
@@ -59,7 +71,7 @@ final class Jars {
       urls[i] = jars.get(i).toUri().toURL();
     }
     try (URLClassLoader loader = new URLClassLoader(urls)) {
-      Jars all = new Jars(loader);
+      Jars all = new Jars(loader, Unreached.among(jars));
       for (Path jar : jars) {
         all.slimOne(jar);
       }
@@ -83,14 +95,15 @@ final class Jars {
     Files.move(slim, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private static boolean isLeftOut(JarEntry entry) {
-    return NATIVE.matcher(entry.getName()).matches()
+  private boolean isLeftOut(JarEntry entry) {
+    return unreached.has(entry)
+        || NATIVE.matcher(entry.getName()).matches()
         || SIGNATURE.matcher(entry.getName()).matches();
   }
 
   private byte[] withoutVariables(byte[] bytes) {
     try {
-      return classes.transformClass(classes.parse(bytes), ClassTransform.ACCEPT_ALL);
+      return classes.transformClass(classes.parse(bytes), MODERN);
     } catch (IllegalArgumentException e) {
       // It refers to a library that is not here, so nobody can use it; or the API does not know it.
       return bytes;

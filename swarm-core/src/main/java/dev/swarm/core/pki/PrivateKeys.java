@@ -11,6 +11,7 @@ import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPrivateKey;
@@ -23,9 +24,7 @@ import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.bouncycastle.jcajce.provider.asymmetric.util.EC5Util;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
-import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.openssl.PKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8DecryptorProviderBuilder;
@@ -148,15 +147,25 @@ public final class PrivateKeys {
 
   /** Whether both are halves of one EC or RSA pair. */
   static boolean match(PublicKey publicKey, PrivateKey privateKey) {
-    if (publicKey instanceof ECPublicKey pub && privateKey instanceof ECPrivateKey priv) {
-      ECPoint point =
-          EC5Util.convertSpec(priv.getParams()).getG().multiply(priv.getS()).normalize();
-      return point.getAffineXCoord().toBigInteger().equals(pub.getW().getAffineX())
-          && point.getAffineYCoord().toBigInteger().equals(pub.getW().getAffineY());
+    if (publicKey instanceof ECPublicKey && privateKey instanceof ECPrivateKey) {
+      return signsFor(privateKey, publicKey);
     }
     return publicKey instanceof RSAPublicKey pub
         && privateKey instanceof RSAPrivateKey priv
         && pub.getModulus().equals(priv.getModulus());
+  }
+
+  /** By the runtime's curves, which TLS needs anyway: the library's are 300 classes more. */
+  private static boolean signsFor(PrivateKey privateKey, PublicKey publicKey) {
+    try {
+      Signature ecdsa = Signature.getInstance("SHA256withECDSA");
+      ecdsa.initSign(privateKey);
+      byte[] signature = ecdsa.sign();
+      ecdsa.initVerify(publicKey);
+      return ecdsa.verify(signature);
+    } catch (GeneralSecurityException e) {
+      return false; // of two curves, or of one that TLS could not use either
+    }
   }
 
   private static PrivateKey fromPkcs8(PrivateKeyInfo info)
