@@ -34,6 +34,11 @@ public final class AddressBook {
     return drawn;
   }
 
+  /** Whether {@code address} is in one of the network's subnets, free or not. */
+  public boolean covers(Network network, String address) {
+    return page(network).pool.covers(address);
+  }
+
   private Page page(Network network) {
     return pages.computeIfAbsent(
         network.id(), id -> new Page(AddressPool.of(network), snapshot.addressesOf(network.id())));

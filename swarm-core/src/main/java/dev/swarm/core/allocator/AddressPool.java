@@ -94,6 +94,10 @@ final class AddressPool {
     return broadcast ? last.subtract(BigInteger.ONE) : last;
   }
 
+  boolean covers(String address) {
+    return parts.stream().anyMatch(part -> part.subnet.find(address).isPresent());
+  }
+
   /** A certain address with its prefix length, if it is free. */
   Optional<String> find(String wanted, Addresses taken) {
     for (Part part : parts) {

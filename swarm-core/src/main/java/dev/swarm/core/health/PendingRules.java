@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.model.TaskStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,11 +18,14 @@ final class PendingRules {
       return;
     }
     problems.add(
-        "service %s: %d task%s: %s. Make a node suitable or add one, or ask for less ('swarm service update')"
+        "service %s: %d task%s: %s. %s, or ask for less ('swarm service update')"
             .formatted(
                 tasks.service(),
                 tasks.count(),
                 tasks.count() == 1 ? " waits" : "s wait",
-                tasks.reason().isEmpty() ? "no node was chosen yet" : tasks.reason()));
+                tasks.reason().isEmpty() ? "no node was chosen yet" : tasks.reason(),
+                tasks.reason().equals(TaskStatus.NO_ADDRESS)
+                    ? "Move it to a network with a larger --subnet"
+                    : "Make a node suitable or add one"));
   }
 }

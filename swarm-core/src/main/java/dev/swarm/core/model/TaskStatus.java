@@ -11,6 +11,10 @@ import java.time.Instant;
  * @param run what the engine made of it
  */
 public record TaskStatus(TaskState state, Instant at, String message, String err, Run run) {
+  /** The error of a task that waits for an address, which no further node would bring. */
+  public static final String NO_ADDRESS =
+      "no suitable node (no address is left on one of the task's networks)";
+
   /**
    * What an engine runs for a task.
    *

@@ -45,9 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler {
   private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
 
-  private static final String NO_ADDRESS =
-      "no suitable node (no address is left on one of the task's networks)";
-
   /** Tasks placed in one pass. Assignments are small, and every pass filters all nodes. */
   static final int TASKS_A_PASS = 10_000;
 
@@ -157,7 +154,7 @@ public final class Scheduler {
       }
       Optional<TaskNetworks.Places> places = networks.attach(node);
       if (places.isEmpty()) {
-        explain(task, NO_ADDRESS, now, plan);
+        explain(task, TaskStatus.NO_ADDRESS, now, plan);
         continue;
       }
       given.add(node.id());
@@ -249,7 +246,7 @@ public final class Scheduler {
       plan.more(); // why the rest waits is seen now that the networks are in use
       return true;
     }
-    String why = exhausted ? NO_ADDRESS : filters.explain(snapshot.nodes().values());
+    String why = exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values());
     // What could place them wakes them; this only keeps the reason told to people true.
     plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
     for (Task task : tasks.subList(next, tasks.size())) {

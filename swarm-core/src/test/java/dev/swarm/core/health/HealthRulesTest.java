@@ -10,6 +10,7 @@ import dev.swarm.core.health.ManagerHealth.Trial;
 import dev.swarm.core.health.NodeHealth.Beat;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.TaskStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -232,6 +233,11 @@ class HealthRulesTest {
             with(new PendingTasks("web", "no suitable node (there are no nodes)", 3, NOW)),
             Status.DEGRADED,
             "service web: 3 tasks wait: no suitable node (there are no nodes)"),
+        new Row(
+            "tasks without an address",
+            with(new PendingTasks("web", TaskStatus.NO_ADDRESS, 3, NOW)),
+            Status.DEGRADED,
+            "a larger --subnet"),
         new Row(
             "tasks just made",
             with(new PendingTasks("web", "", 3, NOW.minusSeconds(1))),

@@ -73,6 +73,12 @@ public final class AttachmentControl {
             });
   }
 
+  private static String notToBeHad(String address, Network network, AddressBook book) {
+    return book.covers(network, address)
+        ? "address %s is taken on network %s".formatted(address, network.name())
+        : "address %s is in no subnet of network %s".formatted(address, network.name());
+  }
+
   private static String outOfReach(Network network, Node node) {
     if (!node.carriesOverlays()) {
       return "this node cannot be on network %s: it carries no networks that span nodes"
@@ -100,8 +106,7 @@ public final class AttachmentControl {
           Refuse.precondition(
               config.getAddressesCount() == 0 || address.isPresent()
                   ? "network %s has no address left".formatted(network.name())
-                  : "address %s is taken, or not of network %s"
-                      .formatted(config.getAddresses(0), network.name())));
+                  : notToBeHad(config.getAddresses(0), network, book)));
     }
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getAttachmentBuilder().setContainerId(request.getContainerId());

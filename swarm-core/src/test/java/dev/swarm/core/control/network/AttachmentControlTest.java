@@ -10,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
@@ -68,12 +69,12 @@ class AttachmentControlTest {
     assertEquals("10.0.0.77/24", address(attach(request.build())));
     assertEquals("10.0.0.79/24", address(attach(request("open"))), "the node has one, too");
     assertEquals(
-        Kind.FAILED_PRECONDITION,
-        swarm.reject(AttachmentControl.attach(node, request.build())).kind());
+        new Rejection(Kind.FAILED_PRECONDITION, "address 10.0.0.77 is taken on network open"),
+        swarm.reject(AttachmentControl.attach(node, request.build())));
     request.getConfigBuilder().setAddresses(0, "10.0.1.1");
     assertEquals(
-        Kind.FAILED_PRECONDITION,
-        swarm.reject(AttachmentControl.attach(node, request.build())).kind());
+        new Rejection(Kind.FAILED_PRECONDITION, "address 10.0.1.1 is in no subnet of network open"),
+        swarm.reject(AttachmentControl.attach(node, request.build())));
   }
 
   @Test
