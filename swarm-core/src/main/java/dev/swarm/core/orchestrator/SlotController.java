@@ -59,12 +59,14 @@ public final class SlotController implements Controller<SlotKey> {
         onNode(now, changed.latest().id(), wake);
       }
     }
-    if (mayEndTheHold(delta) && MassFailure.heldUntil(now).equals(Instant.MIN)) {
+    if (MassFailure.endsSooner(now, delta.nodes())) {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {
       if (changed.after().isEmpty() || movesTasks(changed)) {
         slots(now, changed.latest().id()).forEach(wake);
+      } else if (releasesHistory(changed)) {
+        overLimit(now, changed.latest().id(), wake);
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
@@ -76,15 +78,32 @@ public final class SlotController implements Controller<SlotKey> {
 
   private static void onCluster(
       Snapshot now, Changed<Cluster> changed, Consumer<? super SlotKey> wake) {
-    long limit = SlotReconciler.historyLimit(changed.after());
-    if (limit < 0 || limit == SlotReconciler.historyLimit(changed.before())) {
+    if (SlotReconciler.historyLimit(changed.after())
+        != SlotReconciler.historyLimit(changed.before())) {
+      now.tasksOf().keys().forEach(service -> overLimit(now, service, wake));
+    }
+  }
+
+  /** What a slot keeps beyond the limit, it keeps for one spec or while one update goes on. */
+  private static boolean releasesHistory(Changed<Service> changed) {
+    Service after = changed.latest();
+    return changed
+        .before()
+        .filter(
+            before ->
+                before.specVersion() != after.specVersion()
+                    || (before.isUpdating() && !after.isUpdating()))
+        .isPresent();
+  }
+
+  private static void overLimit(Snapshot now, ServiceId service, Consumer<? super SlotKey> wake) {
+    long limit = SlotReconciler.historyLimit(now.cluster());
+    if (limit < 0) {
       return;
     }
-    for (var service : now.tasksOf().entries()) {
-      for (var slot : service.getValue().slots().entries()) {
-        if (slot.getValue().tasks().size() > Math.max(1, limit)) {
-          wake.accept(new SlotKey(service.getKey(), slot.getKey()));
-        }
+    for (var slot : now.tasksOf(service).slots().entries()) {
+      if (slot.getValue().tasks().size() > Math.max(1, limit)) {
+        wake.accept(new SlotKey(service, slot.getKey()));
       }
     }
   }
@@ -98,16 +117,6 @@ public final class SlotController implements Controller<SlotKey> {
     now.globals().keys().stream()
         .sorted()
         .forEach(service -> wake.accept(new SlotKey(service, new Slot.OnNode(id))));
-  }
-
-  /** Where fewer nodes are down, or more are there, those that are down are no mass any more. */
-  private static boolean mayEndTheHold(Delta delta) {
-    return delta.nodes().stream()
-        .anyMatch(
-            changed ->
-                changed.before().isEmpty()
-                    || (changed.before().get().isDown()
-                        && changed.after().filter(Node::isDown).isEmpty()));
   }
 
   private static void runnableOn(Snapshot now, NodeId id, Consumer<? super SlotKey> wake) {

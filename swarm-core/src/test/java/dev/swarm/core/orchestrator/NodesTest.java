@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of tasks when something becomes of their nodes. */
@@ -166,6 +167,33 @@ class NodesTest {
     nodes.subList(0, 2).forEach(node -> stage.state(node, Node.State.DOWN));
     stage.settle();
     assertEquals(Set.copyOf(nodes.subList(2, 6)), nodesOf(id));
+  }
+
+  @Test
+  void oneMoreThatGoesLaterNeitherEndsTheWaitNorProlongsIt() {
+    List<NodeId> nodes = Stream.of("a", "b", "c", "d").map(stage::node).toList();
+    ServiceId id = running(Specs.replicated("web", 4));
+    nodes.subList(0, 2).forEach(node -> stage.state(node, Node.State.DOWN));
+    stage.pass(Duration.ofSeconds(11));
+    stage.state(nodes.get(2), Node.State.DOWN);
+    stage.pass(Duration.ofSeconds(18));
+    assertEquals(Set.copyOf(nodes), nodesOf(id));
+    stage.pass(Duration.ofSeconds(1));
+    assertEquals(Set.of(nodes.get(3)), nodesOf(id));
+  }
+
+  @Test
+  void theWaitCountsFromTheLastThatIsStillDown() {
+    List<NodeId> nodes = Stream.of("a", "b", "c", "d").map(stage::node).toList();
+    ServiceId id = running(Specs.replicated("web", 4));
+    nodes.subList(0, 2).forEach(node -> stage.state(node, Node.State.DOWN));
+    stage.pass(Duration.ofSeconds(9));
+    stage.state(nodes.get(2), Node.State.DOWN);
+    stage.failOver();
+    stage.settle();
+    stage.state(nodes.get(2), Node.State.READY);
+    stage.pass(Duration.ofSeconds(21));
+    assertEquals(Set.copyOf(nodes.subList(2, 4)), nodesOf(id));
   }
 
   @Test

@@ -20,6 +20,7 @@ import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,11 +49,13 @@ class ReconcileProperties {
     }
     boolean startFirst = dice.nextBoolean();
     int parallelism = dice.nextInt(3);
+    FailureAction onFailure = FailureAction.forNumber(dice.nextInt(3));
     return Specs.update(
         spec,
         update ->
             update
                 .setParallelism(parallelism)
+                .setFailureAction(onFailure)
                 .setOrder(startFirst ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST));
   }
 
@@ -65,32 +68,34 @@ class ReconcileProperties {
       nodes.add(stage.node("n" + i));
     }
     List<ServiceId> services = new ArrayList<>();
-    for (int step = dice.nextInt(25); step >= 0; step--) {
+    services.add(stage.service(wish(dice, "s0")));
+    for (int step = dice.nextInt(80); step >= 0; step--) {
       NodeId node = nodes.get(dice.nextInt(nodes.size()));
-      switch (dice.nextInt(9)) {
+      switch (dice.nextInt(14)) {
         case 0 -> services.add(stage.service(wish(dice, "s" + services.size())));
         case 1 -> stage.availability(node, Availability.forNumber(dice.nextInt(3)));
         case 2 -> stage.state(node, Node.State.values()[dice.nextInt(3)]);
         case 3 -> stage.label(node, "zone", "z" + dice.nextInt(2));
-        case 4 -> {
+        case 4, 5 -> {
           for (Task task : stage.tasks()) {
             if (task.isDispatched() && dice.nextInt(3) == 0) {
               stage.report(task.id(), TaskState.values()[3 + dice.nextInt(9)]);
             }
           }
         }
-        case 5 -> {
-          if (!services.isEmpty()) {
-            ServiceId id = services.get(dice.nextInt(services.size()));
-            Service service = stage.service(id);
-            ServiceSpec next = wish(dice, service.name());
-            if (next.hasGlobal() == service.mode().isGlobal()) {
-              stage.update(id, next);
-            }
+        case 6, 7, 8 -> {
+          Service service = stage.service(services.get(dice.nextInt(services.size())));
+          ServiceSpec next =
+              dice.nextInt(3) == 0
+                  ? service.previous().orElse(service.spec())
+                  : wish(dice, service.name());
+          if (next.hasGlobal() == service.mode().isGlobal()) {
+            stage.update(service.id(), next);
           }
         }
-        case 6 -> stage.failOver();
-        case 7 -> stage.round();
+        case 9 -> stage.failOver();
+        case 10 -> stage.round();
+        case 11 -> stage.obey();
         default -> stage.pass(Duration.ofMillis(dice.nextInt(4000)));
       }
     }
@@ -111,11 +116,13 @@ class ReconcileProperties {
       Key key = new ServiceKey(service.id());
       Plan plan;
       int looks = 0;
+      long specVersion;
       do {
+        specVersion = stage.service(service.id()).specVersion(); // a rollback is a new wish
         plan = stage.look(key);
         stage.carryOut(plan);
         assertTrue(++looks < 10, "it never has enough");
-      } while (plan.more());
+      } while (plan.more() || stage.service(service.id()).specVersion() != specVersion);
       Plan again = stage.look(key);
       assertTrue(again.commands().isEmpty() || isUpdateOnly(again), () -> "asked again: " + again);
     }
@@ -166,7 +173,7 @@ class ReconcileProperties {
     for (Service service : stage.snapshot().services().values()) {
       Set<Slot> filled =
           stage.tasks(service.id()).stream()
-              .filter(t -> t.isRunnable() || endedForGood(service, t))
+              .filter(t -> t.isRunnable() || (endedForGood(service, t) && !isHistory(stage, t)))
               .map(Task::slot)
               .collect(Collectors.toSet());
       int expected =
@@ -175,15 +182,20 @@ class ReconcileProperties {
     }
   }
 
+  /** It was over before the spec last changed, and another has followed it. */
+  private static boolean isHistory(Stage stage, Task task) {
+    return task.meta().version() < stage.service(task.serviceId()).specVersion()
+        && !stage.snapshot().tasksIn(task.serviceId(), task.slot()).getLast().equals(task);
+  }
+
   private static boolean endedForGood(Service service, Task task) {
-    boolean byItself =
-        task.state() == TaskState.COMPLETE
-            || task.state() == TaskState.FAILED
-            || task.state() == TaskState.REJECTED;
-    return byItself
-        && service.template().runsLike(task.template())
-        && service.template().policy().restart().condition()
-            != dev.swarm.core.spec.RestartPolicy.Condition.ANY;
+    boolean failed = task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
+    return service.template().runsLike(task.template())
+        && switch (service.template().policy().restart().condition()) {
+          case NONE -> failed || task.state() == TaskState.COMPLETE;
+          case ON_FAILURE -> task.state() == TaskState.COMPLETE;
+          case ANY -> false;
+        };
   }
 
   @Property(tries = 100)

@@ -554,4 +554,18 @@ class UpdateTest {
     assertEquals(
         before.stream().map(Task::id).toList(), stage.wanted(id).stream().map(Task::id).toList());
   }
+
+  @Test
+  void theFailureThatAnUpdateCountedIsForgottenWhenItIsOver() {
+    stage.historyLimit(1);
+    ServiceId id = running(2, u -> u.setFailureAction(FailureAction.CONTINUE));
+    update(id, "two");
+    stage.report(made(id, "two").id(), TaskState.REJECTED);
+    for (int i = 0; i < 10; i++) {
+      stage.run();
+      stage.pass(Duration.ofSeconds(5));
+    }
+    assertEquals(UpdateState.COMPLETED, state(id));
+    assertEquals(2, stage.tasks(id).size());
+  }
 }
