@@ -3,9 +3,11 @@ package dev.swarm.core.allocator;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 
 /** Allocates free addresses during one decision, and counts those it has just given as taken. */
 public final class AddressBook {
@@ -15,6 +17,11 @@ public final class AddressBook {
   private static final class Page {
     private final AddressPool pool;
     private Addresses taken;
+
+    /** Found free by {@link #has} and set aside for the next draws. */
+    private final Queue<String> spare = new ArrayDeque<>();
+
+    private boolean exhausted;
 
     Page(AddressPool pool, Addresses taken) {
       this.pool = pool;
@@ -46,9 +53,20 @@ public final class AddressBook {
 
   /** An address nobody has, with its prefix length; absent when the network has none left. */
   public Optional<String> draw(Network network) {
+    return has(network, 1) ? Optional.of(page(network).spare.remove()) : Optional.empty();
+  }
+
+  /** Whether the next {@code count} draws succeed. A full network is searched once. */
+  boolean has(Network network, int count) {
     Page page = page(network);
-    Optional<String> drawn = page.pool.next(page.taken);
-    drawn.ifPresent(address -> page.taken = page.taken.plus(Addresses.bare(address)));
-    return drawn;
+    while (page.spare.size() < count && !page.exhausted) {
+      Optional<String> free = page.pool.next(page.taken);
+      page.exhausted = free.isEmpty();
+      if (free.isPresent()) {
+        page.taken = page.taken.plus(Addresses.bare(free.get()));
+        page.spare.add(free.get());
+      }
+    }
+    return page.spare.size() >= count;
   }
 }

@@ -68,6 +68,6 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
 
   @Override
   public Plan reconcile(Snapshot snapshot, AttachmentsKey key, Instant now) {
-    return NodeAttachments.reconcile(snapshot, key.node());
+    return NodeAttachments.reconcile(snapshot, key.node(), now);
   }
 }

@@ -52,9 +52,7 @@ public enum NetworkReach {
     for (Network network : networks) {
       for (NodeId holder : snapshot.addressesOf(network.id()).holders().keys()) {
         Node node = snapshot.nodes().get(holder);
-        if (node == null
-            || ((node.isDown() || node.isDrained())
-                && !hasServiceTask(snapshot, holder, network.id()))) {
+        if (node == null || (isVacated(node) && !hasServiceTask(snapshot, holder, network.id()))) {
           continue;
         }
         told |= isAlone(node);
@@ -70,6 +68,17 @@ public enum NetworkReach {
   /** Whether it reaches its own kind alone, without being a stock engine. */
   public static boolean isAlone(Node node) {
     return node.carriesOverlaysAsTold() && !node.tellsStock();
+  }
+
+  /** Whether what is on a node restricts its networks as it did before the node changed. */
+  public static boolean bindAlike(Node before, Node after) {
+    return isVacated(before) == isVacated(after)
+        && isAlone(before) == isAlone(after)
+        && before.carriesOverlaysByGossip() == after.carriesOverlaysByGossip();
+  }
+
+  private static boolean isVacated(Node node) {
+    return node.isDown() || node.isDrained();
   }
 
   private static boolean hasServiceTask(Snapshot snapshot, NodeId node, String network) {

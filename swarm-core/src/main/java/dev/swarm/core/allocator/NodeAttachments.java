@@ -10,6 +10,8 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +23,9 @@ import java.util.TreeSet;
  * those of its tasks. Only nodes that carry such networks have any.
  */
 public final class NodeAttachments {
+  /** How often a node looks again for an address on a network that was full. */
+  static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+
   private NodeAttachments() {}
 
   /**
@@ -28,8 +33,7 @@ public final class NodeAttachments {
    * the same node if it has one, or needs none. Absent when the network has no address left.
    */
   public static Optional<Node> join(Node node, Network network, AddressBook book) {
-    if (!network.spansNodes()
-        || node.networks().stream().anyMatch(place -> place.network().equals(network.id()))) {
+    if (!network.spansNodes() || isOn(node, network)) {
       return Optional.of(node);
     }
     return book.draw(network)
@@ -41,11 +45,15 @@ public final class NodeAttachments {
             });
   }
 
+  static boolean isOn(Node node, Network network) {
+    return node.networks().stream().anyMatch(place -> place.network().equals(network.id()));
+  }
+
   /**
    * Idempotent: reconciling the result again asks for nothing, unless a network ran out of
    * addresses.
    */
-  public static Plan reconcile(Snapshot snapshot, NodeId id) {
+  public static Plan reconcile(Snapshot snapshot, NodeId id, Instant now) {
     Node node = snapshot.nodes().get(id);
     if (node == null
         || (node.networks().isEmpty() && !node.carriesOverlays())
@@ -68,13 +76,16 @@ public final class NodeAttachments {
           .flatMap(book::draw)
           .ifPresent(address -> next.add(new Attachment(network, List.of(address))));
     }
-    return next.equals(node.networks())
-        ? Plan.NOTHING
-        : Plan.builder()
-            .add(
-                new Command.Make(
-                    new Change.PutNode(node.withNetworks(next)), Cause.Plain.NETWORKS_CHANGED))
-            .build();
+    Plan.Builder plan = Plan.builder();
+    if (!next.equals(node.networks())) {
+      plan.add(
+          new Command.Make(
+              new Change.PutNode(node.withNetworks(next)), Cause.Plain.NETWORKS_CHANGED));
+    }
+    if (next.size() < wanted.size()) {
+      plan.wakeAt(now.plus(RETRY_AFTER));
+    }
+    return plan.build();
   }
 
   private static Set<String> wanted(Snapshot snapshot, NodeId id) {

@@ -191,50 +191,35 @@ public final class TaskNetworks {
   }
 
   /**
-   * The places of one more task on {@code node}; absent when a network has no address left. The
-   * ingress network is only for nodes that share ports through it: the others bind them.
+   * The places of one more task on {@code node}; absent, and nothing drawn, when a network has too
+   * few addresses left for the task and the node. The ingress network is only for nodes that share
+   * ports through it: the others bind them.
    */
   public Optional<Places> attach(Node node) {
     if (book.isEmpty()) {
       return Optional.of(new Places(List.of(), Optional.empty()));
     }
     Node before = nodes.getOrDefault(node.id(), node);
-    Optional<Node> reached = Optional.of(before);
-    if (ingress.isPresent() && node.carriesOverlays()) {
-      reached = NodeAttachments.join(before, ingress.get(), book.get());
-    }
-    for (Network network : named) {
-      reached = reached.flatMap(on -> NodeAttachments.join(on, network, book.get()));
-    }
-    Optional<List<Attachment>> places = reached.flatMap(_ -> placesOn(node));
-    if (places.isEmpty()) {
-      return Optional.empty();
-    }
-    Node after = reached.orElseThrow();
-    nodes.put(node.id(), after);
-    return Optional.of(
-        new Places(places.get(), after == before ? Optional.empty() : Optional.of(after)));
-  }
-
-  private Optional<List<Attachment>> placesOn(Node node) {
-    List<Attachment> places = new ArrayList<>();
-    if (ingress.isPresent() && node.carriesOverlays() && !place(ingress.get(), places)) {
-      return Optional.empty();
-    }
-    for (Network network : named) {
-      if (!place(network, places)) {
+    AddressBook addresses = book.get();
+    List<Network> networks = new ArrayList<>(named);
+    ingress.filter(_ -> node.carriesOverlays()).ifPresent(networks::addFirst);
+    for (Network network : networks) {
+      if (network.spansNodes()
+          && !addresses.has(network, NodeAttachments.isOn(before, network) ? 1 : 2)) {
         return Optional.empty();
       }
     }
-    return Optional.of(List.copyOf(places));
-  }
-
-  private boolean place(Network network, List<Attachment> into) {
-    if (!network.spansNodes()) {
-      return into.add(new Attachment(network.id(), List.of()));
+    Node after = before;
+    List<Attachment> places = new ArrayList<>();
+    for (Network network : networks) {
+      after = NodeAttachments.join(after, network, addresses).orElseThrow();
+      places.add(
+          new Attachment(
+              network.id(),
+              network.spansNodes() ? List.of(addresses.draw(network).orElseThrow()) : List.of()));
     }
-    Optional<String> address = book.orElseThrow().draw(network);
-    address.ifPresent(drawn -> into.add(new Attachment(network.id(), List.of(drawn))));
-    return address.isPresent();
+    nodes.put(node.id(), after);
+    return Optional.of(
+        new Places(List.copyOf(places), after == before ? Optional.empty() : Optional.of(after)));
   }
 }

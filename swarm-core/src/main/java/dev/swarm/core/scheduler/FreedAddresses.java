@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.allocator.NetworkReach;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -30,9 +31,16 @@ final class FreedAddresses {
   }
 
   private static boolean byNode(Changed<Node> changed) {
-    return changed.before().isPresent()
-        && !changed.before().get().networks().isEmpty()
-        && !changed.before().get().networks().equals(changed.latest().networks());
+    if (changed.before().isEmpty() || changed.before().get().networks().isEmpty()) {
+      return false;
+    }
+    Node before = changed.before().get();
+    return changed
+        .after()
+        .filter(
+            after ->
+                before.networks().equals(after.networks()) && NetworkReach.bindAlike(before, after))
+        .isEmpty();
   }
 
   private static boolean byService(Changed<Service> changed) {

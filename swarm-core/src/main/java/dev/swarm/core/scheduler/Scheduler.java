@@ -233,7 +233,8 @@ public final class Scheduler {
       Optional<TaskNetworks.Places> places = networks.attach(candidate.node());
       if (places.isEmpty()) {
         exhausted = true;
-        break;
+        choice.get().passOver(); // a node that is on the networks already needs fewer addresses
+        continue;
       }
       assign(tasks.get(next), candidate.node(), places.get(), candidate.take(policy), plan);
       choice.get().giveBack(filters.admit(candidate.room()));

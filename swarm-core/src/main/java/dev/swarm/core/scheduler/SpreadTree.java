@@ -88,8 +88,17 @@ final class SpreadTree {
       if (another) {
         path.getFirst().queue.giveBack(position);
       }
+      putBack(1);
+    }
+
+    /** Puts the branches back without the candidate, which took nothing. */
+    void passOver() {
+      putBack(0);
+    }
+
+    private void putBack(int placed) {
       for (int i = 0; i < path.size(); i++) {
-        path.get(i).tasks++;
+        path.get(i).tasks += placed;
         if (i > 0) {
           path.get(i).branches.add(path.get(i - 1));
         }

@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Stories of networks: who is on which, by which address, and until when. */
@@ -72,6 +73,67 @@ class AllocatorTest {
     stage.apply(new Change.RemoveService(web));
     stage.run();
     assertEquals(Set.of(ingress.id()), networksOf(a));
+  }
+
+  @Test
+  void theLastAddressGoesToANodeThatNeedsNoneOfItsOwn() {
+    NodeId first = stage.ours(stage.node("a"));
+    Network net = network("small", "10.1.0.0/29"); // five: a service, a node and three tasks
+    ServiceId web = stage.service(on(net, 2));
+    stage.run();
+    stage.ours(stage.node("idle"));
+    stage.update(web, Specs.replicas(stage.service(web).spec(), 3));
+    stage.settle();
+    assertEquals(List.of(), waiting(web));
+    assertEquals(Set.of(first), nodes(web));
+  }
+
+  @Test
+  void aNodeThatFoundTheIngressNetworkFullIsOnItOnceThereIsRoom() {
+    List<NodeId> nodes = onSmallIngress(5);
+    NodeId late = stage.ours(stage.node("late"));
+    stage.settle();
+    assertEquals(Set.of(), networksOf(late));
+    stage.apply(new Change.RemoveNode(nodes.getFirst()));
+    stage.pass(NodeAttachments.RETRY_AFTER);
+    assertEquals(1, networksOf(late).size());
+  }
+
+  @Test
+  void theAddressOfARemovedNodeGoesToATaskThatWaits() {
+    List<NodeId> nodes = onSmallIngress(4);
+    ServiceId web = stage.service(Specs.meshPort(Specs.replicated("web", 1), 80));
+    stage.settle();
+    assertEquals(1, waiting(web).size());
+    stage.apply(new Change.RemoveNode(nodes.getFirst()));
+    stage.settle();
+    assertEquals(List.of(), waiting(web));
+  }
+
+  /** So many nodes, on an ingress network of five addresses. */
+  private List<NodeId> onSmallIngress(int count) {
+    NetworkSpec.Builder spec = NetworkPlan.ingress().toBuilder();
+    spec.getIpamBuilder().clearConfigs().addConfigsBuilder().setSubnet("10.1.0.0/29");
+    assertTrue(stage.network(spec.build()).isPresent());
+    List<NodeId> nodes =
+        IntStream.range(0, count).mapToObj(i -> stage.ours(stage.node("n" + i))).toList();
+    stage.settle();
+    return nodes;
+  }
+
+  @Test
+  void tasksGoToStockEnginesAsSoonAsOurNodeOnTheirNetworkGossips() {
+    NodeId ours = stage.ours(stage.node("ours"));
+    ServiceId web = stage.service(on(network("back", ""), 1));
+    stage.run();
+    NodeId stock = stage.stock(stage.node("stock"));
+    stage.availability(ours, Availability.PAUSE);
+    stage.update(web, Specs.replicas(stage.service(web).spec(), 2));
+    stage.settle();
+    assertEquals(1, waiting(web).size());
+    stage.withNetworkPlugin(ours, Node.GOSSIP);
+    stage.settle();
+    assertEquals(Set.of(ours, stock), nodes(web));
   }
 
   private Set<String> networksOf(NodeId node) {
