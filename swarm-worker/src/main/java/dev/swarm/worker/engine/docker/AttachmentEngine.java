@@ -155,6 +155,8 @@ public final class AttachmentEngine implements Engine {
     if (mine.over.isDone()) {
       return;
     }
+    // Noted first: a list from before its container was made does not say that it is gone.
+    boolean due = mine.claimed || mine.expired;
     try {
       ContainerNetwork place = networks.places(task).getFirst();
       Optional<String> holder = holder(place);
@@ -164,7 +166,7 @@ public final class AttachmentEngine implements Engine {
         synchronized (mine) { // what the engine said last is told last
           latecomers.ifPresent(late -> tell(late, task, place, inspect(holder.get())));
         }
-      } else if (mine.claimed || mine.expired) {
+      } else if (due) {
         networks.fulfilled(task.getId());
         latecomers.ifPresent(late -> late.isGone(task.getId()));
         mine.over.complete(Exit.of(Unit.NONE, ""));

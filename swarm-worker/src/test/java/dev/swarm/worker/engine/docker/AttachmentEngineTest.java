@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.assignment.AssignmentSet;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,6 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A place that was given away, and the tasks of others that come and go around it. */
 class AttachmentEngineTest {
+  private static final String HOLDER =
+      """
+      [{"Id": "c1", "NetworkSettings": {"Networks": {"x": {"IPAMConfig": {"IPv4Address": "10.0.1.5"}}}}}]
+      """;
+
   @TempDir Path directory;
   private FakeDocker docker;
   private DockerEngine tasks;
@@ -83,5 +90,45 @@ class AttachmentEngineTest {
     assertEquals(List.of(), removedNetworks());
     var _ = places.remove("t1").toCompletableFuture().join();
     assertEquals(List.of("/networks/b1"), removedNetworks());
+  }
+
+  @Test
+  void aListFromBeforeItsContainerWasMadeDoesNotEndAPlace() {
+    var asked = new CompletableFuture<Boolean>();
+    var late = new CompletableFuture<Reply>();
+    docker.answer =
+        request -> {
+          if (!request.is("GET", "/containers/json")) {
+            return answer(request);
+          }
+          return Optional.of(asked.complete(true) ? late.join() : Reply.ok(HOLDER));
+        };
+    CompletableFuture<?> over = places.await(attachment()).toCompletableFuture();
+    asked.join();
+    lookAgain(over);
+    late.complete(Reply.ok("[]"));
+    lookAgain(over);
+    assertFalse(over.isDone(), "its address would be given to another");
+
+    docker.answer = this::answer;
+    var _ = done(places.await(attachment()));
+  }
+
+  /** Often enough for whoever had an answer before to have acted on it. */
+  private void lookAgain(CompletableFuture<?> over) {
+    var answer = docker.answer;
+    for (int i = 0; i < 20; i++) {
+      var listed = new CompletableFuture<Boolean>();
+      docker.answer =
+          request -> {
+            if (request.is("GET", "/containers/json")) {
+              listed.complete(true);
+            }
+            return answer.apply(request);
+          };
+      var _ = places.await(attachment());
+      CompletableFuture.anyOf(listed, over).join();
+    }
+    docker.answer = answer;
   }
 }
