@@ -27,8 +27,8 @@ final class SnapshotEdit {
   private final Table.Builder<NodeId, Node> nodes;
   private final Table.Builder<ServiceId, Service> services;
   private final Table.Builder<String, Network> networks;
-  private final Table.Builder<String, Secret> secrets;
-  private final Table.Builder<String, Config> configs;
+  private final PayloadEdit<Secret> secrets;
+  private final PayloadEdit<Config> configs;
   private final Table.Builder<String, ServiceId> servicesByName;
   private final Table.Builder<NodeId, NodeId> down;
   private final Table.Builder<ServiceId, ServiceId> globals;
@@ -37,15 +37,11 @@ final class SnapshotEdit {
   private final TaskIndex tasks;
   private final TaskEdit edit;
   private Rotation rotation;
-  private TakenNames secretNames;
-  private TakenNames configNames;
 
   private final List<Changed<Cluster>> changedClusters = new ArrayList<>();
   private final List<Changed<Node>> changedNodes = new ArrayList<>();
   private final List<Changed<Service>> changedServices = new ArrayList<>();
   private final List<Changed<Network>> changedNetworks = new ArrayList<>();
-  private final List<Changed<Secret>> changedSecrets = new ArrayList<>();
-  private final List<Changed<Config>> changedConfigs = new ArrayList<>();
 
   SnapshotEdit(Snapshot base, long index, Instant at) {
     this.index = index;
@@ -54,15 +50,13 @@ final class SnapshotEdit {
     nodes = base.nodes().edit();
     services = base.services().edit();
     networks = base.networks().edit();
-    secrets = base.secrets().edit();
-    configs = base.configs().edit();
+    secrets = new PayloadEdit<>(base.secrets(), base.secretNames(), this::touch);
+    configs = new PayloadEdit<>(base.configs(), base.configNames(), this::touch);
     servicesByName = base.servicesByName().edit();
     down = base.down().edit();
     globals = base.globals().edit();
     invitations = base.invitations().edit();
     rotation = base.rotation();
-    secretNames = base.secretNames();
-    configNames = base.configNames();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
     tasks = new TaskIndex(base, at, services, addresses);
     edit = new TaskEdit(at, this::touch, services, nodes, tasks);
@@ -80,22 +74,16 @@ final class SnapshotEdit {
             changedServices,
             tasks.changed(),
             changedNetworks,
-            changedSecrets,
-            changedConfigs));
+            secrets.changed(),
+            configs.changed()));
   }
 
   /** Objects as they were stored, their indexes made anew. For an empty base only. */
   Snapshot restore(SnapshotImage image) {
     cluster = image.cluster();
     image.networks().forEach(network -> networks.put(network.id(), network));
-    for (Secret secret : image.secrets()) {
-      secrets.put(secret.id(), secret);
-      secretNames = secretNames.after(null, secret);
-    }
-    for (Config config : image.configs()) {
-      configs.put(config.id(), config);
-      configNames = configNames.after(null, config);
-    }
+    image.secrets().forEach(secrets::restore);
+    image.configs().forEach(configs::restore);
     for (Node stored : image.nodes()) {
       Node node = stored.withIssued(issued(null, stored));
       nodes.put(node.id(), node);
@@ -136,8 +124,8 @@ final class SnapshotEdit {
         networks.build(),
         secrets.build(),
         configs.build(),
-        secretNames,
-        configNames,
+        secrets.names(),
+        configs.names(),
         servicesByName.build(),
         tasks.byService(),
         tasks.byNode(),
@@ -168,35 +156,15 @@ final class SnapshotEdit {
       }
       case Change.RemoveNetwork remove -> {
         Network old = networks.remove(remove.id());
-        removed(old, changedNetworks);
         if (old != null) {
+          changedNetworks.add(changed(old, null));
           addresses.networkRemoved(old);
         }
       }
-      case Change.PutSecret put -> {
-        Secret old = secrets.get(put.secret().id());
-        Secret made = put.secret().withMeta(touch(old == null ? Meta.NONE : old.meta()));
-        secrets.put(made.id(), made);
-        secretNames = secretNames.after(old, made);
-        changedSecrets.add(changed(old, made));
-      }
-      case Change.RemoveSecret remove -> {
-        Secret old = secrets.remove(remove.id());
-        secretNames = secretNames.after(old, null);
-        removed(old, changedSecrets);
-      }
-      case Change.PutConfig put -> {
-        Config old = configs.get(put.config().id());
-        Config made = put.config().withMeta(touch(old == null ? Meta.NONE : old.meta()));
-        configs.put(made.id(), made);
-        configNames = configNames.after(old, made);
-        changedConfigs.add(changed(old, made));
-      }
-      case Change.RemoveConfig remove -> {
-        Config old = configs.remove(remove.id());
-        configNames = configNames.after(old, null);
-        removed(old, changedConfigs);
-      }
+      case Change.PutSecret put -> secrets.put(put.secret());
+      case Change.RemoveSecret remove -> secrets.remove(remove.id());
+      case Change.PutConfig put -> configs.put(put.config());
+      case Change.RemoveConfig remove -> configs.remove(remove.id());
       case Change.CreateTask create -> edit.create(create);
       case Change.AdvanceTask advance -> edit.advance(advance);
       case Change.AssignTask assign -> edit.assign(assign);
@@ -218,12 +186,6 @@ final class SnapshotEdit {
 
   private static <T> Changed<T> changed(@Nullable T before, @Nullable T after) {
     return new Changed<>(Optional.ofNullable(before), Optional.ofNullable(after));
-  }
-
-  private static <T> void removed(@Nullable T old, List<Changed<T>> into) {
-    if (old != null) {
-      into.add(changed(old, null));
-    }
   }
 
   private void putCluster(Cluster put) {
