@@ -36,7 +36,7 @@ final class FollowerFeed extends LogAppenderBase {
   private static final int HEARTBEATS_MAX = 4;
   private static final long PAUSE_MILLIS_MIN = 50;
   private static final long PAUSE_MILLIS_MAX = 500;
-  private static final long SNAPSHOT_PAUSE_MILLIS = 20;
+  private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
   private static final long FILLING_MILLIS = 1000;
 
   /** The news of a commit waits so long for further entries, which would bring it for nothing. */
@@ -51,6 +51,7 @@ final class FollowerFeed extends LogAppenderBase {
   private boolean snapshotUnderWay;
   private int heartbeatsUnderWay;
   private int failures;
+  private long snapshotPauseMillis = SNAPSHOT_PAUSE_MILLIS_MIN;
   private long commitTold = RaftLog.INVALID_LOG_INDEX;
   private Timestamp pausedSince = Timestamp.currentTime();
   private long pauseMillis;
@@ -216,6 +217,7 @@ final class FollowerFeed extends LogAppenderBase {
     switch (reply.getResult()) {
       case SUCCESS -> getFollower().setAttemptedToInstallSnapshot();
       case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+        snapshotPauseMillis = SNAPSHOT_PAUSE_MILLIS_MIN;
         long index = reply.getSnapshotIndex();
         getFollower().setSnapshotIndex(index);
         getFollower().setAttemptedToInstallSnapshot();
@@ -224,10 +226,10 @@ final class FollowerFeed extends LogAppenderBase {
       }
       case SNAPSHOT_UNAVAILABLE -> {
         getFollower().setAttemptedToInstallSnapshot();
-        pause(SNAPSHOT_PAUSE_MILLIS);
+        pauseForSnapshot();
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case IN_PROGRESS, SNAPSHOT_EXPIRED -> pause(SNAPSHOT_PAUSE_MILLIS);
+      case IN_PROGRESS, SNAPSHOT_EXPIRED -> pauseForSnapshot();
       case CONF_MISMATCH, UNRECOGNIZED ->
           failed(new IllegalStateException("refused the snapshot: " + reply.getResult()));
     }
@@ -238,6 +240,13 @@ final class FollowerFeed extends LogAppenderBase {
       LOG.warn("{}: manager does not answer: {}", this, Reason.of(failure));
     }
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
+  }
+
+  /** A small snapshot is there at once; about a large one the follower is asked ever less often. */
+  private void pauseForSnapshot() {
+    pause(snapshotPauseMillis);
+    snapshotPauseMillis =
+        Math.min(PAUSE_MILLIS_MAX, snapshotPauseMillis + snapshotPauseMillis / 10);
   }
 
   private void pause(long millis) {
