@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -62,6 +63,9 @@ final class BackupFiles {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
       var _ = BackupHead.read(in);
       return true;
+    } catch (AccessDeniedException e) {
+      throw new IOException(
+          file + " is there already and you may not read it: name another file", e);
     } catch (IOException noBackup) {
       return Files.size(file) == 0;
     }
