@@ -95,12 +95,14 @@ final class SimHost {
     }
     Snapshot now = leader.get().control().snapshot();
     RootCA root = now.cluster().orElseThrow().object().getRootCa();
+    leader.get().atDeath(again); // a real call ends with its connection
     leader
         .get()
         .control()
         .submit(NodeAdmission.renew(nodeId, NodeRole.WORKER, Roots.issued(root)))
         .whenComplete(
             (done, failure) -> {
+              leader.get().forgetAtDeath(again);
               if (failure != null) {
                 again.run();
                 return;

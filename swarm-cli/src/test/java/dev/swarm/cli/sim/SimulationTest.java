@@ -104,6 +104,11 @@ class SimulationTest {
   }
 
   @Test
+  void aRotationEndsThoughTheLeaderDiesWhileNodesRenew() {
+    new World(52434).live();
+  }
+
+  @Test
   void aSeedAlwaysTellsTheSameStory() {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(new World(seed).live(), new World(seed).live());
