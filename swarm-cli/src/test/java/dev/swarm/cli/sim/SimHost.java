@@ -125,6 +125,7 @@ final class SimHost {
         .filter(manager -> !world.network().isCut(new SimNetwork.Pair(index, manager.index())))
         .flatMap(manager -> manager.process().stream())
         .filter(SimManager.Process::leads)
+        .filter(leader -> leader.control().snapshot().cluster().isPresent())
         .findFirst();
   }
 
