@@ -170,6 +170,8 @@ public final class AttachmentEngine implements Engine {
         networks.fulfilled(task.getId());
         latecomers.ifPresent(late -> late.isGone(task.getId()));
         mine.over.complete(Exit.of(Unit.NONE, ""));
+      } else if (mine.claimed) {
+        check(mine, task); // seen meanwhile: only a new list tells which was the older
       }
     } catch (ApiException e) {
       // The engine is away: when it is back, its event stream begins anew.
