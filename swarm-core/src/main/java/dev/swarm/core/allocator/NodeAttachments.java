@@ -23,8 +23,8 @@ import java.util.TreeSet;
  * those of its tasks. Only nodes that carry such networks have any.
  */
 public final class NodeAttachments {
-  /** How often a node looks again for an address on a network that was full. */
-  static final Duration RETRY_AFTER = Duration.ofSeconds(10);
+  /** How often a node looks again for an address on a network that was full. Thousands may. */
+  static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private NodeAttachments() {}
 

@@ -185,6 +185,12 @@ public final class TaskNetworks {
     return reach.isEmpty() || reach.get().includes(node);
   }
 
+  /** Whether one of them has no address left, whatever the node. */
+  public boolean isFull() {
+    return named.stream()
+        .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
+  }
+
   /** Whether the first task to be placed decides where the next can go. */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));

@@ -59,7 +59,7 @@ public final class SlotController implements Controller<SlotKey> {
         onNode(now, changed.latest().id(), wake);
       }
     }
-    if (MassFailure.endsSooner(now, delta.nodes())) {
+    if (delta.massReceded()) {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {

@@ -233,6 +233,9 @@ public final class Scheduler {
       Optional<TaskNetworks.Places> places = networks.attach(candidate.node());
       if (places.isEmpty()) {
         exhausted = true;
+        if (networks.isFull()) {
+          break;
+        }
         choice.get().passOver(); // a node that is on the networks already needs fewer addresses
         continue;
       }

@@ -10,7 +10,11 @@ import dev.swarm.core.model.Task;
 import java.util.List;
 import java.util.Optional;
 
-/** Effects of a run of changes, object by object, in order. An object may occur more than once. */
+/**
+ * Effects of a run of changes, object by object, in order. An object may occur more than once.
+ *
+ * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
+ */
 public record Delta(
     List<Changed<Cluster>> clusters,
     List<Changed<Node>> nodes,
@@ -18,7 +22,8 @@ public record Delta(
     List<Changed<Task>> tasks,
     List<Changed<Network>> networks,
     List<Changed<Secret>> secrets,
-    List<Changed<Config>> configs) {
+    List<Changed<Config>> configs,
+    boolean massReceded) {
 
   /** One object before and after; absent before means created, absent after means removed. */
   public record Changed<T>(Optional<T> before, Optional<T> after) {

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  * @param addresses taken on each network
  * @param invitations join tokens with limits
  * @param rotation what was given away last of that which the cluster chooses itself
+ * @param massDownAt when many of the nodes that are down went together ({@link MassDown}); {@link
+ *     Instant#MIN} if they did not
  */
 public record Snapshot(
     long index,
@@ -54,7 +56,8 @@ public record Snapshot(
     Table<ServiceId, ServiceId> globals,
     Table<String, Addresses> addresses,
     Table<String, Invitation> invitations,
-    Rotation rotation) {
+    Rotation rotation,
+    Instant massDownAt) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -77,7 +80,8 @@ public record Snapshot(
           Table.empty(),
           Table.empty(),
           Table.empty(),
-          Rotation.START);
+          Rotation.START,
+          Instant.MIN);
 
   /** A snapshot and what led to it. */
   public record Step(Snapshot snapshot, Delta delta) {}

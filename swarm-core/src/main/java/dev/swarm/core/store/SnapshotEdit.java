@@ -36,6 +36,7 @@ final class SnapshotEdit {
   private final Table.Builder<String, Invitation> invitations;
   private final TaskIndex tasks;
   private final TaskEdit edit;
+  private final Instant massDownBefore;
   private Rotation rotation;
 
   private final List<Changed<Cluster>> changedClusters = new ArrayList<>();
@@ -57,6 +58,7 @@ final class SnapshotEdit {
     globals = base.globals().edit();
     invitations = base.invitations().edit();
     rotation = base.rotation();
+    massDownBefore = base.massDownAt();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
     tasks = new TaskIndex(base, at, services, addresses);
     edit = new TaskEdit(at, this::touch, services, nodes, tasks);
@@ -66,8 +68,9 @@ final class SnapshotEdit {
     for (Change change : changes) {
       apply(change);
     }
+    Snapshot after = build(changedNodes.stream().anyMatch(MassDown::dependsOn));
     return new Snapshot.Step(
-        build(),
+        after,
         new Delta(
             changedClusters,
             changedNodes,
@@ -75,7 +78,8 @@ final class SnapshotEdit {
             tasks.changed(),
             changedNetworks,
             secrets.changed(),
-            configs.changed()));
+            configs.changed(),
+            after.massDownAt().isBefore(massDownBefore)));
   }
 
   /** Objects as they were stored, their indexes made anew. For an empty base only. */
@@ -110,15 +114,17 @@ final class SnapshotEdit {
     image.removed().forEach(addresses::networkRemoved);
     image.invitations().forEach(invitation -> invitations.put(invitation.id(), invitation));
     rotation = image.rotation();
-    return build();
+    return build(/* recount= */ true);
   }
 
-  private Snapshot build() {
+  private Snapshot build(boolean recount) {
+    Table<NodeId, Node> allNodes = nodes.build();
+    Table<NodeId, NodeId> allDown = down.build();
     return new Snapshot(
         index,
         at,
         cluster,
-        nodes.build(),
+        allNodes,
         services.build(),
         tasks.tasks(),
         networks.build(),
@@ -130,11 +136,12 @@ final class SnapshotEdit {
         tasks.byService(),
         tasks.byNode(),
         tasks.waiting(),
-        down.build(),
+        allDown,
         globals.build(),
         addresses.build(),
         invitations.build(),
-        rotation);
+        rotation,
+        recount ? MassDown.at(allNodes, allDown) : massDownBefore);
   }
 
   private void apply(Change change) {
