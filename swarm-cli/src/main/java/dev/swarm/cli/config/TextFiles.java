@@ -1,0 +1,31 @@
+package dev.swarm.cli.config;
+
+import dev.swarm.core.text.TextDecoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads a user's text file with {@link TextDecoder}, for the client and the daemon. */
+public final class TextFiles {
+  private TextFiles() {}
+
+  /**
+   * @param file may also be a pipe or a device, whose size is not known in advance
+   * @throws IOException with a message that names the file and the cause
+   */
+  public static String read(Path file, int bytesMax) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + ": is a directory; name the file in it");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return TextDecoder.read(in, file.toString(), bytesMax);
+    } catch (NoSuchFileException e) {
+      throw new IOException("open " + file + ": no such file or directory", e);
+    } catch (AccessDeniedException e) {
+      throw new IOException("open " + file + ": permission denied", e);
+    }
+  }
+}
