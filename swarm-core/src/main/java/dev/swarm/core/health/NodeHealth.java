@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.spec.Durations;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param beat the last sign of life that the leader heard; empty if it heard none
  * @param certificateUntil when its newest certificate ends; empty if none is known
  * @param certificateLife how long certificates last in this cluster
+ * @param conditions the problems that the node reported about itself
  */
 public record NodeHealth(
     NodeId id,
@@ -33,7 +35,25 @@ public record NodeHealth(
     boolean engineAway,
     Optional<Beat> beat,
     Optional<Instant> certificateUntil,
-    Duration certificateLife) {
+    Duration certificateLife,
+    List<NodeCondition> conditions) {
+  public NodeHealth {
+    conditions = List.copyOf(conditions);
+  }
+
+  /** A node that reports no conditions. */
+  public NodeHealth(
+      NodeId id,
+      String name,
+      Node.State state,
+      Instant since,
+      boolean drained,
+      boolean engineAway,
+      Optional<Beat> beat,
+      Optional<Instant> certificateUntil,
+      Duration certificateLife) {
+    this(id, name, state, since, drained, engineAway, beat, certificateUntil, certificateLife, List.of());
+  }
 
   /**
    * A sign of life.
@@ -68,7 +88,9 @@ public record NodeHealth(
         node.lacksItsEngine(),
         beat,
         until.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(until),
-        life);
+        life,
+        // The last report of a Down node may no longer be true.
+        node.isDown() ? List.of() : NodeCondition.of(node.description().getEngine()));
   }
 
   private static Duration certificateLife(Snapshot state) {

@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,7 @@ final class NodeRules {
           "the container engine of %s does not answer, so it gets no new tasks: look at it there (systemctl status docker)"
               .formatted(who));
     }
+    node.conditions().forEach(condition -> problems.add(describe(condition, who, called)));
     node.certificateUntil()
         .ifPresent(until -> judgeCertificate(node, Duration.between(now, until), problems));
     node.beat()
@@ -48,6 +50,20 @@ final class NodeRules {
                             who,
                             Amounts.time(ahead.abs()),
                             ahead.isNegative() ? "behind" : "ahead of")));
+  }
+
+  private static String describe(NodeCondition condition, String who, String called) {
+    return switch (condition.kind()) {
+      case LEGACY_NETWORK ->
+          "%s still has an old-style bridge network for the overlay %s, so traffic on it does not reach other nodes: run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
+              .formatted(who, condition.detail(), called, called);
+      case NETWORK_FAILED ->
+          "%s cannot apply its network state (%s): fix the cause, which its daemon log shows in full, or drain the node; it retries every second"
+              .formatted(who, condition.detail());
+      case LOW_DISK ->
+          "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"
+              .formatted(who, condition.detail());
+    };
   }
 
   private static void judgeCertificate(NodeHealth node, Duration left, List<String> problems) {

@@ -1,9 +1,12 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Resources;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Objects;
 
 /**
@@ -20,6 +23,17 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
     Objects.requireNonNull(platform, "platform");
     Objects.requireNonNull(resources, "resources");
     Objects.requireNonNull(engine, "engine");
+  }
+
+  /** Adds conditions for {@code swarm health}, sorted so that the description is stable. */
+  public EngineOffer withConditions(Collection<NodeCondition> conditions) {
+    EngineDescription.Builder extended = engine.toBuilder();
+    conditions.stream()
+        .distinct()
+        .sorted(Comparator.comparing(NodeCondition::kind).thenComparing(NodeCondition::detail))
+        .limit(NodeCondition.COUNT_MAX)
+        .forEach(condition -> extended.addPlugins(condition.toPlugin()));
+    return new EngineOffer(platform, resources, extended.build());
   }
 
   /** The same node while the engine that had this to offer does not answer. */

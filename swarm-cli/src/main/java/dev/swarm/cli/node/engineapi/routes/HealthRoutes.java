@@ -93,6 +93,14 @@ final class HealthRoutes {
     if (node.since().isAfter(Instant.EPOCH)) {
       out.put("Since", node.since().toString());
     }
+    ArrayNode conditions = out.putArray("Conditions");
+    node.conditions()
+        .forEach(
+            condition ->
+                conditions
+                    .addObject()
+                    .put("Kind", word(condition.kind()))
+                    .put("Detail", condition.detail()));
     node.beat()
         .ifPresent(
             beat -> {

@@ -1,0 +1,68 @@
+package dev.swarm.core.model;
+
+import docker.swarmkit.v1.EngineDescription;
+import docker.swarmkit.v1.PluginDescription;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A problem that a node reports about itself.
+ *
+ * <p>A condition travels as a plugin entry in the node's description, so managers of any version
+ * store it and no scheduling decision depends on it. Every change of the description makes the node
+ * register again, so the detail must not contain values that change often.
+ *
+ * @param detail the affected object or the cause; cut to one line of at most 300 characters
+ */
+public record NodeCondition(Kind kind, String detail) {
+  /** The most conditions that a node reports, and that are read from a description. */
+  public static final int COUNT_MAX = 32;
+
+  private static final int DETAIL_LENGTH_MAX = 300;
+
+  /** The kinds of condition. The names are part of the wire format. */
+  public enum Kind {
+    /** An overlay exists in the engine as an old-style bridge. The detail is the network's name. */
+    LEGACY_NETWORK,
+    /** The node cannot apply its network state to the kernel. The detail is the error. */
+    NETWORK_FAILED,
+    /** The engine is low on disk space. The detail is the directory on the affected filesystem. */
+    LOW_DISK;
+
+    private final String pluginType =
+        "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public NodeCondition {
+    detail =
+        detail
+            .strip()
+            .codePoints()
+            .limit(DETAIL_LENGTH_MAX)
+            .map(point -> Character.isISOControl(point) ? ' ' : point)
+            .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+            .toString();
+  }
+
+  /** Reads the conditions in a description. Kinds that this version does not know are skipped. */
+  public static List<NodeCondition> of(EngineDescription engine) {
+    return engine.getPluginsList().stream()
+        .flatMap(plugin -> parse(plugin).stream())
+        .limit(COUNT_MAX)
+        .toList();
+  }
+
+  private static Optional<NodeCondition> parse(PluginDescription plugin) {
+    return Arrays.stream(Kind.values())
+        .filter(kind -> kind.pluginType.equals(plugin.getType()))
+        .findFirst()
+        .map(kind -> new NodeCondition(kind, plugin.getName()));
+  }
+
+  /** The entry that represents this condition in a description. */
+  public PluginDescription toPlugin() {
+    return PluginDescription.newBuilder().setType(kind.pluginType).setName(detail).build();
+  }
+}

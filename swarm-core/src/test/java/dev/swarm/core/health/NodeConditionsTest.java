@@ -1,0 +1,73 @@
+package dev.swarm.core.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.model.NodeCondition.Kind;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.stage.Stage;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.PluginDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Conditions in a node's description become health problems. */
+class NodeConditionsTest {
+  private final Stage stage = new Stage();
+  private final NodeId node = stage.node("w1");
+
+  private void report(PluginDescription plugin) {
+    NodeDescription.Builder description = stage.node(node).description().toBuilder();
+    description.getEngineBuilder().addPlugins(plugin);
+    stage.apply(new Change.PutNode(stage.node(node).withDescription(description.build())));
+  }
+
+  private NodeHealth health() {
+    return NodeHealth.of(stage.snapshot(), Map.of()).getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LEGACY_NETWORK, blue, bridge network for the overlay blue, --availability drain w1",
+    "NETWORK_FAILED, nft not found, cannot apply its network state (nft not found), daemon log",
+    "LOW_DISK, /var/lib/docker, low on disk space in /var/lib/docker, docker image prune"
+  })
+  void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {
+    report(new NodeCondition(kind, detail).toPlugin());
+    List<String> problems = new ArrayList<>();
+    NodeRules.judge(health(), "w1", stage.now(), problems);
+    assertEquals(1, problems.size(), problems::toString);
+    assertTrue(problems.getFirst().contains(problem), problems::toString);
+    assertTrue(problems.getFirst().contains(remedy), problems::toString);
+  }
+
+  @Test
+  void conditionsOfADownNodeAreIgnored() {
+    report(new NodeCondition(Kind.LOW_DISK, "/data").toPlugin());
+    stage.state(node, Node.State.DOWN);
+    assertEquals(List.of(), health().conditions());
+  }
+
+  @Test
+  void unknownKindIsSkipped() {
+    report(PluginDescription.newBuilder().setType("Condition/future").setName("x").build());
+    assertEquals(List.of(), health().conditions());
+  }
+
+  @Test
+  void detailFromANodeIsCutToOneShortLine() {
+    report(
+        PluginDescription.newBuilder()
+            .setType("Condition/network-failed")
+            .setName("a\nb\033" + "c".repeat(4000))
+            .build());
+    assertEquals("a b " + "c".repeat(296), health().conditions().getFirst().detail());
+  }
+}
