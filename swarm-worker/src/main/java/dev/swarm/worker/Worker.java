@@ -103,6 +103,7 @@ public final class Worker implements AutoCloseable {
   private final Runnable endLoop;
   private final Engine engine;
   private final Optional<NetworkFollower> networks;
+  private final NetworkFailure networkFailure;
   private final Supplier<String> hostname;
   private final Supplier<NodeTLSInfo> tlsInfo;
   private final Supplier<String> dataPathAddr;
@@ -156,6 +157,7 @@ public final class Worker implements AutoCloseable {
     program = b.program;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
+    networkFailure = new NetworkFailure(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
 
     reporter = new StatusReporter(loop);
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());
@@ -352,7 +354,7 @@ public final class Worker implements AutoCloseable {
         .setHostname(hostname.get())
         .setPlatform(offer.platform())
         .setResources(offer.resources())
-        .setEngine(offer.engine())
+        .setEngine(offer.withConditions(networkFailure.conditions()).engine())
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
         .setProgram(program)

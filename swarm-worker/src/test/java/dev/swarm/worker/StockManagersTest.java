@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkView;
@@ -45,6 +46,12 @@ final class StockManagersTest {
 
   private static final class Plane implements DataPlane {
     private NetworkView wanted = NetworkView.EMPTY;
+    private String problem = "";
+
+    @Override
+    public String problem() {
+      return problem;
+    }
 
     @Override
     public NetworkView wanted() {
@@ -161,6 +168,23 @@ final class StockManagersTest {
 
   private TaskState state() {
     return manager.reports("t1").getLast().getState();
+  }
+
+  private List<NodeCondition> conditionsAfter(String problem, int seconds) {
+    plane.problem = problem;
+    loop.passMillis(seconds * 1000L);
+    return NodeCondition.of(manager.registrations.getLast().getDescription().getEngine());
+  }
+
+  @Test
+  void lastingNetworkFailureIsAddedToTheDescriptionUntilItEnds() {
+    register();
+    var failed = List.of(new NodeCondition(NodeCondition.Kind.NETWORK_FAILED, "VNI exists"));
+    assertEquals(List.of(), conditionsAfter("device busy", 25));
+    assertEquals(List.of(), conditionsAfter("", 20));
+    assertEquals(failed, conditionsAfter("VNI exists", 45));
+    assertEquals(failed, conditionsAfter("another error", 45));
+    assertEquals(List.of(), conditionsAfter("", 25));
   }
 
   @Test
