@@ -1,5 +1,5 @@
-# Alert rules for a swarm, for Prometheus. Every manager is to be scraped under one job, "swarm";
-# docs/metrics.md says what the figures are.
+# Prometheus alert rules for a swarm. Scrape every manager under one job named "swarm".
+# docs/metrics.md describes the metrics.
 groups:
   - name: swarm
     rules:
@@ -9,15 +9,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Nothing can be changed in the swarm, and what fails is not replaced
-          description: Run 'swarm health' on a manager; it says which daemons are to be started.
+          summary: The swarm accepts no changes and replaces no failed tasks
+          description: Run 'swarm health' on a manager; it names the daemons to start.
       - alert: SwarmNoLeader
         expr: sum(swarm_manager_leader{job="swarm"}) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: No manager leads
+          summary: The swarm has no leader
           description: Run 'swarm health' on a manager.
       - alert: SwarmNoSpareManager
         expr: max(swarm_health_managers{job="swarm"}) > 2 and max(swarm_health_managers_spare{job="swarm"}) == 0
@@ -25,8 +25,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The loss of one more manager stops the swarm
-          description: Start the silent managers again, or replace them.
+          summary: The swarm loses its quorum if one more manager fails
+          description: Restart the unresponsive managers, or replace them.
       - alert: SwarmNodeDown
         expr: max(swarm_manager_nodes{job="swarm", state="down"}) > 0
         for: 5m
@@ -41,31 +41,79 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} tasks find no node"
-          description: "'swarm health' says why."
+          summary: "{{ $value }} tasks cannot be scheduled"
+          description: "'swarm health' gives the reason."
+      - alert: SwarmServiceBelowReplicas
+        expr: max(swarm_health_services_below_replicas{job="swarm"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} services stay below their replicas"
+          description: "'swarm health' names them. Find the cause with 'swarm service ps --no-trunc'."
+      - alert: SwarmServiceCrashLooping
+        expr: max(swarm_health_services_crash_looping{job="swarm"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} services are in a crash loop"
+          description: "'swarm health' names them. Check 'swarm service logs', then update or roll back."
+      - alert: SwarmUpdatePaused
+        expr: max(swarm_health_services_update_paused{job="swarm"}) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} services have a paused update or rollback"
+          description: "'swarm health' names them. Fix the service with 'swarm service update', or run 'swarm service rollback'."
+      - alert: SwarmNodeNetworkFailed
+        expr: max(swarm_health_nodes_network_failed{job="swarm"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} nodes cannot apply their network state"
+          description: "'swarm health' names the nodes and errors. Fix the cause or drain the nodes."
+      - alert: SwarmLegacyNetwork
+        expr: max(swarm_health_nodes_legacy_network{job="swarm"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} nodes still have an old-style bridge network for an overlay"
+          description: "'swarm health' names them. Drain each node, then activate it again."
+      - alert: SwarmEngineDiskLow
+        expr: max(swarm_health_nodes_low_disk{job="swarm"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} container engines are low on disk space"
+          description: "'swarm health' names the nodes. Run 'docker image prune -a' on them, or enlarge the filesystem."
       - alert: SwarmCommitsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(swarm_raft_transaction_latency_seconds_bucket{job="swarm"}[5m]))) > 0.5
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: One change in a hundred takes longer than half a second
-          description: Look for a slow disk or network between the managers.
+          summary: The 99th percentile of Raft commit time is above 0.5 s
+          description: Check for a slow disk or network between the managers.
       - alert: SwarmSetAside
         expr: max(swarm_manager_set_aside{job="swarm"}) > 0
         labels:
           severity: warning
         annotations:
-          summary: A fault in the program set {{ $value }} objects aside
-          description: Please report it with the log of the leader's daemon.
+          summary: "{{ $value }} objects are quarantined after an internal error"
+          description: Please report this with the leader's daemon log.
       - alert: SwarmCertificateNotRenewed
         expr: min(swarm_health_certificate_left_seconds{job="swarm"}) < 7 * 86400
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: A node's certificate ends within a week and was not renewed
-          description: "'swarm health' names the node. Lower the limit where --cert-expiry is short."
+          summary: A node's certificate expires within a week and was not renewed
+          description: "'swarm health' names the node. Lower the threshold if --cert-expiry is short."
       - alert: SwarmClockSkew
         expr: max(swarm_health_clock_skew_seconds{job="swarm"}) > 2
         for: 5m
@@ -80,5 +128,5 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A manager has {{ $value | humanize1024 }}B left for its log"
+          summary: "A manager has {{ $value | humanize1024 }}B left for its Raft log"
           description: A manager that cannot write stops.

@@ -157,7 +157,8 @@ public final class Worker implements AutoCloseable {
     program = b.program;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
-    networkFailure = new NetworkFailure(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
+    networkFailure =
+        new NetworkFailure(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
 
     reporter = new StatusReporter(loop);
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());

@@ -15,6 +15,7 @@ import java.util.List;
  * @param tasksStayUntil until when tasks of nodes that vanished together are replaced nowhere;
  *     {@link Instant#MIN} if none did
  * @param leaderHeard whether the leader was asked for what only it knows, and answered
+ * @param services all services, by name
  */
 public record HealthFacts(
     Instant at,
@@ -25,13 +26,39 @@ public record HealthFacts(
     List<String> setAside,
     boolean holdsStill,
     Instant tasksStayUntil,
-    boolean leaderHeard) {
+    boolean leaderHeard,
+    List<ServiceHealth> services) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
     pending = List.copyOf(pending);
     networks = List.copyOf(networks);
     setAside = List.copyOf(setAside);
+    services = List.copyOf(services);
+  }
+
+  /** Facts about a cluster without services. */
+  public HealthFacts(
+      Instant at,
+      List<ManagerHealth> managers,
+      List<NodeHealth> nodes,
+      List<PendingTasks> pending,
+      List<NetworkHealth> networks,
+      List<String> setAside,
+      boolean holdsStill,
+      Instant tasksStayUntil,
+      boolean leaderHeard) {
+    this(
+        at,
+        managers,
+        nodes,
+        pending,
+        networks,
+        setAside,
+        holdsStill,
+        tasksStayUntil,
+        leaderHeard,
+        List.of());
   }
 
   /** With what {@code state} says of everything but nodes and managers. */
@@ -51,6 +78,7 @@ public record HealthFacts(
         setAside,
         state.holdsStill(),
         MassFailure.heldUntil(state),
-        leaderHeard);
+        leaderHeard,
+        ServiceHealth.of(state, at));
   }
 }

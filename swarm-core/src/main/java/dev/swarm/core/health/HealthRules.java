@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Judges a cluster by the facts: what is wrong, how bad that is, and what to do about it. */
+/** Derives a cluster's health status and its problems, each with a remedy, from the facts. */
 public final class HealthRules {
   private HealthRules() {}
 
@@ -21,21 +21,22 @@ public final class HealthRules {
     }
     if (facts.holdsStill()) {
       problems.add(
-          "the swarm was restored from a backup and holds still: nothing is started, stopped or"
-              + " replaced; when all nodes that are left are back, run 'swarm restore --finish'");
+          "the swarm was restored from a backup and orchestration is paused: no task is started,"
+              + " stopped or replaced; when all surviving nodes have reconnected, run 'swarm"
+              + " restore --finish'");
     }
     if (facts.at().isBefore(facts.tasksStayUntil())) {
       problems.add(
-          "several nodes vanished at once, which is more often the network's fault than theirs:"
-              + " their tasks are replaced elsewhere in "
+          "several nodes went down together, which usually means a network partition: their tasks"
+              + " are rescheduled in "
               + Amounts.time(Duration.between(facts.at(), facts.tasksStayUntil()))
-              + " unless they come back");
+              + " unless the nodes return");
     }
     facts.managers().forEach(manager -> ManagerRules.judge(manager, facts, changes, problems));
     if (changes && quorum.managers() == 2) {
       problems.add(
-          "two managers: the loss of either stops the swarm, so they are no safer than one; add a"
-              + " third ('swarm join-token manager' on a manager prints how), or demote one");
+          "the swarm has two managers and loses its quorum if either fails, so it is no safer than"
+              + " with one: add a third (see 'swarm join-token manager') or demote one");
     }
     Map<String, Long> named =
         facts.nodes().stream()
@@ -45,6 +46,12 @@ public final class HealthRules {
       NodeRules.judge(node, shared ? node.id().value() : node.name(), facts.at(), problems);
     }
     facts.setAside().forEach(what -> problems.add(setAside(what)));
+    Map<String, Long> pending =
+        facts.pending().stream()
+            .collect(Collectors.toMap(PendingTasks::service, PendingTasks::count, Long::sum));
+    for (ServiceHealth service : facts.services()) {
+      ServiceHealthRules.judge(service, pending.getOrDefault(service.name(), 0L), problems);
+    }
     facts.pending().forEach(tasks -> PendingRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkRules.judge(network, problems));
     Status status =
@@ -54,8 +61,8 @@ public final class HealthRules {
 
   private static String noQuorum(HealthFacts facts, Quorum quorum) {
     if (quorum.managers() == 0) {
-      return "this manager has not been let into the swarm's log yet: it goes on trying, and 'swarm"
-          + " info' shows why it is not";
+      return "this manager has not joined the Raft group yet and is retrying: run 'swarm info' for"
+          + " the reason";
     }
     if (!quorum.isThere()) {
       List<String> silent =
@@ -63,23 +70,24 @@ public final class HealthRules {
               .filter(manager -> manager.answer().isEmpty())
               .map(ManagerHealth::name)
               .toList();
-      return "tasks go on, but nothing can be changed, and what fails is not replaced: start the"
-          + (silent.size() == 1 ? " daemon of " : " daemons of ")
+      return "running tasks continue, but the swarm accepts no changes and replaces no failed"
+          + " tasks:"
+          + (silent.size() == 1 ? " start the daemon of " : " start the daemons of ")
           + String.join(", ", silent)
-          + " again; if too many are lost for good, run 'swarm init --force-new-cluster' on a"
-          + " manager that is left";
+          + "; if a majority is permanently lost, run 'swarm init --force-new-cluster' on a"
+          + " surviving manager";
     }
     boolean led = facts.managers().stream().anyMatch(ManagerHealth::leads);
     return led
-        ? "no quorum: enough managers answer, but none gets a change committed; look at their"
-            + " daemons' logs and disks"
-        : "no leader: enough managers answer, but they elect none; see that they reach each other"
-            + " at the addresses below, and look at their daemons' logs";
+        ? "no quorum: enough managers respond, but none can commit a change; check their daemon"
+            + " logs and disks"
+        : "no leader: enough managers respond, but no election succeeds; check that they can reach"
+            + " each other at the addresses below, and check their daemon logs";
   }
 
   private static String setAside(String what) {
     return what
-        + " is set aside after a fault in the program, and everything else goes on; it is tried"
-        + " again by itself. Please report it with the log of the leader's daemon";
+        + " is quarantined after an internal error and is retried automatically; other objects are"
+        + " not affected. Please report this with the leader's daemon log";
   }
 }

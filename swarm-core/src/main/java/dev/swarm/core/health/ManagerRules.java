@@ -6,9 +6,9 @@ import dev.swarm.core.health.ManagerHealth.Trial;
 import java.time.Duration;
 import java.util.List;
 
-/** What may be wrong with a manager. */
+/** Health rules for a manager. */
 final class ManagerRules {
-  /** A change waits for the disks of a majority; one that waits so long will cost an election. */
+  /** A commit waits for the disks of a majority. A delay this long can cause an election. */
   private static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final long DISK_FREE_BYTES_MIN = 512L << 20;
@@ -16,7 +16,7 @@ final class ManagerRules {
   private ManagerRules() {}
 
   /**
-   * @param quorum whether changes can be made at all; if not, that is said already
+   * @param quorum whether the swarm accepts changes; a lost quorum is reported separately
    */
   static void judge(
       ManagerHealth manager, HealthFacts facts, boolean quorum, List<String> problems) {
@@ -24,7 +24,7 @@ final class ManagerRules {
     if (manager.answer().isEmpty()) {
       if (quorum) {
         problems.add(
-            "%s (%s) does not answer: %s. Start its daemon again; if it is lost for good, run 'swarm node demote %s' and 'swarm node rm --force %s', and add another"
+            "%s (%s) does not respond: %s. Start its daemon; if the manager is permanently lost, run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
                 .formatted(
                     who, manager.address(), manager.silence(), manager.name(), manager.name()));
       }
@@ -36,7 +36,7 @@ final class ManagerRules {
     }
     if (isShort(answer.disk())) {
       problems.add(
-          "%s has %s left on the disk of its log, which takes %s: make room in its --data-dir before it has to stop"
+          "%s has %s left on the disk of its Raft log, which uses %s: free space in its --data-dir, because a manager that cannot write stops"
               .formatted(
                   who,
                   Amounts.bytes(answer.disk().freeBytes()),
@@ -49,17 +49,17 @@ final class ManagerRules {
     if (!failed.worked()) {
       problems.add(
           who
-              + " answers, but gets nothing from the leader: "
+              + " responds, but its requests to the leader fail: "
               + failed.failure()
-              + ". See that it reaches the other managers");
+              + ". Check that it can reach the other managers");
     } else if (answer.commit().took().compareTo(SLOW) > 0) {
       problems.add(
-          "a change through %s took %s: look for a slow disk or network between the managers"
+          "a change through %s took %s: check for a slow disk or network between the managers"
               .formatted(who, Amounts.time(answer.commit().took())));
     }
   }
 
-  /** A snapshot takes about as much as the log before that shrinks. */
+  /** A snapshot needs about as much space as the Raft log, before the log is compacted. */
   private static boolean isShort(Disk disk) {
     return disk.sizeBytes() > 0
         && disk.freeBytes() < Math.max(DISK_FREE_BYTES_MIN, 2 * disk.logBytes());

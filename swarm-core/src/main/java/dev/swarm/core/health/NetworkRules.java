@@ -2,9 +2,9 @@ package dev.swarm.core.health;
 
 import java.util.List;
 
-/** What may be wrong with a network. */
+/** Health rules for a network. */
 final class NetworkRules {
-  /** One in so many addresses should be free: an update takes some before it gives back others. */
+  /** A twentieth should be free: an update allocates new addresses before it releases old ones. */
   private static final int FREE_FRACTION = 20;
 
   private NetworkRules() {}
@@ -15,7 +15,7 @@ final class NetworkRules {
         && network.addresses() > 0
         && free <= network.addresses() / FREE_FRACTION) {
       problems.add(
-          "network %s has %d of %d addresses left: move services to one with a larger --subnet"
+          "network %s has %d of %d addresses left: move its services to a network with a larger --subnet"
               .formatted(network.name(), Math.max(0, free), network.addresses()));
     }
   }

@@ -52,7 +52,17 @@ public record NodeHealth(
       Optional<Beat> beat,
       Optional<Instant> certificateUntil,
       Duration certificateLife) {
-    this(id, name, state, since, drained, engineAway, beat, certificateUntil, certificateLife, List.of());
+    this(
+        id,
+        name,
+        state,
+        since,
+        drained,
+        engineAway,
+        beat,
+        certificateUntil,
+        certificateLife,
+        List.of());
   }
 
   /**

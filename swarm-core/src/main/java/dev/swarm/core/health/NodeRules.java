@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** What may be wrong with a node. */
+/** Health rules for a node. */
 final class NodeRules {
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
@@ -16,24 +16,24 @@ final class NodeRules {
   private NodeRules() {}
 
   /**
-   * @param called what commands find this node by, and no other
+   * @param called the name or id that identifies this node uniquely in commands
    */
   static void judge(NodeHealth node, String called, Instant now, List<String> problems) {
     String who = "node " + node.name();
     boolean down = node.state() == Node.State.DOWN;
     if (down && !node.drained()) {
       problems.add(
-          "%s has been down for %s: start its daemon again; if it is gone for good, run 'swarm node rm %s', and if it is to rest, drain it"
+          "%s has been down for %s: start its daemon; if the node is permanently gone, run 'swarm node rm %s'; if the downtime is planned, drain it"
               .formatted(who, Amounts.time(Duration.between(node.since(), now)), called));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
-          "the daemon of %s was stopped in good order %s ago: start it again, or its tasks are replaced elsewhere a minute after that"
+          "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
               .formatted(who, Amounts.time(Duration.between(node.since(), now))));
     }
     if (node.engineAway() && !down) {
       problems.add(
-          "the container engine of %s does not answer, so it gets no new tasks: look at it there (systemctl status docker)"
+          "the container engine of %s does not respond, so the node gets no new tasks: run 'systemctl status docker' on the node"
               .formatted(who));
     }
     node.conditions().forEach(condition -> problems.add(describe(condition, who, called)));
@@ -45,7 +45,7 @@ final class NodeRules {
         .ifPresent(
             ahead ->
                 problems.add(
-                    "the clock of %s is %s %s the leader's: have both keep time (chrony, systemd-timesyncd)"
+                    "the clock of %s is %s %s the leader's: enable time synchronization on both (chrony, systemd-timesyncd)"
                         .formatted(
                             who,
                             Amounts.time(ahead.abs()),
@@ -69,11 +69,11 @@ final class NodeRules {
   private static void judgeCertificate(NodeHealth node, Duration left, List<String> problems) {
     if (!left.isPositive()) {
       problems.add(
-          "the certificate of node %s has ended, so it cannot come back by itself: on it, run 'swarm leave --force' and join it again; then 'swarm node rm %s'"
+          "the certificate of node %s has expired, so the node cannot reconnect: run 'swarm leave --force' on it and join it again, then run 'swarm node rm %s'"
               .formatted(node.name(), node.id()));
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
-          "the certificate of node %s ends in %s and should have been renewed: see why not in its daemon's log"
+          "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"
               .formatted(node.name(), Amounts.time(left)));
     }
   }

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** When tasks that wait for a node are a problem. */
+/** Health rules for pending tasks. */
 final class PendingRules {
-  /** Without a reason by then, nobody looked. */
+  /** The scheduler normally places a task, or gives a reason, within this time. */
   private static final Duration PLACED_WITHIN = Duration.ofSeconds(10);
 
   private PendingRules() {}
@@ -18,14 +18,14 @@ final class PendingRules {
       return;
     }
     problems.add(
-        "service %s: %d task%s: %s. %s, or ask for less ('swarm service update')"
+        "service %s: %d task%s pending: %s. %s, or reduce the service's requirements with 'swarm service update'"
             .formatted(
                 tasks.service(),
                 tasks.count(),
-                tasks.count() == 1 ? " waits" : "s wait",
-                tasks.reason().isEmpty() ? "no node was chosen yet" : tasks.reason(),
+                tasks.count() == 1 ? " is" : "s are",
+                tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason(),
                 tasks.reason().equals(TaskStatus.NO_ADDRESS)
-                    ? "Move it to a network with a larger --subnet"
-                    : "Make a node suitable or add one"));
+                    ? "Move the service to a network with a larger --subnet"
+                    : "Add a suitable node"));
   }
 }

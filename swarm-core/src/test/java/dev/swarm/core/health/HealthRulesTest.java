@@ -122,26 +122,26 @@ class HealthRulesTest {
             "two managers",
             facts(List.of(manager("m1", WELL), manager("m2", WELL))),
             Status.DEGRADED,
-            "no safer than one",
+            "no safer than with one",
             "join-token manager"),
         new Row(
             "one of three silent",
             facts(List.of(manager("m1", WELL), manager("m2", WELL), silent("m3"))),
             Status.DEGRADED,
-            "manager m3 (m3:2377) does not answer: connection refused",
+            "manager m3 (m3:2377) does not respond: connection refused",
             "swarm node demote m3"),
         new Row(
             "two of three silent",
             facts(List.of(manager("m1", LEADERLESS), silent("m2"), silent("m3"))),
             Status.NO_QUORUM,
-            "nothing can be changed",
+            "accepts no changes",
             "daemons of m2, m3",
             "--force-new-cluster"),
         new Row(
             "two of three silent, and the last word still good",
             facts(List.of(manager("m1", WELL), silent("m2"), silent("m3"))),
             Status.NO_QUORUM,
-            "nothing can be changed"),
+            "accepts no changes"),
         new Row(
             "nobody elected",
             facts(
@@ -157,7 +157,7 @@ class HealthRulesTest {
             "one cut off from the leader",
             facts(List.of(manager("m1", WELL), manager("m2", WELL), manager("m3", LEADERLESS))),
             Status.DEGRADED,
-            "manager m3 answers",
+            "manager m3 responds",
             "there is no leader"),
         new Row(
             "a slow disk",
@@ -176,7 +176,7 @@ class HealthRulesTest {
                         "m1", new Answer(QUICK, QUICK, new Disk(100_000_000, GIB, 5_000_000))))),
             Status.DEGRADED,
             "100.0 MB left",
-            "make room"),
+            "free space"),
         new Row(
             "no disk",
             facts(List.of(manager("m1", new Answer(QUICK, QUICK, Disk.NONE)))),
@@ -197,7 +197,7 @@ class HealthRulesTest {
             "a node on a break",
             with(node(away, false, false, beat(0))),
             Status.DEGRADED,
-            "the daemon of node w1 was stopped in good order",
+            "the daemon of node w1 was stopped gracefully",
             "start it again"),
         new Row(
             "a node down that is to rest", with(node(down, true, false, beat(0))), Status.HEALTHY),
@@ -205,7 +205,7 @@ class HealthRulesTest {
             "an engine away",
             with(node(ready, false, true, beat(0))),
             Status.DEGRADED,
-            "engine of node w1 does not answer"),
+            "engine of node w1 does not respond"),
         new Row(
             "a clock ahead",
             with(node(ready, false, false, beat(7000))),
@@ -220,19 +220,19 @@ class HealthRulesTest {
             "a certificate not renewed",
             with(node(ready, false, false, beat(0), soon)),
             Status.DEGRADED,
-            "ends in 10 days",
+            "expires in 10 days",
             "should have been renewed"),
         new Row(
             "a certificate ended",
             with(node(ready, false, false, beat(0), NOW.minusSeconds(1))),
             Status.DEGRADED,
-            "has ended",
+            "has expired",
             "swarm leave --force"),
         new Row(
             "tasks nobody can take",
             with(new PendingTasks("web", "no suitable node (there are no nodes)", 3, NOW)),
             Status.DEGRADED,
-            "service web: 3 tasks wait: no suitable node (there are no nodes)"),
+            "service web: 3 tasks are pending: no suitable node (there are no nodes)"),
         new Row(
             "tasks without an address",
             with(new PendingTasks("web", TaskStatus.NO_ADDRESS, 3, NOW)),
@@ -246,7 +246,7 @@ class HealthRulesTest {
             "a task nobody looks at",
             with(new PendingTasks("web", "", 1, NOW.minusSeconds(60))),
             Status.DEGRADED,
-            "1 task waits: no node was chosen yet"),
+            "1 task is pending: not scheduled yet"),
         new Row("a network", with(new NetworkHealth("n", 3, 12, 253, false)), Status.HEALTHY),
         new Row(
             "a network full",
@@ -258,19 +258,19 @@ class HealthRulesTest {
             "set aside",
             facts(three(), List.of(), List.of(), List.of(), List.of("service web")),
             Status.DEGRADED,
-            "service web is set aside after a fault"),
+            "service web is quarantined after an internal error"),
         new Row(
             "restored, and not told to go on",
             still(true, Instant.MIN),
             Status.DEGRADED,
-            "holds still",
+            "orchestration is paused",
             "swarm restore --finish"),
         new Row(
             "nodes that vanished together",
             still(false, NOW.plusSeconds(20)),
             Status.DEGRADED,
-            "vanished at once",
-            "replaced elsewhere in 20 s"));
+            "went down together",
+            "rescheduled in 20 s"));
   }
 
   @ParameterizedTest

@@ -11,8 +11,8 @@ final class Silence {
   static String of(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     return switch (status.getCode()) {
-      case DEADLINE_EXCEEDED -> "no answer in time";
-      case UNIMPLEMENTED -> "its program is older and does not say; update it";
+      case DEADLINE_EXCEEDED -> "the request timed out";
+      case UNIMPLEMENTED -> "its version does not support health checks; upgrade it";
       default -> {
         Throwable cause = status.getCause();
         String said = status.getDescription();

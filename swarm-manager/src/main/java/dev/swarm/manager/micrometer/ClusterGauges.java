@@ -2,7 +2,9 @@ package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
@@ -13,8 +15,10 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * What a registry shows of the cluster as a manager knows it. Worked out when it is looked at, and
@@ -66,7 +70,7 @@ public final class ClusterGauges implements MeterBinder {
     gauge(
         registry,
         "swarm.manager.set.aside",
-        "Objects that this leader does not look after because of a fault in the program",
+        "Objects that this leader quarantined after an internal error",
         () -> manager.get().map(one -> one.setAside().size()).orElse(0));
     gauge(
         registry,
@@ -74,6 +78,32 @@ public final class ClusterGauges implements MeterBinder {
         "Requests that wait for the control loop",
         () -> manager.get().map(Manager::waiting).orElse(0));
     health(registry);
+    services(
+        registry,
+        "below.replicas",
+        "Services that stay below their replicas",
+        ServiceHealth::isBelowReplicas);
+    services(registry, "crash.looping", "Services in a crash loop", ServiceHealth::isCrashLooping);
+    services(
+        registry,
+        "update.paused",
+        "Services whose update or rollback is paused",
+        ServiceHealth::isUpdatePaused);
+    nodesWith(
+        registry,
+        "network.failed",
+        "Nodes that cannot apply their network state",
+        NodeCondition.Kind.NETWORK_FAILED);
+    nodesWith(
+        registry,
+        "legacy.network",
+        "Nodes with an old-style bridge network for an overlay",
+        NodeCondition.Kind.LEGACY_NETWORK);
+    nodesWith(
+        registry,
+        "low.disk",
+        "Nodes whose engine is low on disk space",
+        NodeCondition.Kind.LOW_DISK);
   }
 
   private static String lower(Enum<?> state) {
@@ -121,13 +151,10 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "problems",
-        "What 'swarm health' says is to be looked after",
+        "Problems that 'swarm health' reports",
         report -> Optional.of(report.problems().size()));
     health(
-        registry,
-        "managers",
-        "Managers that vote",
-        report -> Optional.of(report.quorum().managers()));
+        registry, "managers", "Voting managers", report -> Optional.of(report.quorum().managers()));
     health(
         registry,
         "managers.answering",
@@ -136,7 +163,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "managers.spare",
-        "Managers that may still be lost",
+        "Managers that can fail without loss of quorum",
         report -> Optional.of(report.quorum().spare()));
     health(
         registry,
@@ -147,7 +174,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "commit.seconds",
-        "An entry that changes nothing, committed through the slowest manager",
+        "Commit time of an empty Raft entry through the slowest manager",
         report ->
             report.facts().managers().stream()
                 .filter(ManagerHealth::serves)
@@ -157,7 +184,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "certificate.left.seconds",
-        "Until the first certificate of a node that is not down ends",
+        "Time until the first certificate of a node that is not down expires",
         report ->
             report.facts().nodes().stream()
                 .filter(node -> node.state() != Node.State.DOWN)
@@ -167,7 +194,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "clock.skew.seconds",
-        "How far the clock that is most wrong is from the leader's",
+        "Largest offset between a node's clock and the leader's",
         report ->
             report.facts().nodes().stream()
                 .flatMap(node -> node.beat().stream())
@@ -177,16 +204,38 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "disk.free.bytes",
-        "Free on the manager's disk that has least",
+        "Lowest free space on a manager's Raft log disk",
         report -> disks(report).map(ManagerHealth.Disk::freeBytes).min(Long::compare));
     health(
         registry,
         "log.bytes",
-        "Size of the largest manager's log",
+        "Size of the largest Raft log",
         report -> disks(report).map(ManagerHealth.Disk::logBytes).max(Long::compare));
   }
 
-  private static java.util.stream.Stream<ManagerHealth.Disk> disks(HealthReport report) {
+  private void services(
+      MeterRegistry registry, String name, String description, Predicate<ServiceHealth> affected) {
+    health(
+        registry,
+        "services." + name,
+        description,
+        report -> Optional.of(report.facts().services().stream().filter(affected).count()));
+  }
+
+  private void nodesWith(
+      MeterRegistry registry, String name, String description, NodeCondition.Kind kind) {
+    health(
+        registry,
+        "nodes." + name,
+        description,
+        report ->
+            Optional.of(
+                report.facts().nodes().stream()
+                    .filter(node -> node.conditions().stream().anyMatch(c -> c.kind() == kind))
+                    .count()));
+  }
+
+  private static Stream<ManagerHealth.Disk> disks(HealthReport report) {
     return report.facts().managers().stream()
         .flatMap(one -> one.answer().stream())
         .map(ManagerHealth.Answer::disk)

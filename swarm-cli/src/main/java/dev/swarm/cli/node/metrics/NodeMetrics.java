@@ -5,6 +5,7 @@ import dev.swarm.manager.Manager;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.micrometer.ClusterGauges;
 import dev.swarm.manager.micrometer.MicrometerMeasures;
+import dev.swarm.manager.micrometer.ServiceGauges;
 import dev.swarm.worker.engine.docker.ImagePulls;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -41,6 +42,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final JvmGcMetrics collector = new JvmGcMetrics();
   private final Measures manager;
   private final MultiGauge info;
+  private final Optional<ServiceGauges> services;
   private volatile Supplier<Place> place = () -> Place.NOWHERE;
 
   /**
@@ -54,8 +56,17 @@ public final class NodeMetrics implements AutoCloseable {
     public static final Place NOWHERE = new Place("", "", Optional.empty());
   }
 
+  /** Metrics that name no service. */
   public NodeMetrics() {
+    this(false);
+  }
+
+  /**
+   * @param serviceNames whether to add gauges that are labelled with service names
+   */
+  public NodeMetrics(boolean serviceNames) {
     registry.config().namingConvention(new StockNames());
+    services = serviceNames ? Optional.of(new ServiceGauges(registry)) : Optional.empty();
     for (var binder :
         List.of(
             new ClassLoaderMetrics(),
@@ -137,7 +148,14 @@ public final class NodeMetrics implements AutoCloseable {
             : List.of(
                 MultiGauge.Row.of(Tags.of("swarm_id", now.swarm(), "node_id", now.node()), 1)),
         true);
-    // Who scrapes has the swarm examined; what that says is shown the next time.
+    services.ifPresent(
+        gauges ->
+            gauges.update(
+                now.manager()
+                    .flatMap(Manager::lastHealth)
+                    .map(report -> report.facts().services())
+                    .orElse(List.of())));
+    // Each scrape starts a health check, whose result the next scrape shows.
     now.manager().ifPresent(Manager::health);
     return registry.scrape();
   }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Journal;
@@ -89,6 +90,8 @@ final class HealthIT {
     assertEquals(
         REPLICAS, first.figure("swarm_manager_tasks_total{state=\"running\"}"), first.scrape());
 
+    reportsACrashLoop(first);
+
     worker.losePower();
     awaitCode(first, 1);
     assertTrue(first.swarm("health").out().contains("- node w1 has been down for"));
@@ -113,9 +116,24 @@ final class HealthIT {
     awaitCode(first, 2);
     String said = first.swarm("health").out();
     assertTrue(said.startsWith("No quorum: 1 of 3 managers answer, and 2 are needed"), said);
-    assertTrue(said.contains("start the daemons of m2, m3 again"), said);
+    assertTrue(said.contains("start the daemons of m2, m3;"), said);
     assertEquals("no-quorum", first.swarm("health", "--format", "{{.Status}}").out().strip());
     Until.holds("so do the figures", LIMIT, () -> first.figure("swarm_health_status") == 2);
+  }
+
+  private static void reportsACrashLoop(LoopbackNode manager) throws IOException {
+    String create = "service create -d --name crasher --restart-delay 0s --runtime process false";
+    manager.swarm(create.split(" ", -1)).ok();
+    Until.holds(
+        "the crash loop is counted",
+        LIMIT,
+        () -> manager.figure("swarm_health_services_crash_looping") == 1);
+    assertFalse(manager.scrape().contains("crasher"), "service names are opt-in");
+    Output health = manager.swarm("health");
+    assertEquals(1, health.code());
+    assertTrue(health.out().contains("- service crasher is in a crash loop"), health::toString);
+    manager.swarm("service", "rm", "crasher").ok();
+    awaitCode(manager, 0);
   }
 
   private static boolean leads(LoopbackNode node) {

@@ -3,6 +3,10 @@ package dev.swarm.cli.node.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.ServiceHealth;
+import dev.swarm.manager.micrometer.ServiceGauges;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -47,7 +52,7 @@ class NodeMetricsTest {
 
   private static NodeMetrics metrics() {
     NodeMetrics metrics = new NodeMetrics();
-    metrics.watch(() -> new NodeMetrics.Place("c1", "n1", java.util.Optional.empty()));
+    metrics.watch(() -> new NodeMetrics.Place("c1", "n1", Optional.empty()));
     metrics.pulls().pulled(true, 5);
     return metrics;
   }
@@ -72,6 +77,33 @@ class NodeMetricsTest {
     }
   }
 
+  /** Updates the per-service gauges with each service in turn, then scrapes them. */
+  private static String scrapeServices(ServiceHealth... updates) {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    ServiceGauges gauges = new ServiceGauges(registry);
+    for (ServiceHealth service : updates) {
+      gauges.update(List.of(service));
+    }
+    return registry.scrape();
+  }
+
+  private static ServiceHealth service(String name, int running) {
+    return new ServiceHealth(name, 3, running, 3 - running, 0, "", Optional.empty());
+  }
+
+  @Test
+  void perServiceGaugesShowOnlyTheLatestUpdate() {
+    String scraped = scrapeServices(service("old", 3), service("web", 3), service("web", 1));
+    assertEquals(
+        List.of(
+            "swarm_service_below_replicas{service=\"web\"} 1.0",
+            "swarm_service_crash_looping{service=\"web\"} 0.0",
+            "swarm_service_tasks_desired{service=\"web\"} 3.0",
+            "swarm_service_tasks_running{service=\"web\"} 1.0",
+            "swarm_service_update_paused{service=\"web\"} 0.0"),
+        scraped.lines().filter(line -> !line.startsWith("#")).sorted().toList());
+  }
+
   private static Path docs() {
     Path base = Path.of("").toAbsolutePath();
     Path root = Files.isDirectory(base.resolve("docs")) ? base : base.resolve("..").normalize();
@@ -82,7 +114,7 @@ class NodeMetricsTest {
   @ValueSource(strings = {"metrics/alerts.yml", "metrics/dashboard.json", "metrics.md"})
   void whatThePagesAskForIsThere(String file) throws IOException {
     try (NodeMetrics metrics = metrics()) {
-      Set<String> there = found(SERIES, metrics.scrape());
+      Set<String> there = found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)));
       // Made when the first request is answered.
       there.add("swarm_api_requests_seconds_count");
       Set<String> missing = found(NAMED, Files.readString(docs().resolve(file)));

@@ -23,7 +23,12 @@ class EngineDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4095, 1000000, true", "4096, 1000000, false", "999, 10000, true", "1000, 10000, false"})
+  @CsvSource({
+    "4095, 1000000, true",
+    "4096, 1000000, false",
+    "999, 10000, true",
+    "1000, 10000, false"
+  })
   void spaceIsLowBelowFourGibibytesOrATenthOfASmallDisk(long free, long total, boolean low) {
     assertEquals(low ? List.of("/data") : List.of(), lowAt(free, total));
   }

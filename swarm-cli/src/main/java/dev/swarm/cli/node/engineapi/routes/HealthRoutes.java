@@ -9,6 +9,7 @@ import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.NetworkHealth;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.PendingTasks;
+import dev.swarm.core.health.ServiceHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +46,8 @@ final class HealthRoutes {
     report.facts().managers().forEach(manager -> add(manager, managers.addObject()));
     ArrayNode nodes = out.putArray("Nodes");
     report.facts().nodes().forEach(each -> add(each, report, nodes.addObject()));
+    ArrayNode services = out.putArray("Services");
+    report.facts().services().forEach(service -> add(service, services.addObject()));
     ArrayNode pending = out.putArray("Pending");
     report.facts().pending().forEach(tasks -> add(tasks, pending.addObject()));
     ArrayNode networks = out.putArray("Networks");
@@ -113,6 +116,16 @@ final class HealthRoutes {
               out.put("CertificateUntil", until.toString());
               out.put("CertificateDaysLeft", Duration.between(report.facts().at(), until).toDays());
             });
+  }
+
+  private static void add(ServiceHealth service, ObjectNode out) {
+    out.put("Name", service.name());
+    out.put("DesiredTasks", service.desired());
+    out.put("RunningTasks", service.running());
+    out.put("BelowReplicas", service.isBelowReplicas());
+    out.put("CrashLooping", service.isCrashLooping());
+    out.put("UpdatePaused", service.isUpdatePaused());
+    out.put("Reason", service.reason());
   }
 
   private static void add(PendingTasks tasks, ObjectNode out) {

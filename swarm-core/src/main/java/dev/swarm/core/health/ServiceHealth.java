@@ -1,0 +1,81 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.UpdateStatus;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The health of one service. All counts are numbers of slots.
+ *
+ * @param desired slots that should have a running task; excludes tasks that completed by design
+ * @param running slots with a running task on a node that is not Down
+ * @param overdue slots without a running task for a minute, or with no restart attempts left;
+ *     always 0 for a job
+ * @param crashLooping slots whose tasks keep failing
+ * @param reason the latest error of one overdue or crash-looping slot; empty if there is none
+ * @param pausedUpdate the status message of a paused update or rollback
+ */
+public record ServiceHealth(
+    String name,
+    int desired,
+    int running,
+    int overdue,
+    int crashLooping,
+    String reason,
+    Optional<String> pausedUpdate) {
+
+  /** Every service, sorted by name. */
+  public static List<ServiceHealth> of(Snapshot state, Instant now) {
+    return state.services().stream()
+        .map(service -> of(state, service, now))
+        .sorted(Comparator.comparing(ServiceHealth::name))
+        .toList();
+  }
+
+  private static ServiceHealth of(Snapshot state, Service service, Instant now) {
+    List<SlotHealth> slots =
+        state.tasksOf(service.id()).slots().keys().stream()
+            .sorted()
+            .map(slot -> new SlotHealth(state, service, slot, now))
+            .filter(SlotHealth::isDesired)
+            .toList();
+    List<SlotHealth> overdue =
+        service.mode().isJob() ? List.of() : slots.stream().filter(SlotHealth::isOverdue).toList();
+    List<SlotHealth> looping = slots.stream().filter(SlotHealth::isCrashLooping).toList();
+    return new ServiceHealth(
+        service.name(),
+        slots.size(),
+        Math.toIntExact(slots.stream().filter(SlotHealth::isRunning).count()),
+        overdue.size(),
+        looping.size(),
+        Stream.concat(looping.stream(), overdue.stream())
+            .findFirst()
+            .map(SlotHealth::reason)
+            .orElse(""),
+        service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage));
+  }
+
+  private static boolean isPaused(UpdateStatus status) {
+    return status.getState() == UpdateState.PAUSED
+        || status.getState() == UpdateState.ROLLBACK_PAUSED;
+  }
+
+  /** Whether the service stays below its replicas. */
+  public boolean isBelowReplicas() {
+    return overdue > 0;
+  }
+
+  public boolean isCrashLooping() {
+    return crashLooping > 0;
+  }
+
+  public boolean isUpdatePaused() {
+    return pausedUpdate.isPresent();
+  }
+}

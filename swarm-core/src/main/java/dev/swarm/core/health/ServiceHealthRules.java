@@ -1,0 +1,31 @@
+package dev.swarm.core.health;
+
+import java.util.List;
+
+/** Health rules for a service. */
+final class ServiceHealthRules {
+  private ServiceHealthRules() {}
+
+  /**
+   * @param explained how many of the service's tasks other problems already account for
+   */
+  static void judge(ServiceHealth service, long explained, List<String> problems) {
+    String name = service.name();
+    if (service.isCrashLooping()) {
+      problems.add(
+          "service %s is in a crash loop, with %d of %d tasks running (%s): find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
+              .formatted(name, service.running(), service.desired(), service.reason(), name, name));
+    } else if (service.overdue() > explained) {
+      problems.add(
+          "service %s stays below its replicas, with %d of %d tasks running (%s): find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
+              .formatted(name, service.running(), service.desired(), service.reason(), name, name));
+    }
+    service
+        .pausedUpdate()
+        .ifPresent(
+            message ->
+                problems.add(
+                    "service %s: %s. Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
+                        .formatted(name, message, name, name)));
+  }
+}

@@ -1,0 +1,217 @@
+package dev.swarm.core.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.health.HealthReport.Status;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.stage.Specs;
+import dev.swarm.core.stage.Stage;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Service problems in the health report, for states that the real controllers produce. */
+class ServiceHealthTest {
+  private static final ServiceSpec WEB = Specs.replicated("web", 1);
+
+  private final Stage stage = new Stage();
+  private final NodeId node = stage.node("a");
+
+  private HealthReport report() {
+    var trial = new ManagerHealth.Trial(Duration.ZERO, "");
+    var answer = new ManagerHealth.Answer(trial, trial, ManagerHealth.Disk.NONE);
+    var manager = new ManagerHealth("m", "m", "m:2377", true, Optional.of(answer), "");
+    return HealthRules.judge(
+        HealthFacts.of(
+            stage.now(), stage.snapshot(), List.of(manager), List.of(), List.of(), true));
+  }
+
+  private ServiceHealth health() {
+    return report().facts().services().getFirst();
+  }
+
+  private void assertHealthy() {
+    assertEquals(List.of(), report().problems());
+  }
+
+  private void assertOnlyProblem(String... phrases) {
+    HealthReport report = report();
+    assertEquals(Status.DEGRADED, report.status());
+    assertEquals(1, report.problems().size(), report.problems()::toString);
+    for (String phrase : phrases) {
+      assertTrue(report.problems().getFirst().contains(phrase), report.problems()::toString);
+    }
+  }
+
+  private ServiceId start(ServiceSpec spec) {
+    ServiceId service = stage.service(spec);
+    stage.run();
+    return service;
+  }
+
+  /** Ends the newest task of the service. */
+  private void end(ServiceId service, TaskState state, String error) {
+    Task task = stage.wanted(service).getLast();
+    stage.apply(
+        Change.AdvanceTask.report(task.id(), TaskStatus.of(state, stage.now(), "").withErr(error)));
+    stage.settle();
+  }
+
+  /** Lets the current task run, ends it, and waits until its replacement runs. */
+  private void restartAfter(ServiceId service, Duration run, TaskState state, String error) {
+    stage.pass(run);
+    end(service, state, error);
+    do {
+      stage.pass(Duration.ofSeconds(1));
+      stage.run();
+    } while (stage.wanted(service).getLast().state() != TaskState.RUNNING);
+  }
+
+  @Test
+  void serviceIsReportedWhenATaskHasNotStartedForAMinute() {
+    ServiceId web = stage.service(Specs.replicas(WEB, 3));
+    stage.settle();
+    stage.report(stage.wanted(web).getFirst().id(), TaskState.RUNNING);
+    stage.pass(Duration.ofSeconds(59));
+    assertHealthy();
+    stage.pass(Duration.ofSeconds(1));
+    assertOnlyProblem(
+        "service web stays below its replicas, with 1 of 3 tasks running (the task is assigned)",
+        "swarm service ps --no-trunc web");
+    stage.run();
+    assertHealthy();
+  }
+
+  @Test
+  void scalingUpAnOldServiceGetsTheFullGracePeriod() {
+    ServiceId web = start(WEB);
+    stage.pass(Duration.ofDays(1));
+    stage.update(web, Specs.replicas(WEB, 2));
+    stage.settle();
+    assertEquals(List.of(1, 2), List.of(health().running(), health().desired()));
+    assertHealthy();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failedTaskThatIsNotRestartedIsReportedImmediately(boolean global) {
+    ServiceSpec spec = global ? Specs.global("web") : WEB;
+    ServiceId web = start(Specs.restart(spec, RestartCondition.NONE, Duration.ZERO));
+    end(web, TaskState.FAILED, "out of memory");
+    assertOnlyProblem("0 of 1 tasks running (out of memory)", "swarm service update --force web");
+  }
+
+  @Test
+  void oneShotServiceThatCompletedIsHealthy() {
+    ServiceId web = start(Specs.restart(WEB, RestartCondition.ON_FAILURE, Duration.ZERO));
+    end(web, TaskState.COMPLETE, "");
+    stage.pass(Duration.ofHours(1));
+    assertHealthy();
+  }
+
+  @Test
+  void periodicTaskIsHealthyDuringItsRestartDelay() {
+    ServiceId web = start(Specs.restart(WEB, RestartCondition.ANY, Duration.ofMinutes(2)));
+    for (int i = 0; i < 3; i++) {
+      restartAfter(web, Duration.ofSeconds(1), TaskState.COMPLETE, "");
+    }
+    end(web, TaskState.COMPLETE, "");
+    stage.pass(Duration.ofSeconds(110));
+    assertHealthy();
+  }
+
+  @Test
+  void completedJobIsHealthy() {
+    ServiceId job = stage.job(Specs.job("migrate", 1, 1));
+    stage.run();
+    end(job, TaskState.COMPLETE, "");
+    stage.pass(Duration.ofHours(1));
+    assertHealthy();
+  }
+
+  @Test
+  void pendingTasksAreReportedOnceButCountAsMissing() {
+    start(Specs.constraint(WEB, "node.labels.disk==ssd"));
+    stage.pass(Duration.ofMinutes(5));
+    assertOnlyProblem("1 task is pending");
+    assertTrue(health().isBelowReplicas());
+  }
+
+  @Test
+  void taskOnADownNodeDoesNotCountAsRunning() {
+    start(WEB);
+    stage.state(node, Node.State.DOWN);
+    assertEquals(0, health().running());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5})
+  void thirdConsecutiveFailureIsACrashLoopUntilATaskKeepsRunning(long historyLimit) {
+    stage.historyLimit(historyLimit);
+    ServiceId web = start(WEB);
+    restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
+    restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
+    assertHealthy();
+    restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
+    assertOnlyProblem("service web is in a crash loop", "swarm service logs web");
+    stage.pass(Duration.ofSeconds(40));
+    assertHealthy();
+  }
+
+  @Test
+  void taskThatCrashesEveryTwoMinutesIsACrashLoop() {
+    ServiceId web = start(WEB);
+    for (int i = 0; i < 3; i++) {
+      restartAfter(web, Duration.ofMinutes(2), TaskState.FAILED, "non-zero exit (137)");
+    }
+    stage.pass(Duration.ofMinutes(1));
+    assertOnlyProblem("crash loop, with 1 of 1 tasks running (non-zero exit (137))");
+    stage.pass(Duration.ofMinutes(4));
+    assertHealthy();
+  }
+
+  @Test
+  void taskThatKeepsExitingWithStatusZeroIsACrashLoop() {
+    ServiceId web = start(WEB);
+    for (int i = 0; i < 3; i++) {
+      restartAfter(web, Duration.ofSeconds(1), TaskState.COMPLETE, "");
+    }
+    assertOnlyProblem("crash loop", "the task exited with status 0");
+  }
+
+  @Test
+  void newSpecEndsACrashLoop() {
+    ServiceId web = start(WEB);
+    for (int i = 0; i < 3; i++) {
+      restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
+    }
+    stage.update(web, Specs.image(WEB, "fixed"));
+    stage.run();
+    assertFalse(health().isCrashLooping());
+  }
+
+  @Test
+  void pausedUpdateIsReportedUntilTheNextUpdate() {
+    ServiceId web = start(WEB);
+    stage.update(web, Specs.image(WEB, "broken"));
+    stage.run();
+    end(web, TaskState.FAILED, "non-zero exit (1)");
+    assertOnlyProblem("service web: update paused due to failure", "swarm service rollback web");
+    stage.update(web, Specs.image(WEB, "fixed"));
+    stage.run();
+    assertHealthy();
+  }
+}
