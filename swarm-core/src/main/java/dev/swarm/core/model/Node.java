@@ -52,6 +52,8 @@ public record Node(
   /** What a stock engine says that can be on networks that span nodes. */
   public static final String OVERLAY = "overlay";
 
+  private static final String DEFAULT_TAG = ":latest";
+
   /** A node that is on no network. */
   public Node(
       NodeId id,
@@ -79,9 +81,21 @@ public record Node(
    * @param message why, for people
    * @param addr the address its connection came from, without a port
    * @param since when it came to this state
+   * @param holdUntil for a Down node, until when its tasks are held because other nodes failed with
+   *     it; {@link Instant#EPOCH} if they are not
    */
-  public record Status(State state, String message, String addr, Instant since) {
+  public record Status(
+      State state, String message, String addr, Instant since, Instant holdUntil) {
     public static final Status NEW = new Status(State.UNKNOWN, "", "", Instant.EPOCH);
+
+    /** A status without a hold. */
+    public Status(State state, String message, String addr, Instant since) {
+      this(state, message, addr, since, Instant.EPOCH);
+    }
+
+    public Status withHoldUntil(Instant until) {
+      return new Status(state, message, addr, since, until);
+    }
   }
 
   public boolean isReady() {
@@ -137,11 +151,19 @@ public record Node(
 
   private boolean hasPlugin(String type, String name) {
     for (PluginDescription plugin : description.getEngine().getPluginsList()) {
-      if (plugin.getName().equals(name) && plugin.getType().equals(type)) {
+      if (isNamed(plugin.getName(), name) && plugin.getType().equals(type)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Specs may omit the default tag of a managed plugin. Allocates nothing: this is a hot path. */
+  private static boolean isNamed(String plugin, String name) {
+    return plugin.equals(name)
+        || (plugin.length() == name.length() + DEFAULT_TAG.length()
+            && plugin.startsWith(name)
+            && plugin.endsWith(DEFAULT_TAG));
   }
 
   @Override
