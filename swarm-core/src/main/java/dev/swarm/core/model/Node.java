@@ -84,8 +84,7 @@ public record Node(
    * @param holdUntil for a Down node, until when its tasks are held because other nodes failed with
    *     it; {@link Instant#EPOCH} if they are not
    */
-  public record Status(
-      State state, String message, String addr, Instant since, Instant holdUntil) {
+  public record Status(State state, String message, String addr, Instant since, Instant holdUntil) {
     public static final Status NEW = new Status(State.UNKNOWN, "", "", Instant.EPOCH);
 
     /** A status without a hold. */

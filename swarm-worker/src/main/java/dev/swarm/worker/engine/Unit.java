@@ -9,12 +9,19 @@ import java.util.Objects;
  * Counterpart of a task in its engine, such as a container.
  *
  * @param ports the host-published ports with the numbers they really got
+ * @param warnings problems that did not stop the task; the worker adds them to the task's status
  */
-public record Unit(ContainerStatus container, List<PortConfig> ports) {
+public record Unit(ContainerStatus container, List<PortConfig> ports, List<String> warnings) {
   public static final Unit NONE = new Unit(ContainerStatus.getDefaultInstance(), List.of());
 
   public Unit {
     Objects.requireNonNull(container, "container");
     ports = List.copyOf(ports);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** A unit without warnings. */
+  public Unit(ContainerStatus container, List<PortConfig> ports) {
+    this(container, ports, List.of());
   }
 }

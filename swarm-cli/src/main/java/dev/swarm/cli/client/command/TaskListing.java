@@ -29,5 +29,8 @@ final class TaskListing {
             names::node,
             context.surroundings().clock().instant());
     context.print(TaskTable.render(tasks, options));
+    if (!flags.on("quiet") && !flags.has("format")) {
+      new TaskWarnings(context, names).print(tasks);
+    }
   }
 }

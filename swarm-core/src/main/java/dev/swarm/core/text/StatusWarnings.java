@@ -1,0 +1,28 @@
+package dev.swarm.core.text;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Embeds warnings in the message of a task status, as in {@code started; warning: …}. Every manager
+ * stores that field, and unlike the status's error it does not make clients report a failure.
+ */
+public final class StatusWarnings {
+  private static final String SEPARATOR = "; warning: ";
+
+  private StatusWarnings() {}
+
+  /** Returns the warnings in a status message. */
+  public static List<String> in(String message) {
+    return Stream.of(message.split(SEPARATOR, -1)).skip(1).toList();
+  }
+
+  /** Returns {@code message} with the warnings of {@code previous} and {@code added}, once each. */
+  public static String message(String message, String previous, List<String> added) {
+    StringBuilder text = new StringBuilder(message.split(SEPARATOR, 2)[0]);
+    Stream.concat(in(previous).stream(), added.stream())
+        .distinct()
+        .forEach(warning -> text.append(SEPARATOR).append(warning));
+    return text.toString();
+  }
+}
