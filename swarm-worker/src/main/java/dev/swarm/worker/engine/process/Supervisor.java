@@ -43,6 +43,7 @@ final class Supervisor {
   // $1 is the task's directory, $2 where it joins its group, the rest whom it becomes.
   private static final String CHILD =
       "d=$1; [ -z \"$2\" ] || echo $$ >\"$2\" || exit 125; shift 2; "
+          + resetOomScore("/proc/$$/oom_score_adj")
           + BORN
           + " >\"$d/child.tmp\"; @mv@ \"$d/child.tmp\" \"$d/child\" || exit 125; exec \"$@\"";
   // Copies its input, of which $1 is the name, to segments. Two exist at a time, and the writer
@@ -100,6 +101,14 @@ final class Supervisor {
       Thread.currentThread().interrupt();
       return List.of();
     }
+  }
+
+  /**
+   * Shell code that drops the daemon's protection from the OOM killer, which a task would inherit.
+   * Written by root, the new score is also the lowest that the task can set.
+   */
+  static String resetOomScore(String file) {
+    return "{ read -r o <%1$s && [ \"$o\" -lt 0 ] && echo 0 >%1$s; } 2>/dev/null; ".formatted(file);
   }
 
   private String withPaths(String script) {
