@@ -8,30 +8,30 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a daemon can be told. The name of an option's flag is also its key in files, and gives the
- * variable of the environment.
+ * The daemon's options. The name of an option's flag is also its key in configuration files and
+ * determines its environment variable.
  */
 public enum DaemonOption {
   DATA_DIR(
-      Flag.value("data-dir", "DIR", "Where the node keeps its state"), false, "/var/lib/swarm"),
+      Flag.value("data-dir", "DIR", "Directory for the node's state"), false, "/var/lib/swarm"),
   HOST(
-      Flag.list("host", "URL", "Socket for clients, repeatable: unix:///path or tcp://ADDRESS:PORT")
+      Flag.list("host", "URL", "API address, repeatable: unix:///path or tcp://ADDRESS:PORT")
           .or('H'),
       false,
       "unix:///var/run/swarm.sock"),
   TLS_VERIFY(
       Flag.toggle(
           "tlsverify",
-          "Serve tcp:// hosts with TLS, and only clients with a certificate of --tlscacert"),
+          "Use TLS on tcp:// addresses and require a client certificate signed by --tlscacert"),
       false),
   TLS_CA_CERT(
-      Flag.value(
-          "tlscacert", "FILE", "PEM file of the authority that clients' certificates are from"),
-      false),
-  TLS_CERT(Flag.value("tlscert", "FILE", "PEM file of this daemon's certificate"), false),
-  TLS_KEY(Flag.value("tlskey", "FILE", "PEM file of the certificate's private key"), false),
+      Flag.value("tlscacert", "FILE", "PEM file of the CA that signs client certificates"), false),
+  TLS_CERT(Flag.value("tlscert", "FILE", "PEM file of the daemon's certificate"), false),
+  TLS_KEY(Flag.value("tlskey", "FILE", "PEM file of the daemon's private key"), false),
   INSECURE_TCP(
-      Flag.toggle("insecure-tcp", "Let anyone who reaches a tcp:// host be root on this machine"),
+      Flag.toggle(
+          "insecure-tcp",
+          "Allow tcp:// without TLS beyond loopback; every client gets root on this machine"),
       false),
   ENGINE(
       Flag.value("engine", "URL", "Socket of the container engine, or none"),
@@ -41,100 +41,110 @@ public enum DaemonOption {
       Flag.value(
           "engine-plugins",
           "DIR",
-          "Where the engine looks for plugins, as ours joins its containers to networks, or none"),
+          "The engine's plugin directory, for the overlay network driver, or none"),
       false,
       "/run/docker/plugins"),
-  RUNTIME(
-      Flag.list("runtime", "NAME", "A further runtime to offer, repeatable: process").of("process"),
+  NO_TASK_SOCKET(
+      Flag.toggle(
+          "no-task-socket",
+          "Give services that mount the engine's socket that socket, without the swarm API"),
       false),
+  REGISTRY_CONFIG(
+      Flag.value(
+          "registry-config",
+          "DIR",
+          "Docker configuration directory whose credentials this node may use to pull images for"
+              + " any service"),
+      false),
+  RUNTIME(
+      Flag.list("runtime", "NAME", "Additional runtime, repeatable: process").of("process"), false),
   PROCESS_USER(
       Flag.value(
           "process-user",
           "USER",
-          "Whom all tasks of the process runtime run as; a daemon that is root needs this or"
-              + " --process-users"),
+          "User for all process runtime tasks; a root daemon needs this or --process-users"),
       false),
   PROCESS_USERS(
       Flag.value(
           "process-users",
           "FIRST-LAST",
-          "Users by number of which each task of the process runtime gets one to itself, like"
-              + " 200000-265535"),
+          "UID range that gives each process runtime task its own user, such as 200000-265535"),
       false),
   LISTEN_ADDR(
       Flag.value(
-          "listen-addr", "HOST:PORT", "Where a manager listens unless init or join says otherwise"),
+          "listen-addr", "HOST:PORT", "Manager listen address, unless init or join sets one"),
       true,
       "0.0.0.0:2377"),
   ADVERTISE_ADDR(
       Flag.value(
           "swarm-default-advertise-addr",
           "ADDR",
-          "Address or interface to advertise unless init or join says otherwise"),
+          "Address or interface to advertise, unless init or join sets one"),
       true),
   ADDRESS_POOL(
       Flag.list(
           "default-address-pool",
           "base=CIDR,size=BITS",
-          "Taken so that dockerd's command lines work, and checked; networks of one machine are the"
-              + " engine's: give it the same flag"),
+          "Accepted for dockerd compatibility and only validated; set it on the engine"),
       true),
   NO_GOSSIP(
       Flag.toggle(
           "no-gossip",
-          "Open no port for the stock engines' gossip: this node then shares no networks with"
-              + " them"),
+          "Disable gossip; this node then shares no networks with Docker Engine nodes"),
       false),
   BOOTSTRAP_EXPECT(
       Flag.value(
           "bootstrap-expect",
           "NUMBER",
-          "Found a swarm without a command, once so many of the peers are there: more than half of"
-              + " them, best all"),
+          "Initialize a swarm once this many peers are reachable: a majority, preferably all"),
       false),
   BOOTSTRAP_PEERS(
       Flag.list(
           "bootstrap-peers",
           "HOST[:PORT]",
-          "The machines that found it, this one included; the same on all of them"),
+          "Bootstrap peers, including this machine; must be the same on all peers"),
       false),
   BOOTSTRAP_SECRET_FILE(
       Flag.value(
-          "bootstrap-secret-file", "FILE", "File with the secret by which they know each other"),
+          "bootstrap-secret-file",
+          "FILE",
+          "File with the secret that authenticates bootstrap peers"),
       false),
   BOOTSTRAP_ADDR(
-      Flag.value("bootstrap-addr", "ADDRESS:PORT", "Where this machine answers its peers"),
+      Flag.value("bootstrap-addr", "ADDRESS:PORT", "Listen address for bootstrap peers"),
       false,
       "0.0.0.0:2378"),
   HOSTNAME(
-      Flag.value("hostname", "NAME", "What the node calls itself (default the machine's name)"),
-      false),
+      Flag.value("hostname", "NAME", "Name of the node (default the machine's host name)"), false),
   METRICS_ADDR(
       Flag.value(
           "metrics-addr",
           "HOST:PORT",
-          "Serve figures for Prometheus at /metrics there; a port alone means loopback"),
+          "Address for Prometheus metrics at /metrics; a port alone means loopback"),
+      false),
+  METRICS_SERVICE_NAMES(
+      Flag.toggle(
+          "metrics-service-names",
+          "Add per-service metrics, with service names, to the unauthenticated metrics endpoint"),
       false),
   DASHBOARD_ADDR(
       Flag.value(
           "dashboard-addr",
           "ADDRESS:PORT",
-          "Serve the dashboard there by HTTPS, to who has the password or a client certificate"),
+          "HTTPS address of the dashboard, which requires a password or a client certificate"),
       false),
   DASHBOARD_TLS_CERT(
       Flag.value("dashboard-tlscert", "FILE", "PEM file of the dashboard's certificate"), false),
   DASHBOARD_TLS_KEY(
-      Flag.value("dashboard-tlskey", "FILE", "PEM file of that certificate's private key"), false),
+      Flag.value("dashboard-tlskey", "FILE", "PEM file of the dashboard's private key"), false),
   DASHBOARD_TLS_CA_CERT(
       Flag.value(
           "dashboard-tlscacert",
           "FILE",
-          "PEM file of the authority of which browsers must have a certificate"),
+          "PEM file of the CA that signs browsers' client certificates"),
       false),
   DASHBOARD_PASSWORD_FILE(
-      Flag.value(
-          "dashboard-password-file", "FILE", "File with the password that opens the dashboard"),
-      false),
+      Flag.value("dashboard-password-file", "FILE", "File with the dashboard's password"), false),
   LOG_LEVEL(
       Flag.value("log-level", "LEVEL", "debug, info, warn or error")
           .or('l')
@@ -217,13 +227,13 @@ public enum DaemonOption {
         Flag.value(
                 "config-file",
                 "FILE",
-                "File with options; those in the folder beside it, FILE with .d for .yaml, come"
-                    + " after it")
+                "Configuration file; files in the directory of the same name, with .d for .yaml,"
+                    + " override it")
             .withDefault(ConfigSources.FILE);
     public static final Flag SHOW =
-        Flag.toggle("show-config", "Print every option with where its value is from, and quit");
+        Flag.toggle("show-config", "Print every option with its value and source, then exit");
     public static final Flag CHECK =
-        Flag.toggle("validate", "Check files, environment and flags, and quit");
+        Flag.toggle("validate", "Check the configuration files, environment and flags, then exit");
 
     private CommandLineOnly() {}
   }

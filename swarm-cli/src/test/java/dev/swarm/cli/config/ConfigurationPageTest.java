@@ -33,6 +33,21 @@ class ConfigurationPageTest {
   }
 
   @Test
+  void examplesOpenNoTcpAddressWithoutTls() throws IOException {
+    for (String block : Files.readString(Path.of("../docs/configuration.md")).split("\n\n", -1)) {
+      if (block.startsWith("    ") && block.contains("tcp://")) {
+        assertTrue(block.contains("tlsverify: true"), block);
+      }
+    }
+  }
+
+  @Test
+  void theUnitProtectsTheDaemonFromTheOomKiller() throws IOException {
+    List<String> unit = Files.readAllLines(Path.of("src/dist/systemd/swarm.service"));
+    assertTrue(unit.contains("OOMScoreAdjust=-500"), unit::toString);
+  }
+
+  @Test
   void theLinesOfTheInstalledFileCanBeUncommented() throws IOException {
     String file = Files.readString(Path.of("src/dist/daemon.yaml"));
     List<String> problems = new ArrayList<>();

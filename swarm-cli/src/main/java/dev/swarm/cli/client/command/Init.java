@@ -75,6 +75,11 @@ final class Init {
     if (flags.on("autolock")) {
       UnlockKey.print(context);
     }
+    // On standard error: scripts parse standard output, which has the same form as Docker's.
+    context.warn(
+        "\nTo use the docker CLI with this swarm, run:\n\n    export DOCKER_HOST="
+            + context.api().endpoint()
+            + "\n");
     SwarmSpecFlags.remark(context, flags);
     if (flags.on("force-new-cluster")) {
       context.warn(context.info()); // of what was lost, if it was

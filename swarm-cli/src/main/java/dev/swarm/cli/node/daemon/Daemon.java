@@ -3,6 +3,7 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.bootstrap.Bootstrap;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.plugin.EnginePlugin;
+import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.Reason;
 import dev.swarm.manager.RandomIds;
 import java.io.IOException;
@@ -76,6 +77,7 @@ final class Daemon implements AutoCloseable {
         plugin.get().keepNetworksIn(options.dataDir());
       }
       metrics = serveMetrics(options, node);
+      prepareTaskSocket(options);
       node.restore();
       bootstrap = bootstrap(options, node);
       front = Front.open(options, node);
@@ -96,6 +98,25 @@ final class Daemon implements AutoCloseable {
     ServiceManager.ready();
     options.dashboard().ifPresent(standing -> LOG.info("the dashboard is at {}", standing.url()));
     return daemon;
+  }
+
+  /** Runs before tasks are resumed, so that none of them mounts a previous daemon's socket. */
+  private static void prepareTaskSocket(DaemonOptions options) throws IOException {
+    if (options.engine().isEmpty()) {
+      return;
+    }
+    if (!TaskSocket.isSupported()) {
+      LOG.info(
+          "tasks that mount the engine's socket do not get the swarm API: that requires a daemon"
+              + " that runs as root and can write to /run");
+      return;
+    }
+    TaskSocket socket = TaskSocket.of(options.dataDir(), options.engine().get());
+    if (options.servesTasks()) {
+      socket.prepare();
+    } else {
+      socket.delete();
+    }
   }
 
   private static Optional<Bootstrap> bootstrap(DaemonOptions options, SwarmNode node)

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
 import dev.swarm.cli.node.metrics.NodeMetrics;
+import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.net.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param listen where clients are served
  * @param engine the socket of the container engine, if there is one
  * @param enginePlugins where that looks for plugins, if ours is to be there
+ * @param servesTasks whether tasks that mount the engine's socket get the swarm API
+ * @param registryConfig the Docker configuration directory with this node's registry credentials
  * @param gossips whether stock engines are told of this node's containers
  * @param processes how this node runs plain processes, if it does
  * @param listenAddr where managers listen when init or join says nothing
@@ -30,6 +33,8 @@ record DaemonOptions(
     Listen listen,
     Optional<Path> engine,
     Optional<Path> enginePlugins,
+    boolean servesTasks,
+    Optional<Path> registryConfig,
     boolean gossips,
     Optional<ProcessSetup> processes,
     String listenAddr,
@@ -41,10 +46,12 @@ record DaemonOptions(
   /** Where a daemon's figures are to be had. Options that are only checked take none. */
   static final class ServedMetrics {
     private final InetSocketAddress address;
+    private final boolean serviceNames;
     private @Nullable NodeMetrics figures;
 
-    ServedMetrics(InetSocketAddress address) {
+    ServedMetrics(InetSocketAddress address, boolean serviceNames) {
       this.address = address;
+      this.serviceNames = serviceNames;
     }
 
     InetSocketAddress address() {
@@ -54,10 +61,15 @@ record DaemonOptions(
     /** The figures, which are taken from the first call on. */
     synchronized NodeMetrics figures() {
       if (figures == null) {
-        figures = new NodeMetrics();
+        figures = new NodeMetrics(serviceNames);
       }
       return figures;
     }
+  }
+
+  /** The socket for tasks that mount the engine's socket, if this daemon serves it. */
+  Optional<TaskSocket> taskSocket() {
+    return engine.filter(_ -> servesTasks).map(socket -> TaskSocket.of(dataDir, socket));
   }
 
   /** The same with other addresses for the next init or join. */
@@ -67,6 +79,8 @@ record DaemonOptions(
         this.listen,
         engine,
         enginePlugins,
+        servesTasks,
+        registryConfig,
         gossips,
         processes,
         listen,

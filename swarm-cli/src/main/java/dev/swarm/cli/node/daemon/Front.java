@@ -3,21 +3,54 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.proxy.SocketEngine;
+import dev.swarm.cli.node.tasksocket.SocketMounts;
+import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** What people reach a daemon by: the Engine API and, where it is asked for, the dashboard. */
 final class Front implements AutoCloseable {
+  private static final long SOCKET_CHECK_SECONDS = 1;
+
   private final EngineApiServer api;
+  private final Optional<TaskSocket> taskSocket;
+  private final Optional<SocketMounts> mounts;
+  private final ScheduledExecutorService checks =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofVirtual().name("socket-mounts").factory());
   private final Optional<DashboardServer> dashboard;
 
-  private Front(EngineApiServer api, Optional<DashboardServer> dashboard) {
+  private Front(DaemonOptions options, EngineApiServer api, Optional<DashboardServer> dashboard) {
     this.api = api;
     this.dashboard = dashboard;
+    taskSocket = options.taskSocket();
+    mounts =
+        options
+            .engine()
+            .filter(_ -> TaskSocket.isSupported())
+            .map(engine -> mounts(options, engine));
+    mounts.ifPresent(
+        each -> {
+          var _ =
+              checks.scheduleWithFixedDelay(
+                  each::reconcile, 0, SOCKET_CHECK_SECONDS, TimeUnit.SECONDS);
+        });
+  }
+
+  private static SocketMounts mounts(DaemonOptions options, Path engine) {
+    return new SocketMounts(
+        TaskSocket.of(options.dataDir(), engine),
+        options.servesTasks(),
+        options.listen().sockets(),
+        Thread.ofPlatform().daemon().name("socket-remount").factory());
   }
 
   /**
@@ -27,7 +60,11 @@ final class Front implements AutoCloseable {
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
         EngineApiServer.start(
-            options.listen(),
+            options
+                .taskSocket()
+                .map(TaskSocket::path)
+                .map(options.listen()::withTaskSocket)
+                .orElse(options.listen()),
             HostFacts.identity(options.hostname()),
             node,
             node::leader,
@@ -36,10 +73,11 @@ final class Front implements AutoCloseable {
             options.engine().map(socket -> new SocketEngine(socket, new SystemClock())));
     options.metrics().ifPresent(served -> api.logTo(served.figures().requests()));
     if (options.dashboard().isEmpty()) {
-      return new Front(api, Optional.empty());
+      return new Front(options, api, Optional.empty());
     }
     try {
-      return new Front(api, Optional.of(options.dashboard().get().start(ids, new SystemClock())));
+      return new Front(
+          options, api, Optional.of(options.dashboard().get().start(ids, new SystemClock())));
     } catch (IOException | RuntimeException e) {
       api.close();
       throw e;
@@ -60,12 +98,17 @@ final class Front implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    checks.shutdownNow();
+    mounts.ifPresent(SocketMounts::close);
     try {
       if (dashboard.isPresent()) {
         dashboard.get().close();
       }
     } finally {
       api.close();
+    }
+    if (taskSocket.isPresent()) {
+      taskSocket.get().delete();
     }
   }
 }

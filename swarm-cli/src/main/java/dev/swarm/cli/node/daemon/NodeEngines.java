@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.node.tasksocket.TaskSocketEngine;
 import dev.swarm.core.port.Clock;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.Engines;
@@ -44,7 +45,11 @@ record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {
               preferLocal,
               networks.map(own -> own.plane()::ownAddress),
               options.metrics().map(one -> one.figures().pulls()).orElse(ImagePulls.UNWATCHED));
-      engines.add(docker);
+      engines.add(
+          options
+              .taskSocket()
+              .<Engine>map(socket -> new TaskSocketEngine(docker, socket))
+              .orElse(docker));
       attachments = Optional.of(docker.attachments(networks.map(OwnNetworks::latecomers)));
       engines.add(attachments.get());
     }

@@ -11,9 +11,12 @@ import static dev.swarm.cli.config.DaemonOption.INSECURE_TCP;
 import static dev.swarm.cli.config.DaemonOption.LISTEN_ADDR;
 import static dev.swarm.cli.config.DaemonOption.LOG_LEVEL;
 import static dev.swarm.cli.config.DaemonOption.METRICS_ADDR;
+import static dev.swarm.cli.config.DaemonOption.METRICS_SERVICE_NAMES;
 import static dev.swarm.cli.config.DaemonOption.NO_GOSSIP;
+import static dev.swarm.cli.config.DaemonOption.NO_TASK_SOCKET;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USER;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USERS;
+import static dev.swarm.cli.config.DaemonOption.REGISTRY_CONFIG;
 import static dev.swarm.cli.config.DaemonOption.RUNTIME;
 import static dev.swarm.cli.config.DaemonOption.TLS_CA_CERT;
 import static dev.swarm.cli.config.DaemonOption.TLS_CERT;
@@ -26,6 +29,7 @@ import dev.swarm.cli.node.daemon.DaemonOptions.ServedMetrics;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.metrics.MetricsAddress;
+import dev.swarm.cli.node.tasksocket.TaskSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -80,6 +84,8 @@ final class OptionReader {
         listen,
         engine,
         engine.flatMap(_ -> unlessNone(ENGINE_PLUGINS)).map(Path::of),
+        !settings.isOn(NO_TASK_SOCKET) && TaskSocket.isSupported(),
+        registryConfig(engine.isPresent()),
         !settings.isOn(NO_GOSSIP),
         processes(),
         address("--listen-addr", settings.text(LISTEN_ADDR)),
@@ -87,13 +93,33 @@ final class OptionReader {
         hostname.isEmpty() ? machineName() : hostname,
         Optional.of(settings.text(METRICS_ADDR))
             .filter(address -> !address.isEmpty())
-            .map(address -> new ServedMetrics(MetricsAddress.parse(address))),
+            .map(
+                address ->
+                    new ServedMetrics(
+                        MetricsAddress.parse(address), settings.isOn(METRICS_SERVICE_NAMES))),
         DashboardFlags.of(settings).parse(listen.sockets()),
         BootstrapFlags.parse(settings));
   }
 
   private Optional<String> unlessNone(DaemonOption option) {
     return Optional.of(settings.text(option)).filter(value -> !value.equals("none"));
+  }
+
+  private Optional<Path> registryConfig(boolean hasEngine) {
+    String directory = settings.text(REGISTRY_CONFIG);
+    if (directory.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!hasEngine) {
+      throw wrong("--registry-config has no effect with --engine none");
+    }
+    if (!Files.isDirectory(Path.of(directory))) {
+      throw wrong(
+          "--registry-config "
+              + directory
+              + " is not a directory: name the directory that contains config.json");
+    }
+    return Optional.of(Path.of(directory).toAbsolutePath());
   }
 
   private void checkWords() {

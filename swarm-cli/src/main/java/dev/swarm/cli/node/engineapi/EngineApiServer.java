@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,11 +77,20 @@ public final class EngineApiServer implements AutoCloseable {
    * Where to listen.
    *
    * @param sockets unix sockets, mode 0660
+   * @param taskSocket a unix socket that serves only Docker's routes; the caller sets its mode
    */
-  public record Listen(List<Path> sockets, List<Tcp> tcp) {
+  public record Listen(List<Path> sockets, List<Tcp> tcp, Optional<Path> taskSocket) {
     public Listen {
       sockets = List.copyOf(sockets);
       tcp = List.copyOf(tcp);
+    }
+
+    public Listen(List<Path> sockets, List<Tcp> tcp) {
+      this(sockets, tcp, Optional.empty());
+    }
+
+    public Listen withTaskSocket(Path socket) {
+      return new Listen(sockets, tcp, Optional.of(socket));
     }
 
     private List<String> open() {
@@ -144,6 +154,8 @@ public final class EngineApiServer implements AutoCloseable {
     for (Tcp tcp : listen.tcp()) {
       server.addConnector(tcpConnector(server, tcp));
     }
+    Optional<Connector> tasks = listen.taskSocket().map(path -> unixConnector(server, path));
+    tasks.ifPresent(server::addConnector);
     Handler elsewhere = engine.map(InnerEngine::passThrough).orElseGet(WithoutEngine::new);
     Versions versions = new Versions(identity, engine);
     engine.ifPresent(inner -> inner.startWith(server));
@@ -151,8 +163,11 @@ public final class EngineApiServer implements AutoCloseable {
         new SwarmEvents(node, leader, new SwarmEventReader(clock), serving, server.getScheduler());
     List<Route> routes =
         RouteTable.of(versions, node, leader, ids, events, clock, listen.open(), serving);
+    List<Route> dockerRoutes = routes.stream().filter(route -> !route.isExtension()).toList();
+    Function<Connector, List<Route>> served =
+        connector -> tasks.equals(Optional.of(connector)) ? dockerRoutes : routes;
     server.setHandler(
-        new HeadTimeout(new ApiHandler(identity, versions::advertised, routes, elsewhere)));
+        new HeadTimeout(new ApiHandler(identity, versions::advertised, served, elsewhere)));
     server.setErrorHandler(new ErrorReply());
     EngineApiServer running = new EngineApiServer(server, serving, routes);
     try {
@@ -177,9 +192,16 @@ public final class EngineApiServer implements AutoCloseable {
 
   /** Every operation that is answered here, as method and pattern. */
   List<String> operations() {
-    return routes.stream()
-        .map(route -> route.method() + " /" + String.join("/", route.pattern()))
-        .toList();
+    return routes.stream().map(EngineApiServer::operation).toList();
+  }
+
+  /** The operations that the task socket does not serve. */
+  List<String> extensions() {
+    return routes.stream().filter(Route::isExtension).map(EngineApiServer::operation).toList();
+  }
+
+  private static String operation(Route route) {
+    return route.method() + " " + route.path();
   }
 
   /** The TCP ports that were bound, in the order asked for. */

@@ -141,6 +141,7 @@ class ProgramTest {
         To add a manager to this swarm, run 'swarm join-token manager' and follow the instructions.
         """,
         outcome.out());
+    assertTrue(outcome.err().contains("    export DOCKER_HOST=unix://" + folder), outcome.err());
     assertEquals(
         "POST /swarm/init"
             + " {\"ListenAddr\":\"0.0.0.0:2377\",\"AdvertiseAddr\":\"10.0.0.1\",\"DataPathAddr\":\"\","

@@ -88,6 +88,7 @@ class DaemonFlagsTest {
         "--host | fd:// | systemd",
         "--engine | tcp://10.0.0.1:2375 | unix:///an/absolute/path",
         "--engine | docker.sock | unix:///an/absolute/path",
+        "--registry-config | / | no effect with --engine none",
         "--runtime | plugin | knows process",
         "--default-address-pool | 10.0.0.0/8 | base=172.30.0.0/16,size=24",
         "--hostname | two words | letters, digits",

@@ -60,6 +60,8 @@ final class NodesInOneProcess implements AutoCloseable {
             Optional.empty(),
             false,
             Optional.empty(),
+            false,
+            Optional.empty(),
             address,
             "",
             name,

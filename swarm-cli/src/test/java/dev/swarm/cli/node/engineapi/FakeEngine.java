@@ -21,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * An engine that does what the test says with each connection's bytes. Requests for JSON are
  * answered from a map; the next other one is handed to the test.
  */
-final class FakeEngine implements AutoCloseable {
+public final class FakeEngine implements AutoCloseable {
   /** Replies to GETs, by the beginning of the path without its version. */
   final Map<String, String> json = new ConcurrentHashMap<>();
 
@@ -59,7 +59,7 @@ final class FakeEngine implements AutoCloseable {
     }
   }
 
-  FakeEngine(Path socket) throws IOException {
+  public FakeEngine(Path socket) throws IOException {
     this.socket = socket;
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
@@ -69,6 +69,11 @@ final class FakeEngine implements AutoCloseable {
         "{\"Version\":\"20.10\",\"ApiVersion\":\"1.41\",\"MinAPIVersion\":\"1.12\","
             + "\"Components\":[{\"Name\":\"Engine\",\"Details\":{\"ApiVersion\":\"1.41\"}}]}");
     Thread.ofVirtual().start(this::accept);
+  }
+
+  /** Answers GETs whose path starts with {@code prefix}. */
+  public void reply(String prefix, String body) {
+    json.put(prefix, body);
   }
 
   Path socket() {

@@ -20,6 +20,9 @@ final class Front implements AutoCloseable {
   final EngineApiServer server;
   final RawClient client;
 
+  /** A client of the socket that tasks mount. */
+  final RawClient task;
+
   Front(Path directory) throws IOException {
     this(directory, List.of());
   }
@@ -29,9 +32,10 @@ final class Front implements AutoCloseable {
     leader = new FakeLeader(directory.toString());
     engine = new FakeEngine(directory.resolve("engine.sock"));
     client = new RawClient(directory.resolve("front.sock"));
+    task = new RawClient(directory.resolve("task.sock"));
     server =
         EngineApiServer.start(
-            new EngineApiServer.Listen(List.of(client.socket()), tcp),
+            new EngineApiServer.Listen(List.of(client.socket()), tcp).withTaskSocket(task.socket()),
             new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
             node,
             leader::channel,

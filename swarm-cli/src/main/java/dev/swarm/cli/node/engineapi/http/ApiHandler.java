@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -17,22 +19,23 @@ import org.eclipse.jetty.util.Callback;
 public final class ApiHandler extends Handler.Wrapper {
   private final ServerIdentity identity;
   private final Supplier<ServerIdentity> advertised;
-  private final List<Route> routes;
+  private final Function<Connector, List<Route>> routes;
 
   /**
    * @param identity with the versions served
    * @param advertised with those that clients are told of
+   * @param routes those served to the clients of a connector
    * @param elsewhere answers what is not ours
    */
   public ApiHandler(
       ServerIdentity identity,
       Supplier<ServerIdentity> advertised,
-      List<Route> routes,
+      Function<Connector, List<Route>> routes,
       Handler elsewhere) {
     super(elsewhere);
     this.identity = identity;
     this.advertised = advertised;
-    this.routes = List.copyOf(routes);
+    this.routes = routes;
   }
 
   @Override
@@ -45,7 +48,7 @@ public final class ApiHandler extends Handler.Wrapper {
           response, ApiRejection.badRequest("the path is not valid: " + e.getMessage()), callback);
       return true;
     }
-    for (Route route : routes) {
+    for (Route route : routes.apply(request.getConnectionMetaData().getConnector())) {
       Optional<Map<String, String>> variables = route.match(request.getMethod(), path.parts());
       if (variables.isPresent()) {
         request.setAttribute(Route.OF_REQUEST, route);

@@ -11,8 +11,10 @@ import java.util.Optional;
  *
  * @param pattern the path's parts; {@code {id}} stands for any one part
  * @param sinceMinor the API version 1.n that brought it
+ * @param isExtension whether Docker's API lacks it; tasks cannot call extensions
  */
-public record Route(String method, List<String> pattern, int sinceMinor, Action action) {
+public record Route(
+    String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
 
   /** The attribute of a request that says which route answers it. */
   public static final String OF_REQUEST = Route.class.getName();
@@ -24,7 +26,12 @@ public record Route(String method, List<String> pattern, int sinceMinor, Action 
   }
 
   public static Route of(String method, String path, Action action) {
-    return new Route(method, List.of(path.substring(1).split("/", -1)), 0, action);
+    return new Route(method, List.of(path.substring(1).split("/", -1)), 0, false, action);
+  }
+
+  /** A route that is not part of Docker's API. */
+  public static Route extension(String method, String path, Action action) {
+    return new Route(method, of(method, path, action).pattern, 0, true, action);
   }
 
   /** Such as {@code /services/{id}}. */
@@ -43,7 +50,7 @@ public record Route(String method, List<String> pattern, int sinceMinor, Action 
   }
 
   public Route since(int minor) {
-    return new Route(method, pattern, minor, action);
+    return new Route(method, pattern, minor, isExtension, action);
   }
 
   /** The values of the pattern's variables, if the request is this route's. */

@@ -1,0 +1,62 @@
+package dev.swarm.cli.node.engineapi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The socket that tasks mount serves Docker's swarm API and no extension. */
+@Timeout(120)
+final class TaskSocketRoutesTest {
+  private static final String NOT_FOUND = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n";
+
+  @TempDir Path directory;
+
+  /** The operations that the compatibility page lists as extensions. */
+  private static Set<String> documentedExtensions() throws IOException {
+    return new TreeSet<>(
+        Files.readAllLines(Path.of("../docs/compatibility.md")).stream()
+            .filter(line -> line.matches("\\| `[A-Z]+ /[^`]*` \\| Extension.*"))
+            .map(line -> line.split("`", -1)[1])
+            .toList());
+  }
+
+  @Test
+  void dockerRoutesAreServed() throws IOException {
+    try (Front front = new Front(directory)) {
+      for (String path : List.of("/services", "/tasks", "/nodes")) {
+        RawClient.Reply reply = front.task.get("/v1.41" + path);
+        assertEquals(200, reply.status(), reply.text());
+        assertEquals(front.client.get("/v1.41" + path).text(), reply.text());
+      }
+    }
+  }
+
+  @Test
+  void extensionsAreLeftToTheEngineOnEveryRequestOfAConnection() throws Exception {
+    Set<String> extensions = documentedExtensions();
+    assertTrue(extensions.contains("POST /swarm/backup"), extensions::toString);
+    try (Front front = new Front(directory);
+        SocketChannel task = front.task.open()) {
+      assertEquals(extensions, new TreeSet<>(front.server.extensions()));
+      for (String operation : extensions) {
+        String request = operation.replace(" /", " /v1.41/").replace("{id}", "x") + " HTTP/1.1";
+        Front.write(task, request + "\r\nHost: docker\r\nContent-Length: 0\r\n\r\n");
+        FakeEngine.Call call = front.engine.next();
+        assertTrue(call.head().startsWith(request), call.head());
+        call.write(NOT_FOUND);
+        assertEquals(NOT_FOUND, FakeEngine.read(task, NOT_FOUND.length()));
+      }
+      assertEquals(List.of(), List.copyOf(front.node.requests));
+    }
+  }
+}
