@@ -88,7 +88,9 @@ public final class AttachmentControl {
       return "network %s is encrypted, which Swarm's own nodes cannot do yet"
           .formatted(network.name());
     }
-    return "network %s is in use on nodes that this one cannot reach: stock ones and Swarm's own do not share a network"
+    return ("cannot attach to network %s: Docker Engine nodes can share a network only with native"
+            + " nodes that run gossip; on the native nodes, remove --no-gossip and free port 7946"
+            + " (see 'swarm info')")
         .formatted(network.name());
   }
 

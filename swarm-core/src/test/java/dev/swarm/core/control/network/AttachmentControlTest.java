@@ -93,13 +93,14 @@ class AttachmentControlTest {
   }
 
   @Test
-  void aNetworkTakesContainersOfOneKindOfNodes() {
+  void nativeNodeWithoutGossipCannotAttachToNetworkUsedByDockerNode() {
     swarm.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
     network("open", true);
     TaskId id = attach(request("open"));
     assertEquals(
-        "network open is in use on nodes that this one cannot reach: stock ones and Swarm's own do"
-            + " not share a network",
+        "cannot attach to network open: Docker Engine nodes can share a network only with native"
+            + " nodes that run gossip; on the native nodes, remove --no-gossip and free port 7946"
+            + " (see 'swarm info')",
         swarm.reject(AttachmentControl.attach(other, request("open"))).message());
     attach(request("open"));
     swarm.accept(
