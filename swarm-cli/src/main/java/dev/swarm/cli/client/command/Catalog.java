@@ -69,7 +69,26 @@ final class Catalog {
   static final List<String> GROUPS =
       List.of("node", "service", "task", "secret", "config", "network", "stack");
 
+  /** A section of {@code swarm --help}: its heading and the first words of its commands. */
+  record Subject(String title, List<String> words) {}
+
+  static final List<Subject> SUBJECTS =
+      List.of(
+          new Subject(
+              "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
+          new Subject(
+              "Workloads", List.of("stack", "service", "task", "network", "secret", "config")),
+          new Subject("Monitoring", List.of("health", "info", "dashboard")),
+          new Subject("Security", List.of("ca", "unlock", "unlock-key")),
+          new Subject("Backup", List.of("backup", "restore")),
+          new Subject("This machine", List.of("daemon", "demo", "completion", "version")));
+
   private Catalog() {}
+
+  /** The first word of every command, in the order of {@code swarm --help}. */
+  static List<String> topLevelWords() {
+    return SUBJECTS.stream().flatMap(subject -> subject.words().stream()).toList();
+  }
 
   static Optional<Command> find(String path) {
     return Optional.ofNullable(

@@ -10,31 +10,33 @@ final class Help {
 
   static String program() {
     StringBuilder page = new StringBuilder("Usage:  swarm [--host HOST] COMMAND\n\n");
-    page.append("A cluster orchestrator for containers and processes\n\nCommands:\n");
-    List<String[]> rows = new ArrayList<>();
-    for (String path : Catalog.PATHS) {
-      if (path.indexOf(' ') < 0) {
-        rows.add(new String[] {path, Catalog.get(path).summary()});
-      }
+    page.append("A cluster orchestrator for containers and processes\n");
+    int width = Catalog.topLevelWords().stream().mapToInt(String::length).max().orElse(0);
+    for (Catalog.Subject subject : Catalog.SUBJECTS) {
+      page.append('\n').append(subject.title()).append(":\n");
+      HelpPage.columns(
+          page,
+          subject.words().stream()
+              .map(word -> new String[] {word + " ".repeat(width - word.length()), summary(word)})
+              .toList());
     }
-    for (String path : List.of("daemon", "dashboard", "demo")) {
-      rows.add(new String[] {path, NodeCommands.find(path).orElseThrow().summary()});
-    }
-    for (String group : Catalog.GROUPS) {
-      rows.add(new String[] {group, "Manage " + group + "s"});
-    }
-    HelpPage.columns(page, rows);
     page.append("\nOptions:\n");
     HelpPage.columns(
         page,
         List.of(
             new String[] {
               "-H, --host string",
-              "Daemon to talk to (unix:///path or tcp://host:port, or SWARM_HOST)"
+              "Daemon to connect to (unix:///path or tcp://host:port, or SWARM_HOST)"
             },
             new String[] {"-v, --version", "Print the version and quit"}));
     return page.append("\nRun 'swarm COMMAND --help' for more information on a command.\n")
         .toString();
+  }
+
+  private static String summary(String word) {
+    return Catalog.GROUPS.contains(word)
+        ? "Manage " + word + "s"
+        : NodeCommands.find(word).orElseGet(() -> Catalog.get(word)).summary();
   }
 
   static String group(String group) {

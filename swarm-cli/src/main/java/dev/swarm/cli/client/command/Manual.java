@@ -40,7 +40,8 @@ public final class Manual {
     return pages;
   }
 
-  private static List<Command> commands() {
+  /** Every command of the client and the daemon, sorted by name. */
+  static List<Command> commands() {
     return Stream.concat(
             Catalog.PATHS.stream().map(Catalog::get),
             OF_NODES.stream().map(path -> NodeCommands.find(path).orElseThrow()))
@@ -60,9 +61,9 @@ public final class Manual {
       page.item("swarm " + command.path(), command.summary() + ", see " + name(command) + "(1)");
     }
     page.section("OPTIONS");
-    page.item("-H, --host string", "Daemon to talk to (unix:///path or tcp://host:port)");
+    page.item("-H, --host string", "Daemon to connect to (unix:///path or tcp://host:port)");
     page.item("-v, --version", "Print the version and quit");
-    page.section("ENVIRONMENT").item("SWARM_HOST", "Daemon to talk to, unless --host says another");
+    page.section("ENVIRONMENT").item("SWARM_HOST", "Daemon to connect to if --host is not given");
     return page.toString();
   }
 
@@ -87,14 +88,14 @@ public final class Manual {
 
   private static void sources(Roff page) {
     page.section("FILES");
-    page.item("/etc/swarm/daemon.yaml", "Options by the names of their flags, one a line");
-    page.item("/etc/swarm/daemon.d/*.yaml", "The same; what they say counts more, the last most");
+    page.item("/etc/swarm/daemon.yaml", "Daemon options, named like their flags");
+    page.item("/etc/swarm/daemon.d/*.yaml", "Overrides, applied in name order");
     page.section("ENVIRONMENT")
-        .text("Variables count more than files, and flags more than variables.");
+        .text("Environment variables override files, and flags override both.");
     for (DaemonOption option : DaemonOption.values()) {
       page.item(option.variable(), option.flag().display());
     }
-    page.section("SIGNALS").item("SIGHUP", "Read files anew and take up what a restart is not for");
+    page.section("SIGNALS").item("SIGHUP", "Reload the options that do not require a restart");
   }
 
   /** A page in the language of man(7). */

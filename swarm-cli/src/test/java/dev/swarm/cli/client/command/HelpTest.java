@@ -1,0 +1,38 @@
+package dev.swarm.cli.client.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The top-level help page. */
+class HelpTest {
+  @Test
+  void everyCommandBelongsToExactlyOneSubject() {
+    assertEquals(
+        Manual.commands().stream()
+            .map(command -> command.path().split(" ", 2)[0])
+            .distinct()
+            .sorted()
+            .toList(),
+        Catalog.topLevelWords().stream().sorted().toList());
+  }
+
+  @Test
+  void commandsAreListedUnderTheirSubjectWithAlignedSummaries() {
+    String page = Help.program();
+    assertEquals(
+        List.of(
+            "Cluster:",
+            "Workloads:",
+            "Monitoring:",
+            "Security:",
+            "Backup:",
+            "This machine:",
+            "Options:"),
+        page.lines().filter(line -> line.endsWith(":")).toList());
+    assertTrue(page.contains("\nWorkloads:\n  stack        Manage stacks\n"), page);
+    assertTrue(page.contains("\nSecurity:\n  ca           " + Catalog.get("ca").summary()), page);
+  }
+}
