@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocsTest {
   private static final Path ROOT = root();
 
-  /** Names in code type that are not ours, or are no names of code. */
+  /** Code spans that look like class names but are JDK or gRPC types. */
   private static final Set<String> FOREIGN =
       Set.of("IllegalStateException", "IOException", "Runnable", "StatusRuntimeException");
 
@@ -43,6 +43,8 @@ class DocsTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
   private static final Pattern DECLARED =
       Pattern.compile("\\b(?:class|interface|record|enum|message|service|rpc)\\s+([A-Z]\\w*)");
+
+  private static final Pattern JSON_FIELD = Pattern.compile("\"([A-Z]\\w*)\"");
 
   /** A file that declares a name. */
   private record Source(String directory, String text) {
@@ -58,6 +60,7 @@ class DocsTest {
 
   private static final Map<String, List<Source>> DECLARATIONS = new HashMap<>();
   private static final Set<String> PACKAGES = new HashSet<>();
+  private static final Set<String> API_FIELDS = new HashSet<>();
   private static final Set<String> FILES = new HashSet<>();
 
   @BeforeAll
@@ -90,6 +93,9 @@ class DocsTest {
     String directory = path.replaceFirst("/[^/]*$", "").replaceFirst(".*/java/", "");
     PACKAGES.add(directory.replace('/', '.'));
     Source source = new Source(directory.replace('/', '.'), Files.readString(file));
+    if (path.contains("/main/") && path.contains("/engineapi/")) {
+      all(JSON_FIELD, source.text()).forEach(field -> API_FIELDS.add(field.group(1)));
+    }
     for (MatchResult found : all(DECLARED, source.text())) {
       DECLARATIONS.computeIfAbsent(found.group(1), name -> new ArrayList<>()).add(source);
     }
@@ -97,7 +103,7 @@ class DocsTest {
 
   static List<Path> pages() throws IOException {
     try (Stream<Path> top = Files.list(ROOT);
-        Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+        Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(top, docs)
           .filter(file -> file.toString().endsWith(".md"))
           .sorted()
@@ -122,7 +128,9 @@ class DocsTest {
   private static boolean isThere(String code) {
     Matcher name = NAME.matcher(code);
     if (name.matches()) {
-      return FOREIGN.contains(code) || isDeclared(name.group(1), name.group(2), name.group(3));
+      return FOREIGN.contains(code)
+          || isDeclared(name.group(1), name.group(2), name.group(3))
+          || API_FIELDS.contains(code);
     }
     if (FILE.matcher(code).matches()) {
       return code.contains("/") ? Files.exists(ROOT.resolve(code)) : FILES.contains(code);
@@ -173,6 +181,22 @@ class DocsTest {
         .toLowerCase(Locale.ROOT)
         .replaceAll("[^\\w\\- ]", "")
         .replace(' ', '-');
+  }
+
+  @Test
+  void pagesInSubdirectoriesAreChecked() throws IOException {
+    assertTrue(pages().contains(ROOT.resolve("docs/design/architecture.md")));
+  }
+
+  @Test
+  void readmeLinksToEveryPage() throws IOException {
+    String readme = Files.readString(ROOT.resolve("README.md"));
+    assertEquals(
+        List.of(),
+        pages().stream()
+            .map(page -> ROOT.relativize(page).toString())
+            .filter(page -> page.matches("docs/(design/)?[^/]+") && !readme.contains("(" + page))
+            .toList());
   }
 
   @Test

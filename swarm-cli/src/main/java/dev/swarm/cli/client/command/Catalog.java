@@ -74,8 +74,7 @@ final class Catalog {
 
   static final List<Subject> SUBJECTS =
       List.of(
-          new Subject(
-              "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
+          new Subject("Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
           new Subject(
               "Workloads", List.of("stack", "service", "task", "network", "secret", "config")),
           new Subject("Monitoring", List.of("health", "info", "dashboard")),
