@@ -238,6 +238,16 @@ final class WorkerTest {
   }
 
   @Test
+  void aSlowManagerIsNotLoadedWithANewConnectionForEveryHeartbeat() {
+    manager.heartbeatReplyMillis = 700;
+    loop.passMillis(3000);
+    manager.hedges.clear();
+    loop.passMillis(30_000);
+    assertEquals(List.of(), manager.hedges);
+    assertEquals(1, manager.registrations.size());
+  }
+
+  @Test
   void aSilentStandingConnectionIsHedged() {
     loop.passMillis(2000);
     manager.standingSilent = true;

@@ -29,8 +29,10 @@ final class AgentSession {
 
   final StreamReceiver<SessionMessage> messages;
   private volatile long beats;
+  private volatile HeartbeatPlan plan;
   private long beatsSeen;
   private Duration silence = Duration.ZERO;
+  private Duration overdueAfter = Duration.ZERO;
   private volatile boolean open = true;
   private @Nullable SentAssignments assigned;
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
@@ -56,25 +58,44 @@ final class AgentSession {
       String addr,
       NodeId relay,
       boolean isOurAgent,
+      HeartbeatPlan plan,
       StreamReceiver<SessionMessage> messages) {
     this.node = node;
     this.id = id;
     this.addr = addr;
     this.relay = relay;
     this.isOurAgent = isOurAgent;
+    this.plan = plan;
     this.messages = messages;
   }
 
-  /** From any thread. */
-  void beat() {
+  /** Records a heartbeat that is answered with the period of {@code given}. From any thread. */
+  void beat(HeartbeatPlan given) {
+    // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
+    plan = given;
     hostAnswers = false;
     stranded = false;
+  }
+
+  /** The plan whose period the agent was last given; before that, the one at registration. */
+  HeartbeatPlan plan() {
+    return plan;
   }
 
   /** How many beats were heard. From any thread. */
   long beats() {
     return beats;
+  }
+
+  /** How many heartbeats had arrived at the last check. */
+  long beatsSeen() {
+    return beatsSeen;
+  }
+
+  /** Whether a heartbeat was late at the last check. */
+  boolean isOverdue() {
+    return silence.compareTo(overdueAfter) > 0;
   }
 
   /** Another look, for which {@code counted} is counted; how long it has been silent now. */
@@ -84,6 +105,7 @@ final class AgentSession {
 
   /** It counts as silent for so long, whatever was heard. */
   Duration silent(Duration now) {
+    overdueAfter = plan.period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
     beatsSeen = beats;
     silence = now;
     return now;

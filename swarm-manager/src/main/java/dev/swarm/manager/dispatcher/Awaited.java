@@ -78,8 +78,8 @@ final class Awaited {
   }
 
   /** Whether the time to register is up for everybody; said once. */
-  boolean ends(Duration timeout) {
-    if (over || time.compareTo(Liveness.REGISTER_WITHIN) <= 0 || time.compareTo(timeout) <= 0) {
+  boolean ends(Duration registerWithin) {
+    if (over || time.compareTo(registerWithin) <= 0) {
       return false;
     }
     over = true;
@@ -87,10 +87,10 @@ final class Awaited {
     return true;
   }
 
-  /** How long those are silent that have not come yet. */
-  Map<NodeId, Duration> silences() {
+  /** How long the awaited agents have been unresponsive, not counting {@code extension}. */
+  Map<NodeId, Duration> silences(Duration extension) {
     Map<NodeId, Duration> silences = new HashMap<>(told);
-    silences.replaceAll((node, before) -> before.plus(time));
+    silences.replaceAll((node, before) -> Liveness.less(before.plus(time), extension));
     return silences;
   }
 }

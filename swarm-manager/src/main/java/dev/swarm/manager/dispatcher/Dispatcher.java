@@ -1,5 +1,6 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.Node;
@@ -15,7 +16,6 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -187,9 +187,7 @@ public final class Dispatcher implements CommitListener {
     Duration asked =
         snapshot
             .cluster()
-            .filter(c -> c.object().getSpec().hasDispatcher())
-            .map(c -> Durations.toJava(c.object().getSpec().getDispatcher().getHeartbeatPeriod()))
-            .filter(period -> !period.equals(Defaults.HEARTBEAT_PERIOD))
+            .map(cluster -> HeartbeatPeriods.configured(cluster.object().getSpec()))
             .orElse(Duration.ZERO);
     plan = HeartbeatPlan.of(snapshot.nodes().size(), asked);
   }
@@ -268,7 +266,8 @@ public final class Dispatcher implements CommitListener {
     boolean isOurAgent =
         description.getEngine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
-    AgentSession session = new AgentSession(node, ids.next(), addr, relay, isOurAgent, receiver);
+    AgentSession session =
+        new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
     teller.sendSession(session, true);
@@ -291,10 +290,11 @@ public final class Dispatcher implements CommitListener {
     if (session == null || !session.isOpen()) {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
-    session.beat();
+    HeartbeatPlan given = plan;
+    session.beat(given);
     heard.heard(node, request.getSentAtMillis());
     return CompletableFuture.completedFuture(
-        HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(plan.period())).build());
+        HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(given.period())).build());
   }
 
   private static <R> CompletionStage<R> rejected(Rejection.Kind kind, String message) {

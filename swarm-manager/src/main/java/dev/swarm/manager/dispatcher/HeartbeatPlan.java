@@ -25,6 +25,19 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
   static final int STOCK_PATIENCE = 2;
 
   /**
+   * How long a new leader waits for agents to register. An agent may notice that the former leader
+   * is gone only at its next heartbeat, so a long period is added.
+   */
+  Duration registerWithin() {
+    Duration reconnect = Liveness.REGISTER_WITHIN.plus(ifLong(period));
+    return timeout.compareTo(reconnect) > 0 ? timeout : reconnect;
+  }
+
+  private static Duration ifLong(Duration period) {
+    return period.compareTo(Duration.ofSeconds(1)) > 0 ? period : Duration.ZERO;
+  }
+
+  /**
    * @param override the period the operator asked for, or zero
    */
   static HeartbeatPlan of(int nodes, Duration override) {
@@ -32,7 +45,7 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
     Duration period =
         !override.isZero() ? override : byBudget.compareTo(PERIOD_MIN) < 0 ? PERIOD_MIN : byBudget;
     // One beat of a long period may be lost; of a short one several are, within a cut.
-    Duration lostBeat = period.compareTo(Duration.ofSeconds(1)) > 0 ? period : Duration.ZERO;
+    Duration lostBeat = ifLong(period);
     return new HeartbeatPlan(
         period,
         period.plus(lostBeat).plus(SILENCE_OF_CUT).plus(SLACK),

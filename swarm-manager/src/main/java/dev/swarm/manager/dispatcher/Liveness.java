@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -27,18 +28,20 @@ final class Liveness {
   /**
    * One look at all sessions.
    *
+   * @param extension the time added to a node's timeout
    * @param hears whether this manager hears another
    * @param suspect is told of a stock engine that has become silent and may be probed
    * @return the nodes to be declared down
    */
   static List<NodeId> silent(
       Collection<AgentSession> sessions,
-      HeartbeatPlan plan,
+      Function<NodeId, Duration> extension,
       PauseDetector.Passed passed,
       Predicate<NodeId> hears,
       Consumer<AgentSession> suspect) {
     List<NodeId> down = new ArrayList<>();
     for (AgentSession session : sessions) {
+      HeartbeatPlan plan = session.plan();
       Duration timeout = session.isOurAgent ? plan.timeout() : plan.stockTimeout();
       Duration silence =
           passed.paused()
@@ -50,6 +53,7 @@ final class Liveness {
       if (session.isStranded()) {
         silence = silence.minus(REGISTER_WITHIN);
       }
+      silence = silence.minus(extension.apply(session.node));
       if (session.isOurAgent
           ? silence.compareTo(timeout) > 0
           : isDown(session, timeout, silence, suspect)) {
@@ -61,12 +65,24 @@ final class Liveness {
 
   /**
    * The silences that the next leader may go on counting. Not that of an agent which looks for
-   * another relay: it gets the whole time to register.
+   * another relay: it gets the whole time to register. The next leader knows neither the period
+   * that an agent was given nor its extension, so an agent on a longer period is left out and
+   * extensions are deducted.
    */
-  static Map<NodeId, Duration> toPassOn(Collection<AgentSession> sessions) {
+  static Map<NodeId, Duration> toPassOn(
+      Collection<AgentSession> sessions, HeartbeatPlan plan, Function<NodeId, Duration> extension) {
     return sessions.stream()
         .filter(session -> session.isOurAgent && !session.isStranded())
-        .collect(Collectors.toMap(session -> session.node, AgentSession::silence));
+        .filter(session -> session.plan().period().compareTo(plan.period()) <= 0)
+        .collect(
+            Collectors.toMap(
+                session -> session.node,
+                session -> less(session.silence(), extension.apply(session.node))));
+  }
+
+  /** The part of {@code silence} that exceeds {@code extension}. */
+  static Duration less(Duration silence, Duration extension) {
+    return silence.compareTo(extension) > 0 ? silence.minus(extension) : Duration.ZERO;
   }
 
   /** A manager's own agent is lost with it. */

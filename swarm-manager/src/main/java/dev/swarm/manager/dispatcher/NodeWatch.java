@@ -1,5 +1,6 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -55,6 +56,12 @@ final class NodeWatch {
   private final Set<NodeId> registering = new HashSet<>();
   private final Awaited awaited = new Awaited();
   private final Breaks breaks;
+  private AdaptiveTimeouts timeouts = new AdaptiveTimeouts();
+
+  /** How long nodes could still be on a former heartbeat period when this manager began to lead. */
+  private Duration formerPeriod = Duration.ZERO;
+
+  private boolean overloaded;
   private boolean held;
   private boolean watching;
   private @Nullable Cancellable ticks;
@@ -102,6 +109,13 @@ final class NodeWatch {
       control.submit(NodeDecisions.unknown(some));
     }
     watching = true;
+    timeouts = new AdaptiveTimeouts();
+    formerPeriod =
+        control
+            .snapshot()
+            .cluster()
+            .map(cluster -> HeartbeatPeriods.remaining(cluster.object(), clock.now()))
+            .orElse(Duration.ZERO);
     awaited.begin(clock.nanoTime());
     breaks.clear();
     control.snapshot().nodes().stream().filter(Node::isOnBreak).forEach(this::takesBreak);
@@ -121,18 +135,23 @@ final class NodeWatch {
               + " whole heartbeat timeout again",
           passed.pause().toMillis());
     }
+    adaptTimeouts(passed);
     if (control.snapshot().holdsStill()) {
       awaited.beginAnew(); // Nobody is missed yet: that would set tasks in motion.
       return;
     }
-    judge(Liveness.silent(sessions.all(), plan.get(), passed, control::hears, this::probe));
+    judge(
+        Liveness.silent(sessions.all(), timeouts::extension, passed, control::hears, this::probe));
     if (passed.paused() && !awaited.isOver()) {
       awaited.beginAnew();
     }
     awaited.pass(passed.counted());
-    miss(awaited.silent(plan.get().timeout()), "it was lost with the manager that led before");
+    Duration extension = timeouts.extension().plus(formerPeriod);
+    miss(
+        awaited.silent(plan.get().timeout().plus(extension)),
+        "it was lost with the manager that led before");
     miss(breaks.over(passed.counted()), "its program stopped and did not come back in time");
-    if (awaited.ends(plan.get().timeout())) {
+    if (awaited.ends(plan.get().registerWithin().plus(extension))) {
       List<NodeId> missing =
           control.snapshot().nodes().stream()
               .filter(node -> !node.description().getHostname().isEmpty())
@@ -140,6 +159,29 @@ final class NodeWatch {
               .sorted()
               .toList();
       declareMissing(missing, "the node did not register with the new leader in time");
+    }
+  }
+
+  private void adaptTimeouts(PauseDetector.Passed passed) {
+    timeouts.checked(passed);
+    for (AgentSession session : sessions.all()) {
+      // After a pause of this manager, a late heartbeat says nothing about the node.
+      if (!passed.paused() && session.beats() != session.beatsSeen()) {
+        noteIfLate(session);
+      }
+    }
+    boolean now = !timeouts.extension().isZero();
+    if (now && !overloaded) {
+      LOG.warn("this manager or its network is overloaded: heartbeat timeouts are extended");
+    } else if (overloaded && !now) {
+      LOG.info("this manager has recovered: heartbeat timeouts are no longer extended");
+    }
+    overloaded = now;
+  }
+
+  private void noteIfLate(AgentSession session) {
+    if (session.isOverdue()) {
+      timeouts.late(session.node, sessions.all().size());
     }
   }
 
@@ -164,7 +206,10 @@ final class NodeWatch {
 
   /** A node asks to be registered, which takes a commit. */
   void registers(NodeId node) {
-    registering.add(node);
+    AgentSession former = sessions.get(node);
+    if (registering.add(node) && former != null) {
+      noteIfLate(former);
+    }
   }
 
   /** It has a session by now, or was refused. */
@@ -173,6 +218,13 @@ final class NodeWatch {
     if (sessions.contains(node)) {
       awaited.comes(node);
       breaks.end(node);
+      if (timeouts.registered(node)) {
+        LOG.info(
+            "node {} returned soon after it was marked Down: its heartbeat timeout is temporarily"
+                + " extended by {} ms",
+            node,
+            timeouts.extension(node).toMillis());
+      }
     }
   }
 
@@ -195,8 +247,8 @@ final class NodeWatch {
     if (!watching || patience.compareTo(REGISTER_WITHIN) > 0) {
       return Map.of();
     }
-    Map<NodeId, Duration> silences = awaited.silences();
-    silences.putAll(Liveness.toPassOn(sessions.all()));
+    Map<NodeId, Duration> silences = awaited.silences(timeouts.extension().plus(formerPeriod));
+    silences.putAll(Liveness.toPassOn(sessions.all(), plan.get(), timeouts::extension));
     return silences;
   }
 
@@ -209,7 +261,7 @@ final class NodeWatch {
     for (NodeId id : silent) {
       AgentSession session = sessions.get(id);
       if (session != null && judged.add(id)) {
-        beats.put(session, session.beats());
+        beats.put(session, session.beatsSeen());
       }
     }
     if (beats.isEmpty()) {
@@ -238,7 +290,10 @@ final class NodeWatch {
     beats.forEach(
         (session, heard) -> {
           judged.remove(session.node);
-          if (sessions.get(session.node) == session && session.beats() == heard) {
+          // A node whose registration waits for a commit is alive.
+          if (sessions.get(session.node) == session
+              && session.beats() == heard
+              && !registering.contains(session.node)) {
             silent.add(session.node);
           }
         });
@@ -250,6 +305,7 @@ final class NodeWatch {
   private void declareDown(List<NodeId> nodes, String why) {
     for (NodeId id : nodes) {
       LOG.warn("node {} is down: {}", id, why);
+      timeouts.down(id);
       sessions.drop(id, "node must disconnect");
     }
     NodeDecisions.lots(control.snapshot(), nodes).forEach(some -> recordDown(some, why));

@@ -15,6 +15,9 @@ final class PauseDetector {
   /** A look this much later than meant is a pause. */
   static final Duration LATE = Duration.ofMillis(500);
 
+  /** A check that is this late indicates an overloaded manager. */
+  static final Duration DELAYED = Duration.ofMillis(200);
+
   private final Duration every;
   private long lastNanos;
   private Instant lastTime;
@@ -24,8 +27,9 @@ final class PauseDetector {
    *
    * @param counted how much of the time since the last look this manager can have heard in
    * @param pause how long it was held up; zero if it was not, or but for a moment
+   * @param delayed whether the check was late enough to indicate overload
    */
-  record Passed(Duration counted, Duration pause) {
+  record Passed(Duration counted, Duration pause, boolean delayed) {
     boolean paused() {
       return !pause.isZero();
     }
@@ -49,6 +53,7 @@ final class PauseDetector {
     Duration passed = ofDay.minus(steady).compareTo(LATE) > 0 ? ofDay : steady;
     Duration late = passed.minus(every);
     Duration counted = steady.compareTo(every.multipliedBy(2)) > 0 ? every.multipliedBy(2) : steady;
-    return new Passed(counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO);
+    return new Passed(
+        counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO, late.compareTo(DELAYED) > 0);
   }
 }

@@ -20,7 +20,7 @@ class AwaitedProperties {
   /** How long a node is awaited that the leader before had not heard for so long. */
   private static Duration awaited(Awaited awaited) {
     Duration time = Duration.ZERO;
-    while (awaited.silent(TIMEOUT).isEmpty() && !awaited.ends(TIMEOUT)) {
+    while (awaited.silent(TIMEOUT).isEmpty() && !awaited.ends(Liveness.REGISTER_WITHIN)) {
       awaited.pass(Liveness.LOOK_EVERY);
       time = time.plus(Liveness.LOOK_EVERY);
     }
@@ -58,7 +58,9 @@ class AwaitedProperties {
     awaited.leaderSaid(Map.of(NODE, Duration.ofMillis(silentMillis)), 0);
     awaited.begin(0);
     awaited.pass(Awaited.RETURN_WITHIN);
-    assertEquals(Map.of(NODE, Awaited.RETURN_WITHIN.plusMillis(silentMillis)), awaited.silences());
+    assertEquals(
+        Map.of(NODE, Awaited.RETURN_WITHIN.plusMillis(silentMillis)),
+        awaited.silences(Duration.ZERO));
     awaited.comes(NODE);
     awaited.pass(TIMEOUT);
     assertEquals(List.of(), awaited.silent(TIMEOUT));

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.swarm.core.control.cluster.ClusterControl;
+import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -24,6 +28,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
@@ -46,9 +51,11 @@ import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SessionRequest;
+import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusResponse;
 import docker.swarmkit.v1.WeightedPeer;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -421,6 +428,186 @@ class DispatcherTest {
     time.pause(Duration.ofSeconds(2));
     time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(NODE));
+  }
+
+  private static final Duration NATIVE_TIMEOUT = HeartbeatPlan.of(2, Duration.ZERO).timeout();
+  private static final Duration LONG_PERIOD = Duration.ofSeconds(20);
+
+  private String registerNative(NodeId node) {
+    NodeDescription.Builder description = NodeDescription.newBuilder().setHostname("host");
+    description
+        .getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(Node.RUNTIME_PLUGIN)
+        .setName("container");
+    return sessionId(
+        register(node, SessionRequest.newBuilder().setDescription(description).build()));
+  }
+
+  private void setPeriod(Duration period) {
+    if (control.snapshot().cluster().isEmpty()) {
+      commit(
+          List.of(
+              new Change.PutCluster(
+                  new Cluster("c", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance()))));
+    }
+    UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setClusterId("c");
+    request
+        .getClusterVersionBuilder()
+        .setIndex(control.snapshot().cluster().orElseThrow().meta().version());
+    request.getSpecBuilder().getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(period));
+    ClusterSecrets unused =
+        (ClusterSecrets)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterSecrets.class},
+                (_, method, _) -> fail("unexpected call of " + method));
+    assertTrue(result(control.submit(ClusterControl.update(request.build(), unused))).hasCluster());
+  }
+
+  /** Sends a heartbeat and returns the period in the reply. */
+  private Duration periodGiven(NodeId node, String session) {
+    return Durations.toJava(result(beat(node, session)).getPeriod());
+  }
+
+  private void sendHeartbeats(NodeId node, String session, Duration length) {
+    for (long millis = 0; millis < length.toMillis(); millis += 300) {
+      result(beat(node, session));
+      time.pass(Duration.ofMillis(250));
+    }
+  }
+
+  /** Asserts that a node without further heartbeats is marked Down after {@code timeout}. */
+  private void assertDownAfter(NodeId node, Duration timeout) {
+    time.pass(timeout.minusMillis(500));
+    assertFalse(isDown(node), "Down before " + timeout);
+    time.pass(Duration.ofSeconds(1));
+    assertTrue(isDown(node), "not Down after " + timeout);
+  }
+
+  @Test
+  void aShorterPeriodAppliesToANodeOnlyAfterItsNextHeartbeat() {
+    setPeriod(LONG_PERIOD);
+    String session = registerNative(NODE);
+    assertEquals(LONG_PERIOD, periodGiven(NODE, session));
+    time.pass(Duration.ofSeconds(10));
+    setPeriod(Defaults.HEARTBEAT_PERIOD);
+    time.pass(Duration.ofSeconds(10));
+    assertTrue(isReady(NODE));
+    assertEquals(Duration.ofMillis(300), periodGiven(NODE, session));
+    assertDownAfter(NODE, NATIVE_TIMEOUT);
+  }
+
+  @Test
+  void aLongerPeriodDoesNotApplyToANodeThatFailedBeforeReceivingIt() {
+    result(beat(NODE, registerNative(NODE)));
+    setPeriod(LONG_PERIOD);
+    assertDownAfter(NODE, NATIVE_TIMEOUT);
+  }
+
+  @Test
+  void aNewLeaderWaitsForNodesThatMayBeOnAFormerPeriod() {
+    setPeriod(LONG_PERIOD);
+    result(beat(NODE, registerNative(NODE)));
+    setPeriod(Duration.ofSeconds(2));
+    setPeriod(Defaults.HEARTBEAT_PERIOD);
+    succeed(result(dispatcher.silences()), SOON);
+    assertDownAfter(NODE, LONG_PERIOD.plus(NodeWatch.REGISTER_WITHIN));
+  }
+
+  @Test
+  void aFormerPeriodThatHasPassedDoesNotDelayANewLeader() {
+    setPeriod(LONG_PERIOD);
+    setPeriod(Defaults.HEARTBEAT_PERIOD);
+    sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);
+    succeed(Map.of(), SOON);
+    assertDownAfter(NODE, NodeWatch.REGISTER_WITHIN);
+  }
+
+  @Test
+  void aNewLeaderAddsALongPeriodToTheTimeToRegister() {
+    setPeriod(Duration.ofSeconds(4));
+    registerNative(NODE);
+    succeed(Map.of(), SOON);
+    assertDownAfter(NODE, NodeWatch.REGISTER_WITHIN.plusSeconds(4));
+  }
+
+  @Test
+  void aNodeThatFlappedGetsALongerTimeoutUntilItHasBeenStable() {
+    registerNative(NODE);
+    assertDownAfter(NODE, NATIVE_TIMEOUT);
+    registerNative(NODE);
+    registerNative(OTHER);
+    assertDownAfter(OTHER, NATIVE_TIMEOUT);
+    assertDownAfter(NODE, AdaptiveTimeouts.STEP.multipliedBy(2).minusMillis(500));
+
+    sendHeartbeats(NODE, registerNative(NODE), Duration.ofMinutes(3));
+    assertDownAfter(NODE, NATIVE_TIMEOUT.minusMillis(200));
+  }
+
+  @Test
+  void aNodeThatReturnsAfterALongOutageHasNotFlapped() {
+    registerNative(NODE);
+    time.pass(AdaptiveTimeouts.FLAP_WINDOW.plusSeconds(10));
+    registerNative(NODE);
+    assertDownAfter(NODE, NATIVE_TIMEOUT);
+  }
+
+  private void sendLateHeartbeat(String session) {
+    time.pass(Duration.ofMillis(2200));
+    result(beat(NODE, session));
+    time.pass(Liveness.LOOK_EVERY);
+  }
+
+  @Test
+  void oneLateHeartbeatDoesNotSlowFailureDetection() {
+    sendLateHeartbeat(registerNative(NODE));
+    assertDownAfter(NODE, NATIVE_TIMEOUT);
+  }
+
+  @Test
+  void repeatedLateHeartbeatsExtendTheTimeoutUpToALimit() {
+    String session = registerNative(NODE);
+    for (int i = 0; i < 10; i++) {
+      sendLateHeartbeat(session);
+    }
+    assertDownAfter(NODE, NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP.multipliedBy(3)));
+  }
+
+  @Test
+  void lateHeartbeatsOfManyNodesExtendTheTimeoutOfAll() {
+    String session = registerNative(NODE);
+    String other = registerNative(OTHER);
+    time.pass(Duration.ofSeconds(2));
+    result(beat(NODE, session));
+    result(beat(OTHER, other));
+    assertDownAfter(NODE, NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP));
+  }
+
+  /** Delays several checks, each by less than a pause. */
+  private void overloadManager(String session) {
+    for (int i = 0; i < 6; i++) {
+      time.pause(Duration.ofMillis(450));
+      result(beat(NODE, session));
+      time.pass(Liveness.LOOK_EVERY);
+    }
+  }
+
+  @Test
+  void anOverloadedManagerExtendsTimeouts() {
+    overloadManager(registerNative(NODE));
+    time.pass(NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP.multipliedBy(2)));
+    assertTrue(isReady(NODE));
+    time.pass(AdaptiveTimeouts.STEP.plusMillis(500));
+    assertTrue(isDown(NODE));
+  }
+
+  @Test
+  void timeoutsReturnToNormalAfterAnOverload() {
+    String session = registerNative(NODE);
+    overloadManager(session);
+    sendHeartbeats(NODE, session, AdaptiveTimeouts.MANAGER_RECOVERY.multipliedBy(3));
+    assertDownAfter(NODE, NATIVE_TIMEOUT.minusMillis(200));
   }
 
   private void takeBreak(NodeId node) {

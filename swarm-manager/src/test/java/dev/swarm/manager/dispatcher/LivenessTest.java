@@ -32,6 +32,7 @@ class LivenessTest {
 
   private long nowMillis = 1000;
   private long suspendedMillis;
+  private Duration extension = Duration.ZERO;
   private boolean relayIsHeard = true;
   private PauseDetector pauses = pauses();
   private final AgentSession ours = session(true);
@@ -63,14 +64,14 @@ class LivenessTest {
           @Override
           public void closed(String cause) {}
         };
-    return new AgentSession(NODE, "s", "192.0.2.1", relay, isOurAgent, nobody);
+    return new AgentSession(NODE, "s", "192.0.2.1", relay, isOurAgent, PLAN, nobody);
   }
 
   private boolean downAfter(AgentSession session, long millis) {
     nowMillis += millis;
     return !Liveness.silent(
             List.of(session),
-            PLAN,
+            _ -> extension,
             pauses.measure(nanos(), time()),
             _ -> relayIsHeard,
             suspects::add)
@@ -79,7 +80,7 @@ class LivenessTest {
 
   /** A beat, and the look that finds it. */
   private void heard(AgentSession session) {
-    session.beat();
+    session.beat(PLAN);
     assertEquals(false, downAfter(session, 0));
   }
 
@@ -118,10 +119,21 @@ class LivenessTest {
     for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
       assertEquals(false, downAfter(ours, LOOK_MILLIS));
     }
-    assertEquals(Map.of(), Liveness.toPassOn(List.of(ours, stock)));
+    assertEquals(Map.of(), Liveness.toPassOn(List.of(ours, stock), PLAN, _ -> extension));
 
     heard(ours);
-    assertEquals(Map.of(NODE, Duration.ZERO), Liveness.toPassOn(List.of(ours, stock)));
+    assertEquals(
+        Map.of(NODE, Duration.ZERO), Liveness.toPassOn(List.of(ours, stock), PLAN, _ -> extension));
+  }
+
+  @Example
+  void anExtensionIsAddedToTheTimeoutAndDeductedForTheNextLeader() {
+    extension = Duration.ofSeconds(5);
+    assertEquals(TIMEOUT_MILLIS + 5000 + LOOK_MILLIS, lives(ours));
+    assertEquals(
+        Map.of(NODE, Duration.ofMillis(TIMEOUT_MILLIS + LOOK_MILLIS)),
+        Liveness.toPassOn(List.of(ours), PLAN, _ -> extension));
+    assertEquals(STOCK_MILLIS + 5000 + LOOK_MILLIS, lives(stock));
   }
 
   @Example
@@ -130,7 +142,7 @@ class LivenessTest {
       for (long silent = 0; silent < TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
         assertEquals(false, downAfter(ours, LOOK_MILLIS));
       }
-      ours.beat();
+      ours.beat(PLAN);
     }
     assertTrue(suspects.isEmpty(), "only stock engines become suspect");
   }
@@ -181,12 +193,12 @@ class LivenessTest {
   @Property
   void onlySilenceWhileAwakeCounts(@ForAll @Size(max = 60) List<Step> steps) {
     pauses = pauses();
-    ours.beat();
+    ours.beat(PLAN);
     downAfter(ours, 0);
     long silentMillis = 0;
     for (Step step : steps) {
       if (step.beats) {
-        ours.beat();
+        ours.beat(PLAN);
       }
       boolean down = downAfter(ours, step.gapMillis);
       if (step.gapMillis > TIMEOUT_MILLIS) {

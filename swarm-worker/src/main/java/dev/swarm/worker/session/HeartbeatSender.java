@@ -31,6 +31,10 @@ final class HeartbeatSender {
   private final Consumer<String> lost;
   private Duration period = Timing.FEW_NODES_PERIOD_MAX;
   private long standingAnsweredAt;
+
+  /** The round-trip time of the last reply on the standing connection. */
+  private Duration roundTrip = Duration.ZERO;
+
   private long beat;
   private boolean answered = true;
   private long sentAt;
@@ -109,7 +113,8 @@ final class HeartbeatSender {
 
   private void awaitHedge() {
     if (hedges < Timing.hedges(period)) {
-      Duration wait = hedges == 0 ? Timing.hedgeAfter(period) : Timing.hedgeAgainAfter(period);
+      Duration wait =
+          hedges == 0 ? Timing.hedgeAfter(period, roundTrip) : Timing.hedgeAgainAfter(period);
       hedgeTimer = loop.schedule(wait, this::hedge);
     }
   }
@@ -123,6 +128,7 @@ final class HeartbeatSender {
 
   private void send(boolean standing) {
     long mine = beat;
+    long sentNanos = clock.nanoTime();
     waiting++;
     HeartbeatRequest request =
         HeartbeatRequest.newBuilder()
@@ -132,11 +138,13 @@ final class HeartbeatSender {
     CompletionStage<HeartbeatResponse> reply =
         standing ? link.heartbeat(request) : link.heartbeatOnFreshConnection(request);
     reply.whenComplete(
-        (response, error) -> loop.execute(() -> settle(mine, standing, response, error)));
+        (response, error) ->
+            loop.execute(() -> settle(mine, sentNanos, standing, response, error)));
   }
 
   private void settle(
       long mine,
+      long sentNanos,
       boolean standing,
       @Nullable HeartbeatResponse response,
       @Nullable Throwable error) {
@@ -145,6 +153,7 @@ final class HeartbeatSender {
     }
     if (response != null && standing) {
       standingAnsweredAt = clock.nanoTime();
+      roundTrip = Duration.ofNanos(standingAnsweredAt - sentNanos);
     }
     if (mine != beat || answered) {
       return;

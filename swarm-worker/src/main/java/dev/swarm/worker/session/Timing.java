@@ -22,6 +22,7 @@ final class Timing {
   // How long beats may pass on fresh connections only before the standing one counts as dead.
   static final Duration STANDING_SILENCE_MAX = Duration.ofSeconds(10);
   static final Duration HEDGE = Duration.ofMillis(400);
+  static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
   // Where the manager beats slower than this there are many nodes, and each hedges only once.
   static final Duration FEW_NODES_PERIOD_MAX = Duration.ofSeconds(2);
   // A connection begun during a cut waits seconds for its own first segment to be sent again, so
@@ -43,7 +44,15 @@ final class Timing {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? BEAT_TIMEOUT_OF_FEW : BEAT_TIMEOUT;
   }
 
-  /** How long a beat may be silent before one is sent on a fresh connection. */
+  /**
+   * How long a heartbeat may go unanswered before it is repeated on a new connection. Each repeat
+   * costs a TLS handshake, so a manager that answers slowly is given twice its last round trip.
+   */
+  static Duration hedgeAfter(Duration period, Duration roundTrip) {
+    long slow = Math.min(2 * roundTrip.toNanos(), HEDGE_OF_SLOW_MAX.toNanos());
+    return Duration.ofNanos(Math.max(slow, hedgeAfter(period).toNanos()));
+  }
+
   static Duration hedgeAfter(Duration period) {
     Duration half = period.dividedBy(2);
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;

@@ -42,6 +42,7 @@ public final class ScriptedManager {
   public final List<PublishLogsMessage> published = new ArrayList<>();
   public final TreeMap<String, Task> assigned = new TreeMap<>();
   public long periodMillis = 500;
+  public long heartbeatReplyMillis = LATENCY_MILLIS;
 
   /** Standing connections carry nothing until they are given up. */
   public boolean standingSilent;
@@ -195,11 +196,15 @@ public final class ScriptedManager {
       if (!request.getSessionId().equals(id)) {
         return CompletableFuture.failedFuture(new IllegalStateException("session invalid"));
       }
-      return later(
-          () ->
-              HeartbeatResponse.newBuilder()
-                  .setPeriod(Duration.newBuilder().setNanos((int) periodMillis * 1_000_000))
-                  .build());
+      HeartbeatResponse response =
+          HeartbeatResponse.newBuilder()
+              .setPeriod(Duration.newBuilder().setNanos((int) periodMillis * 1_000_000))
+              .build();
+      CompletableFuture<HeartbeatResponse> reply = new CompletableFuture<>();
+      var _ =
+          loop.schedule(
+              java.time.Duration.ofMillis(heartbeatReplyMillis), () -> reply.complete(response));
+      return reply;
     }
 
     @Override

@@ -47,16 +47,18 @@ final class FailureDetectionIT {
         heldUp(lab, swarm, manager, Duration.ofSeconds(seconds), List.of(ours, stock));
       }
 
-      lab.journal().step("a long cut of ours: what was replaced is stopped after it");
-      longCut(swarm, ours, stock);
-
+      // Measured before the long partition, after which the node's timeout is extended.
       lab.journal().step("loss of power of ours");
-      spread(swarm);
       lose(lab, swarm, ours, "our worker", Duration.ofSeconds(3), Duration.ofSeconds(5));
       ours.powerOn();
       ours.engine().start();
       ours.daemon().start();
       swarm.awaitReady(ours);
+
+      lab.journal().step("a long cut of ours: what was replaced is stopped after it");
+      spread(swarm);
+      Swarms.awaitContainers(Map.of(ours, 2, stock, 2));
+      longCut(swarm, ours, stock);
 
       lab.journal().step("loss of power of the stock engine");
       spread(swarm);

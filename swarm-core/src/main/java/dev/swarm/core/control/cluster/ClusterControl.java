@@ -98,7 +98,9 @@ public final class ClusterControl {
     Cluster made =
         old.withObject(
             UnlockKeys.settle(
-                object.build(), request.getRotation().getManagerUnlockKey(), secrets::unlockKey));
+                HeartbeatPeriods.withFormer(old.object(), object.build(), context.now()),
+                request.getRotation().getManagerUnlockKey(),
+                secrets::unlockKey));
     Meta touched = old.meta().touched(context.index(), context.now().toEpochMilli());
     return Verdict.accept(
         List.of(new Change.PutCluster(made)),

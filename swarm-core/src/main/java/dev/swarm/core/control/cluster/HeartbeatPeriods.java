@@ -1,0 +1,48 @@
+package dev.swarm.core.control.cluster;
+
+import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.Durations;
+import docker.swarmkit.v1.Cluster;
+import docker.swarmkit.v1.ClusterSpec;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The configured heartbeat period and the one it replaced. A node learns a new period only from the
+ * reply to its next heartbeat, so a leader elected in between must allow for the former period.
+ */
+public final class HeartbeatPeriods {
+  private HeartbeatPeriods() {}
+
+  /** The period that the operator set, or zero if the period adapts to the cluster's size. */
+  public static Duration configured(ClusterSpec spec) {
+    Duration period = Durations.toJava(spec.getDispatcher().getHeartbeatPeriod());
+    return period.equals(Defaults.HEARTBEAT_PERIOD) ? Duration.ZERO : period;
+  }
+
+  /** Returns {@code updated} with a record of the period of {@code old}, if that period changed. */
+  static Cluster withFormer(Cluster old, Cluster updated, Instant now) {
+    Duration former = configured(old.getSpec());
+    if (former.equals(configured(updated.getSpec()))
+        || former.compareTo(remaining(old, now)) <= 0) {
+      return updated;
+    }
+    return updated.toBuilder()
+        .setFormerHeartbeatPeriod(Durations.toWire(former))
+        .setHeartbeatPeriodChangedAt(Durations.toWire(now))
+        .build();
+  }
+
+  /**
+   * The longest time that a node on a former period may still wait before its next heartbeat. Never
+   * more than that period, even if the clock was set back; zero once the period has passed.
+   */
+  public static Duration remaining(Cluster cluster, Instant now) {
+    Duration former = Durations.toJava(cluster.getFormerHeartbeatPeriod());
+    Duration age = Duration.between(Durations.toJava(cluster.getHeartbeatPeriodChangedAt()), now);
+    if (age.isNegative()) {
+      return former;
+    }
+    return age.compareTo(former) < 0 ? former.minus(age) : Duration.ZERO;
+  }
+}

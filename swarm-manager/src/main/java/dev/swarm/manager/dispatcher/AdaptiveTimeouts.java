@@ -1,0 +1,120 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Extends heartbeat timeouts while there is evidence that they cause false failures, after the
+ * local health multiplier of Lifeguard (Dadgar, Phillips and Currey, 2018).
+ *
+ * <p>The manager and each node have a score that rises with every sign of trouble and falls with
+ * time. The first point is free, so an isolated delay changes nothing. Each further point adds one
+ * {@link #STEP}. A node's timeout is extended by the higher of its own score and the manager's.
+ * Confined to the dispatcher's event loop.
+ */
+final class AdaptiveTimeouts {
+  static final Duration STEP = Duration.ofMillis(2500);
+
+  /** A heartbeat is late if it arrives this long after it was due. */
+  static final Duration LATE_HEARTBEAT = Duration.ofMillis(700);
+
+  /** A node has flapped if it registers within this time of being marked Down. */
+  static final Duration FLAP_WINDOW = Duration.ofMinutes(1);
+
+  static final Duration NODE_RECOVERY = Duration.ofSeconds(30);
+  static final Duration MANAGER_RECOVERY = Duration.ofSeconds(10);
+
+  /** Late heartbeats within this time of each other may have a common cause. */
+  private static final Duration CORRELATION_WINDOW = Duration.ofSeconds(10);
+
+  private static final int DELAY_SCORE_MAX = 4;
+  private static final int FLAP_POINTS = 3;
+  private static final int FLAP_SCORE_MAX = 7;
+
+  private final Map<NodeId, Score> nodes = new HashMap<>();
+  private final Map<NodeId, Duration> downAt = new HashMap<>();
+  private final Map<NodeId, Duration> lateAt = new HashMap<>();
+  private final Score manager = new Score(MANAGER_RECOVERY);
+  private Duration now = Duration.ZERO;
+
+  /** Loses one point for each recovery interval without new points. */
+  private final class Score {
+    private final Duration recovery;
+    private int points;
+    private Duration raisedAt = Duration.ZERO;
+
+    private Score(Duration recovery) {
+      this.recovery = recovery;
+    }
+
+    private int value() {
+      return (int) Math.max(0, points - now.minus(raisedAt).toMillis() / recovery.toMillis());
+    }
+
+    private void raise(int by, int max) {
+      int value = value();
+      if (value <= max) {
+        points = Math.min(max, value + by);
+        raisedAt = now;
+      }
+    }
+
+    private Duration extension() {
+      return STEP.multipliedBy(Math.max(0, value() - 1));
+    }
+  }
+
+  /** Accounts for one liveness check of this manager. */
+  void checked(PauseDetector.Passed passed) {
+    now = now.plus(passed.counted());
+    if (passed.delayed()) {
+      manager.raise(1, DELAY_SCORE_MAX);
+    }
+    nodes.values().removeIf(score -> score.value() == 0);
+    downAt.values().removeIf(at -> now.minus(at).compareTo(FLAP_WINDOW) > 0);
+    lateAt.values().removeIf(at -> now.minus(at).compareTo(CORRELATION_WINDOW) > 0);
+  }
+
+  /**
+   * Records that a node's heartbeat arrived late. If that happens to several nodes and to more than
+   * a third of all {@code sessions}, the manager is the likelier cause.
+   */
+  void late(NodeId node, int sessions) {
+    scoreOf(node).raise(1, DELAY_SCORE_MAX);
+    lateAt.put(node, now);
+    if (lateAt.size() > 1 && lateAt.size() * 3 > sessions) {
+      lateAt.clear();
+      manager.raise(2, DELAY_SCORE_MAX);
+    }
+  }
+
+  void down(NodeId node) {
+    downAt.put(node, now);
+  }
+
+  /** Records that a node has a new session, and returns whether the node has flapped. */
+  boolean registered(NodeId node) {
+    boolean flapped = downAt.remove(node) != null;
+    if (flapped) {
+      scoreOf(node).raise(FLAP_POINTS, FLAP_SCORE_MAX);
+    }
+    return flapped;
+  }
+
+  private Score scoreOf(NodeId node) {
+    return nodes.computeIfAbsent(node, _ -> new Score(NODE_RECOVERY));
+  }
+
+  /** The time added to every timeout because this manager is overloaded. */
+  Duration extension() {
+    return manager.extension();
+  }
+
+  /** The time added to the timeout of {@code node}. */
+  Duration extension(NodeId node) {
+    Score own = nodes.get(node);
+    return (own != null && own.value() > manager.value() ? own : manager).extension();
+  }
+}
