@@ -38,6 +38,12 @@ final class TaskRunner {
 
     /** Nothing is left of the task on this node. */
     void gone(TaskRunner runner);
+
+    /** The engine confirmed that the task's container does not run. */
+    void stopped();
+
+    /** Why the task must not start yet, if so. The runner is advanced when that may change. */
+    Optional<String> obstacleToStart(TaskRunner runner);
   }
 
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
@@ -53,6 +59,7 @@ final class TaskRunner {
   private final Silence silence;
   private final Sink sink;
   private final List<Instant> restarts;
+  private final WrittenVolumes volumes;
   private Optional<Runnable> unsaid = Optional.empty();
   private Task task;
   private TaskState desired;
@@ -61,6 +68,13 @@ final class TaskRunner {
   private boolean held;
   private boolean closed;
   private boolean failing;
+
+  /** The task has ended by its status, but its container is not known to have stopped. */
+  private boolean stopUnconfirmed;
+
+  /** The task is being removed and its container has stopped. */
+  private boolean stoppedForRemoval;
+
   private Step busy = Step.HOLD;
   private long turn;
   private int retries;
@@ -82,6 +96,7 @@ final class TaskRunner {
     this.status = record.getStatus();
     this.removed = record.getRemoved();
     this.desired = Step.desired(task);
+    this.volumes = WrittenVolumes.of(task);
     this.held = held;
     this.engine = engine;
     this.loop = loop;
@@ -99,6 +114,10 @@ final class TaskRunner {
 
   TaskStatus status() {
     return status;
+  }
+
+  WrittenVolumes volumes() {
+    return volumes;
   }
 
   boolean removed() {
@@ -138,6 +157,7 @@ final class TaskRunner {
   /** Goes on where an earlier life of this daemon stopped. */
   void resume() {
     if (Step.ended(status.getState())) {
+      stopUnconfirmed = true;
       sweep(0);
     }
     advance();
@@ -188,6 +208,11 @@ final class TaskRunner {
         && (removed || desired.getNumber() >= TaskState.SHUTDOWN_VALUE);
   }
 
+  /** Whether the task must stop and its container may still be running. */
+  boolean isStopping() {
+    return !stoppedForRemoval && (isEnding() || failing || stopUnconfirmed);
+  }
+
   /** Does nothing more; what runs in the engine goes on. */
   void close() {
     closed = true;
@@ -236,6 +261,14 @@ final class TaskRunner {
   }
 
   private void start() {
+    Optional<String> obstacle = sink.obstacleToStart(this);
+    if (obstacle.isPresent()) {
+      busy = Step.HOLD;
+      if (!obstacle.get().equals(status.getErr())) {
+        report(status.toBuilder().setErr(obstacle.get()));
+      }
+      return;
+    }
     report(TaskState.STARTING, "starting");
     run(
         Step.START,
@@ -272,6 +305,14 @@ final class TaskRunner {
    */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));
+    var _ =
+        stopped.thenRun(
+            () ->
+                loop.execute(
+                    () -> {
+                      stoppedForRemoval = true;
+                      sink.stopped();
+                    }));
     return retries < STOPS_BEFORE_REMOVAL ? stopped : stopped.exceptionally(error -> Unit.NONE);
   }
 
@@ -341,6 +382,7 @@ final class TaskRunner {
         () -> engine.stop(task),
         unit -> reportFailure(error),
         away -> {
+          stopUnconfirmed = true;
           reportFailure(error);
           sweep(1);
         });
@@ -363,6 +405,9 @@ final class TaskRunner {
                                 () -> {
                                   if (away != null) {
                                     sweep(attempt + 1);
+                                  } else {
+                                    stopUnconfirmed = false;
+                                    sink.stopped();
                                   }
                                 }));
               }

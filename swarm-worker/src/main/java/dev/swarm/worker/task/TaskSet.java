@@ -5,6 +5,7 @@ import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.StopGrace;
+import dev.swarm.core.template.TaskContext;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.assignment.TaskChanges;
 import dev.swarm.worker.engine.Dependencies;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,7 +43,6 @@ public final class TaskSet {
   private static final Logger LOG = LoggerFactory.getLogger(TaskSet.class);
   // Ids become names of files and containers.
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,63}");
-  private static final Duration STRAY_RETRY = Duration.ofSeconds(5);
   private static final Duration LIMITS_LOOKED_AT_EVERY = Duration.ofSeconds(1);
   private static final Duration STALE_BEYOND_GRACE = Duration.ofSeconds(30);
 
@@ -52,10 +53,14 @@ public final class TaskSet {
   private final Listener listener;
   private final Records records;
   private final Silence silence;
+  private final Strays strays;
   private final TreeMap<String, TaskRunner> runners = new TreeMap<>();
 
   /** What was called off while this node was away. Nothing begins before that has ended. */
   private final TreeSet<String> stale = new TreeSet<>();
+
+  /** Tasks that wait for a stopping task that writes one of their volumes. */
+  private final TreeSet<String> waitingForVolumes = new TreeSet<>();
 
   private final List<Runnable> whenEmpty = new ArrayList<>();
   private boolean restored;
@@ -80,6 +85,7 @@ public final class TaskSet {
     this.listener = listener;
     this.records = new Records(disk, loop);
     this.silence = new Silence(clock);
+    this.strays = new Strays(engine, loop, runners::containsKey, this::retryWaiting);
   }
 
   /**
@@ -101,7 +107,7 @@ public final class TaskSet {
     wasAway = true;
     List.copyOf(runners.values()).forEach(TaskRunner::resume);
     watchLimits();
-    removeStrays();
+    strays.removeAll();
     return known;
   }
 
@@ -154,7 +160,37 @@ public final class TaskSet {
     }
   }
 
+  /**
+   * Two writers can corrupt a volume, so this wait has no time limit. Only tasks that are already
+   * stopping are waited for: a start-first update stops its old task after the new one runs.
+   */
+  private Optional<String> volumeInUse(TaskRunner starting) {
+    if (starting.volumes().isEmpty()) {
+      return Optional.empty();
+    }
+    for (TaskRunner other : runners.values()) {
+      if (other != starting && other.isStopping()) {
+        Optional<WrittenVolumes.Location> shared = starting.volumes().sharedWith(other.volumes());
+        if (shared.isPresent()) {
+          return Optional.of(
+              "waiting for task %s to stop: it writes to %s"
+                  .formatted(TaskContext.nameOf(other.task()), shared.get().describe()));
+        }
+      }
+    }
+    return strays.mayRun()
+        ? Optional.of("waiting for the removal of leftover containers that may use its volumes")
+        : Optional.empty();
+  }
+
+  private void retryWaiting() {
+    List<String> waiting = List.copyOf(waitingForVolumes);
+    waitingForVolumes.clear();
+    waiting.stream().map(runners::get).filter(Objects::nonNull).forEach(TaskRunner::advance);
+  }
+
   private void ended(String taskId) {
+    retryWaiting();
     if (stale.remove(taskId)) {
       releaseUnlessStale();
     }
@@ -293,6 +329,7 @@ public final class TaskSet {
   public void close() {
     closed = true;
     runners.values().forEach(TaskRunner::close);
+    strays.close();
     records.close();
   }
 
@@ -314,6 +351,18 @@ public final class TaskSet {
           @Override
           public void gone(TaskRunner runner) {
             TaskSet.this.gone(runner);
+          }
+
+          @Override
+          public void stopped() {
+            retryWaiting();
+          }
+
+          @Override
+          public Optional<String> obstacleToStart(TaskRunner runner) {
+            Optional<String> obstacle = volumeInUse(runner);
+            obstacle.ifPresent(_ -> waitingForVolumes.add(runner.task().getId()));
+            return obstacle;
           }
         });
   }
@@ -352,37 +401,5 @@ public final class TaskSet {
 
   private static boolean isReportable(TaskStatus status) {
     return status.getState().getNumber() >= TaskState.ACCEPTED_VALUE;
-  }
-
-  /** What an earlier life of this node left in the engine without a record is nobody's any more. */
-  private void removeStrays() {
-    engine
-        .list()
-        .whenComplete(
-            (ids, error) ->
-                loop.execute(
-                    () -> {
-                      if (closed) {
-                        return;
-                      }
-                      if (error != null) {
-                        LOG.warn("cannot look for stray tasks yet: {}", error.getMessage());
-                        loop.schedule(STRAY_RETRY, this::removeStrays);
-                      } else {
-                        ids.stream().filter(id -> !runners.containsKey(id)).forEach(this::discard);
-                      }
-                    }));
-  }
-
-  private void discard(String taskId) {
-    LOG.info("removing what is left of task {}, of which there is no record", taskId);
-    engine
-        .remove(taskId)
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                LOG.warn("task {} could not be removed: {}", taskId, error.getMessage());
-              }
-            });
   }
 }

@@ -45,6 +45,9 @@ public final class ScriptedEngine implements Engine {
   public String prepareFails = "";
   public String startFails = "";
   public boolean stopFails;
+  public boolean removeFails;
+  public long stopMillis = 20;
+  public long removeMillis = 10;
 
   /** Whether nothing is answered. */
   public boolean away;
@@ -147,7 +150,7 @@ public final class ScriptedEngine implements Engine {
     calls++;
     stops.merge(task.getId(), 1, Integer::sum);
     return after(
-        20,
+        stopMillis,
         () -> {
           if (stopFails) {
             throw new EngineException("the engine is away");
@@ -166,8 +169,11 @@ public final class ScriptedEngine implements Engine {
     calls++;
     stops.merge(taskId, 1, Integer::sum);
     return after(
-            10,
+            removeMillis,
             () -> {
+              if (removeFails) {
+                throw new EngineException("the container cannot be removed");
+              }
               exit(taskId, 137);
               boxes.remove(taskId);
               return true;
