@@ -18,15 +18,21 @@ import java.util.stream.Stream;
  * stand here.
  */
 public final class Filters {
-  private static final List<Filter.Selecting> SELECTING = List.of(new ConstraintFilter());
-
   private static final List<Filter.OfNode> OF_NODE =
-      Stream.of(
-              Stream.of(
-                  new ReadyFilter(), new EngineFilter(), new RuntimeFilter(), new PluginFilter()),
-              SELECTING.stream(),
-              Stream.of(new PlatformFilter(), new NetworkReachFilter(), new NetworkHeldFilter()))
-          .<Filter.OfNode>flatMap(filters -> filters)
+      List.of(
+          new ReadyFilter(),
+          new EngineFilter(),
+          new RuntimeFilter(),
+          new PluginFilter(),
+          new ConstraintFilter(),
+          new PlatformFilter(),
+          new NetworkReachFilter(),
+          new NetworkHeldFilter());
+
+  private static final List<Filter.Selecting> SELECTING =
+      OF_NODE.stream()
+          .filter(Filter.Selecting.class::isInstance)
+          .map(Filter.Selecting.class::cast)
           .toList();
 
   private static final List<Filter.OfRoom> OF_ROOM =

@@ -5,17 +5,28 @@ import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.PluginDescription;
 
 /**
- * Passes nodes that run the task's runtime. A stock engine names no runtimes and runs containers.
+ * Passes nodes that run the task's runtime. A stock engine names no runtimes and runs containers. A
+ * global service has no task on a node without its runtime, because that task could never start.
  */
-final class RuntimeFilter implements Filter.OfNode {
+final class RuntimeFilter implements Filter.Selecting {
   @Override
   public boolean concerns(Needs needs) {
     return true;
   }
 
+  /** A node whose engine is unavailable keeps its tasks; {@link EngineFilter} holds new ones. */
   @Override
-  public boolean admits(Node node, Needs needs) {
-    String runtime = needs.policy().runtime();
+  public boolean selects(Node node, TaskPolicy policy) {
+    String runtime = policy.runtime();
+    return offers(node, runtime) || (runtime.equals(TaskPolicy.CONTAINER) && node.lacksItsEngine());
+  }
+
+  @Override
+  public String unmet(Node node, TaskPolicy policy) {
+    return "runtime " + policy.runtime();
+  }
+
+  private static boolean offers(Node node, String runtime) {
     boolean says = false;
     for (PluginDescription plugin : node.description().getEngine().getPluginsList()) {
       if (plugin.getType().equals(Node.RUNTIME_PLUGIN)) {
