@@ -55,19 +55,45 @@ public record TaskTemplate(
 
   /**
    * Whether a task of {@code other} would run exactly like one of this, so that none needs
-   * replacing.
+   * replacing. Placement and registry credentials do not affect a running task and are ignored.
    */
   public boolean runsLike(TaskTemplate other) {
     return this == other
         || (jobIteration.equals(other.jobIteration)
-            && withoutPlacement(spec).equals(withoutPlacement(other.spec))
+            && runtimeSettings(spec).equals(runtimeSettings(other.spec))
             && endpoint.getSpec().equals(other.endpoint.getSpec())
             && endpoint.getPortsList().equals(other.endpoint.getPortsList()));
   }
 
+  /** Whether {@code task} is up to date with this template and needs no replacement. */
+  public boolean isCurrent(Task task) {
+    return runsLike(task.template()) && !hasNewCredentialsFor(task);
+  }
+
+  /** Whether {@code task} has not pulled its image and has other credentials than this template. */
+  public boolean hasNewCredentialsFor(Task task) {
+    return lacksImage(task) && !registryAuth().equals(task.template().registryAuth());
+  }
+
+  /**
+   * Whether {@code task} has not begun to pull its image, or was rejected. A pull in progress does
+   * not count: the task may become ready while its replacement is being created.
+   */
+  public static boolean lacksImage(Task task) {
+    return task.state().isBefore(TaskState.ASSIGNED) || task.state() == TaskState.REJECTED;
+  }
+
+  private String registryAuth() {
+    return spec.getContainer().getPullOptions().getRegistryAuth();
+  }
+
   // A change of placement alone restarts nothing: tasks that no longer fit are found by the
   // enforcer.
-  private static TaskSpec withoutPlacement(TaskSpec spec) {
-    return spec.hasPlacement() ? spec.toBuilder().clearPlacement().build() : spec;
+  private static TaskSpec runtimeSettings(TaskSpec spec) {
+    TaskSpec.Builder settings = spec.toBuilder().clearPlacement();
+    if (spec.getContainer().hasPullOptions()) {
+      settings.getContainerBuilder().clearPullOptions();
+    }
+    return settings.build();
   }
 }

@@ -117,7 +117,7 @@ public final class TaskControl {
     return snapshot
         .services()
         .find(task.serviceId())
-        .filter(service -> service.template().runsLike(task.template()))
+        .filter(service -> service.template().isCurrent(task))
         .isPresent();
   }
 }
