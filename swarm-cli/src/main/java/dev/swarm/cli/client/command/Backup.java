@@ -39,7 +39,10 @@ final class Backup {
                     "File with the key that opens the backup; made with a new one where it is not"
                         + " there")
                 .notEmpty(),
-            Flag.value("to", "directory", "Directory for a file named by swarm and time")
+            Flag.value(
+                    "to",
+                    "directory",
+                    "Directory for a file named by swarm and time; created if missing")
                 .notEmpty()),
         Backup::run);
   }
@@ -82,7 +85,10 @@ final class Backup {
       request.put("Key", BackupKeys.read(keyFile.get()));
     }
     try (Download download = context.api().download(Target.of("swarm", "backup"), request);
-        BackupFiles.Received received = BackupFiles.receive(directory, download.body())) {
+        BackupFiles.Received received =
+            BackupFiles.receive(
+                file.isPresent() ? directory : BackupFiles.createDirectory(directory),
+                download.body())) {
       String key = download.header(BackupKeys.HEADER);
       if (!key.isEmpty() && keyFile.isPresent()) {
         BackupKeys.store(keyFile.get(), key);

@@ -71,6 +71,28 @@ final class BackupFiles {
     }
   }
 
+  /**
+   * Durably creates {@code directory} and its missing parents with mode 0700. An existing directory
+   * keeps its mode.
+   *
+   * @return {@code directory}
+   */
+  static Path createDirectory(Path directory) throws IOException {
+    Path absolute = directory.toAbsolutePath();
+    Path parent = absolute.getParent();
+    if (parent == null || Files.isDirectory(absolute)) {
+      return directory;
+    }
+    createDirectory(parent);
+    try {
+      DurableFiles.createDirectory(absolute);
+      DurableFiles.force(parent);
+    } catch (IOException e) {
+      throw new IOException("cannot create the directory " + absolute + ": " + Reason.of(e), e);
+    }
+    return directory;
+  }
+
   /** Takes a backup in, and checks that it is whole. */
   static Received receive(Path directory, InputStream from) throws IOException {
     Path unfinished;

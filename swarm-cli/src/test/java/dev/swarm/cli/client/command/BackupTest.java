@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import dev.swarm.cli.client.command.CommandRun.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -63,6 +65,42 @@ class BackupTest {
     try (Stream<Path> files = Files.list(target)) {
       assertEquals(List.of(), files.toList());
     }
+  }
+
+  @Test
+  void aMissingDirectoryIsCreatedForItsOwnerOnly() throws IOException {
+    Path directory = folder.resolve("backups/swarm");
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+    Outcome outcome = backupTo(directory, FakeDaemon.reply("200 OK", "{}"));
+
+    assertTrue(outcome.err().contains("no backup"), "the download was read: " + outcome.err());
+    assertEquals("rwx------", mode(directory));
+    assertEquals("rwx------", mode(folder.resolve("backups")));
+    assertEquals("rwxr-xr-x", mode(folder));
+  }
+
+  @Test
+  void aRejectedBackupCreatesNoDirectory() throws IOException {
+    Path directory = folder.resolve("backups");
+    assertEquals(1, backupTo(directory, FakeDaemon.error(503, "not a manager")).code());
+    assertFalse(Files.exists(directory));
+  }
+
+  @Test
+  void aFileInPlaceOfTheDirectoryIsReported() throws IOException {
+    Path file = Files.createFile(folder.resolve("backups"));
+    Outcome outcome = backupTo(file.resolve("swarm"), FakeDaemon.ok("{}"));
+    assertTrue(outcome.err().startsWith("cannot create the directory " + file), outcome.err());
+  }
+
+  private Outcome backupTo(Path directory, String reply) throws IOException {
+    return new CommandRun(folder, _ -> reply)
+        .run("backup", "--to", directory.toString(), "--key-file", folder + "/key");
+  }
+
+  private static String mode(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
   }
 
   @Test

@@ -144,7 +144,7 @@ final class RestoreIT {
 
   @Test
   void backupsFromCronAreKeptAndAnswerForThemselves() throws IOException {
-    Path all = Files.createDirectory(directory.resolve("backups"));
+    Path all = directory.resolve("backups/swarm");
     Path key = directory.resolve("backup.key");
     String[] nightly = {
       "backup", "--to", all.toString(), "--keep", "2", "--key-file", key.toString()
@@ -161,6 +161,7 @@ final class RestoreIT {
           });
     }
     assertEquals(2, files(all).size());
+    assertEquals("rwx------", mode(all));
     for (Path file : files(all)) {
       assertEquals("rw-------", mode(file));
       String said = manager.swarm("backup", "inspect", file.toString()).ok();
