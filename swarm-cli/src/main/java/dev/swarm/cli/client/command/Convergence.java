@@ -40,8 +40,8 @@ final class Convergence {
   private boolean converged;
   private boolean rollingBack;
 
-  /** Why an update was taken back that nobody asked to take back. */
-  private Optional<String> takenBack = Optional.empty();
+  /** Why the update was rolled back, unless this command asked for the rollback. */
+  private Optional<String> rollbackCause = Optional.empty();
 
   private boolean advised;
   private Optional<Long> convergedAt = Optional.empty();
@@ -53,8 +53,19 @@ final class Convergence {
    * A service to wait for.
    *
    * @param name as the user called it
+   * @param beforeUpdate the service before this command updated it; empty after a create, a scale
+   *     or an explicit rollback
    */
-  record Watched(String id, String name) {}
+  record Watched(String id, String name, Optional<JsonNode> beforeUpdate) {
+    Watched(String id, String name) {
+      this(id, name, Optional.empty());
+    }
+
+    /** A service whose update has failed if it is rolled back. */
+    static Watched updated(JsonNode before, String name) {
+      return new Watched(before.path("ID").asText(), name, Optional.of(before));
+    }
+  }
 
   private Convergence(Context context, Watched service, Screen screen) {
     this.context = context;
@@ -65,7 +76,7 @@ final class Convergence {
   /**
    * Waits for one service.
    *
-   * @return the exit code: 1 when the update was paused or taken back, or tasks ended badly for
+   * @return the exit code: 1 when the update was paused or rolled back, or tasks ended badly for
    *     good
    */
   static int await(Context context, Watched service, boolean quiet) throws IOException {
@@ -123,7 +134,7 @@ final class Convergence {
     }
     long monitor = now.path("Spec").path("UpdateConfig").path("Monitor").asLong();
     monitorNanos = monitor > 0 ? monitor : MONITOR_NANOS;
-    OptionalInt ended = update(now.path("UpdateStatus"));
+    OptionalInt ended = update(now);
     if (ended.isPresent()) {
       return ended;
     }
@@ -133,14 +144,7 @@ final class Convergence {
       }
       screen.show(Line.plain("verify", "Service " + service.name() + " converged"));
       epilogue.ifPresent(screen::show);
-      return takenBack.isEmpty()
-          ? OptionalInt.of(0)
-          : failed(
-              "service "
-                  + service.name()
-                  + " runs as before its update, which failed: "
-                  + takenBack.get()
-                  + "\nMend it and update again.");
+      return finished();
     }
     return look(now, nodes);
   }
@@ -150,14 +154,15 @@ final class Convergence {
   }
 
   /** What the update's state means for the wait; the exit code, when it ends it. */
-  private OptionalInt update(JsonNode status) throws IOException {
+  private OptionalInt update(JsonNode now) throws IOException {
+    JsonNode status = now.path("UpdateStatus");
     String message = status.path("Message").asText();
     switch (status.path("State").asText()) {
       case "updating" -> rollingBack = false;
       case "completed" -> {
         // Nothing to wait for: the daemon has watched the new tasks for as long as we would.
         if (!converged && ending.isEmpty()) {
-          return OptionalInt.of(0);
+          return finished();
         }
       }
       case "paused" -> {
@@ -166,9 +171,9 @@ final class Convergence {
       case "rollback_started" -> {
         if (!rollingBack && !message.isEmpty()) {
           String why = UpdateFailure.why(context, service.name(), message);
-          boolean failed = UpdateFailure.isCause(message);
-          takenBack = failed ? Optional.of(why) : Optional.empty();
-          screen.show(Line.plain("rollback", failed ? "update taken back: " + why : message));
+          boolean failed = UpdateFailure.isCause(message) || service.beforeUpdate().isPresent();
+          rollbackCause = failed ? Optional.of(why) : Optional.empty();
+          screen.show(Line.plain("rollback", failed ? "update rolled back: " + why : message));
         }
         rollingBack = true;
       }
@@ -176,6 +181,17 @@ final class Convergence {
         return stopped("rollback", message, UpdateFailure.adviceOnRollback(service.name()));
       }
       case "rollback_completed" -> {
+        // A rollback that has no task to restart, as under start-first, ends between two polls.
+        Optional<JsonNode> before =
+            service.beforeUpdate().filter(old -> !old.path("UpdateStatus").equals(status));
+        if (rollbackCause.isEmpty() && before.isPresent()) {
+          rollbackCause =
+              Optional.of(UpdateFailure.afterRollback(context, service.name(), before.get(), now));
+        }
+        if (rollbackCause.isPresent()) {
+          screen.show(Line.plain("rollback", message));
+          return finished();
+        }
         if (!converged) {
           epilogue = Optional.of(Line.plain("rollback", message));
         }
@@ -188,7 +204,23 @@ final class Convergence {
 
   private OptionalInt stopped(String what, String message, String advice) throws IOException {
     String why = UpdateFailure.why(context, service.name(), message);
-    return failed("service " + what + " paused: " + why + "\n" + advice);
+    String update =
+        rollbackCause.map(cause -> "The update was rolled back: " + cause + "\n").orElse("");
+    return failed("service " + what + " paused: " + why + "\n" + update + advice);
+  }
+
+  /** Ends the wait for a service that is stable, which is a success unless it was rolled back. */
+  private OptionalInt finished() {
+    return rollbackCause.isEmpty()
+        ? OptionalInt.of(0)
+        : failed(
+            "the update of service "
+                + service.name()
+                + " was rolled back: "
+                + rollbackCause.get()
+                + "\n"
+                + "The service has its previous specification. Fix the cause and update it"
+                + " again.");
   }
 
   private OptionalInt failed(String message) {
@@ -248,7 +280,7 @@ final class Convergence {
       return failed(how.reason());
     }
     screen.show(Line.plain("verify", "Service " + service.name() + " complete"));
-    return OptionalInt.of(0);
+    return finished();
   }
 
   private void advise(int failuresInOnePlace) {

@@ -146,9 +146,12 @@ final class Deployment {
               ? RegistryAuth.header(image, context.surroundings().environment())
               : Map.of();
       JsonNode old = there.get(name);
-      String id =
-          old == null ? create(name, spec, headers) : update(name, old, spec, image, headers);
-      services.add(new Convergence.Watched(id, name));
+      if (old == null) {
+        services.add(new Convergence.Watched(create(name, spec, headers), name));
+      } else {
+        update(name, old, spec, image, headers);
+        services.add(Convergence.Watched.updated(old, name));
+      }
     }
     return services;
   }
@@ -163,7 +166,7 @@ final class Deployment {
     return answer.path("ID").asText();
   }
 
-  private String update(
+  private void update(
       String name, JsonNode old, ObjectNode spec, String image, Map<String, String> headers)
       throws IOException {
     String id = old.path("ID").asText();
@@ -183,7 +186,6 @@ final class Deployment {
     Optional<String> unpinned = pin(spec, asks);
     post(ServiceUpdate.target(old), spec, headers, "update service " + name);
     unpinned.ifPresent(context::warn);
-    return id;
   }
 
   private Optional<String> pin(ObjectNode spec, boolean asks) throws IOException {

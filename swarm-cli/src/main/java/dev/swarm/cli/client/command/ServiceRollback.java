@@ -38,6 +38,7 @@ final class ServiceRollback {
       throw VersionedEdit.changedByOthers("service " + reference, e);
     }
     context.line(reference);
-    return ServiceUpdate.wait(context, flags, reference, service);
+    return ServiceUpdate.wait(
+        context, flags, new Convergence.Watched(service.path("ID").asText(), reference));
   }
 }

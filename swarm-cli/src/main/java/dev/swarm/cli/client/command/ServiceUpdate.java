@@ -58,7 +58,7 @@ final class ServiceUpdate {
     context.warn(done.answer());
     warnings.forEach(context::warn);
     context.line(reference);
-    return wait(context, flags, reference, done.object());
+    return wait(context, flags, Convergence.Watched.updated(done.object(), reference));
   }
 
   private static JsonNode send(
@@ -79,9 +79,7 @@ final class ServiceUpdate {
         .with("version", service.path("Version").path("Index").asText());
   }
 
-  static int wait(Context context, Flags flags, String reference, JsonNode service)
-      throws IOException {
-    Convergence.Watched watched = new Convergence.Watched(service.path("ID").asText(), reference);
+  static int wait(Context context, Flags flags, Convergence.Watched watched) throws IOException {
     return flags.on("detach") ? 0 : Convergence.await(context, watched, flags.on("quiet"));
   }
 }

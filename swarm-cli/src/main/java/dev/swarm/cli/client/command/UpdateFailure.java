@@ -1,10 +1,15 @@
 package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.DaemonRejection;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.Target;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,6 +19,7 @@ import java.util.regex.Pattern;
  */
 final class UpdateFailure {
   private static final Pattern TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
+  private static final Set<String> ENDED = Set.of("failed", "rejected", "complete");
 
   private UpdateFailure() {}
 
@@ -39,6 +45,41 @@ final class UpdateFailure {
     } catch (DaemonRejection e) {
       return message;
     }
+    return describe(context, service, task);
+  }
+
+  /**
+   * The cause of a completed rollback, whose status no longer names a task: the newest task of the
+   * abandoned specification that has ended by itself since the update.
+   *
+   * @param before the service before the update
+   * @param now the service after the rollback
+   */
+  static String afterRollback(Context context, String service, JsonNode before, JsonNode now)
+      throws IOException {
+    ObjectNode filters = Json.object();
+    Context.filter(filters, "service", now.path("ID").asText());
+    Optional<JsonNode> failed =
+        context
+            .api()
+            .get(Context.filtered(Target.of("tasks"), filters))
+            .valueStream()
+            .filter(task -> ENDED.contains(task.path("Status").path("State").asText()))
+            .filter(task -> version(task) > version(before))
+            .filter(task -> !task.path("Spec").equals(now.path("Spec").path("TaskTemplate")))
+            .max(Comparator.comparing(task -> task.path("CreatedAt").asText()));
+    return failed.isPresent()
+        ? describe(context, service, failed.get())
+        : "the task history has no failed task; either --task-history-limit removed it or another"
+            + " client requested the rollback";
+  }
+
+  private static long version(JsonNode object) {
+    return object.path("Version").path("Index").asLong();
+  }
+
+  private static String describe(Context context, String service, JsonNode task)
+      throws IOException {
     JsonNode slot = task.path("Slot");
     String node = new Names(context, true).node(task.path("NodeID").asText());
     StringBuilder why = new StringBuilder("task ").append(service);

@@ -9,15 +9,25 @@ import dev.swarm.cli.client.command.CommandRun.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the client says while a service comes to be, and when it stops waiting. */
 @Timeout(30)
 class ConvergenceTest {
+  private static final String ROLLBACK_COMPLETED =
+      "{'State':'rollback_completed','Message':'rollback completed'}";
+  private static final String OLD_FAILURE =
+      "{'Slot':1,'Version':{'Index':5},'Status':{'State':'failed','Err':'exit 2'}},";
+  private static final String NEW_FAILURE =
+      "{'Slot':1,'Version':{'Index':12},'Status':{'State':'failed','Err':'exit 3'}},";
+
   @TempDir private Path folder;
 
   private static String service(String name, String mode) {
@@ -318,10 +328,85 @@ class ConvergenceTest {
               default -> FakeDaemon.ok("{}");
             };
     Outcome outcome = new CommandRun(folder, daemon).run("service", "update", "--force", "x");
-    assertEquals(
-        "service x runs as before its update, which failed: task x.1: exit 3\n"
-            + "Mend it and update again.\n",
-        outcome.err());
+    assertEquals(rolledBack("x", "task x.1: exit 3"), outcome.err());
     assertEquals(1, outcome.code());
+  }
+
+  private static String rolledBack(String service, String cause) {
+    return "the update of service %s was rolled back: %s\n".formatted(service, cause)
+        + "The service has its previous specification. Fix the cause and update it again.\n";
+  }
+
+  /**
+   * A daemon whose rollback is complete by the client's first poll.
+   *
+   * @param statusBefore the service's update status until a request changes it
+   * @param history the tasks besides the running one
+   */
+  private CommandRun instantRollback(String name, String statusBefore, String history) {
+    AtomicBoolean updated = new AtomicBoolean();
+    String running = task("t1", 1, "running", "running", "");
+    return new CommandRun(
+        folder,
+        request -> {
+          updated.compareAndSet(false, request.path().contains("/update"));
+          String service =
+              service(name, replicated(1)).replaceFirst("}$", ",'UpdateStatus':")
+                  + (updated.get() ? ROLLBACK_COMPLETED : statusBefore)
+                  + "}";
+          return FakeDaemon.ok(
+              switch (request.path().replaceAll("\\?.*", "")) {
+                case "/info" -> "{'Swarm':{'ControlAvailable':true}}";
+                case "/services" -> "[" + service + "]";
+                case "/networks" -> "[]";
+                case "/nodes" -> "[{'ID':'n1','Status':{'State':'ready'}}]";
+                case "/tasks" ->
+                    "[" + (request.path().contains("_up-to-date") ? "" : history) + running + "]";
+                default -> service;
+              });
+        });
+  }
+
+  @Test
+  void aRollbackBetweenTwoPollsFailsTheUpdateAndNamesTheCause() throws IOException {
+    Outcome outcome =
+        instantRollback("x", "null", OLD_FAILURE + NEW_FAILURE)
+            .run("service", "update", "--force", "--quiet", "x");
+    assertEquals(rolledBack("x", "task x.1: exit 3"), outcome.err());
+    assertEquals(1, outcome.code());
+  }
+
+  @Test
+  void aRollbackFailsTheUpdateEvenIfTheFailedTaskIsGone() throws IOException {
+    Outcome outcome =
+        instantRollback("x", "null", OLD_FAILURE).run("service", "update", "--force", "x");
+    assertTrue(outcome.err().contains("rolled back: the task history has no"), outcome.err());
+    assertEquals(1, outcome.code());
+  }
+
+  @Test
+  void aRollbackFailsAStackDeploy() throws IOException {
+    Outcome outcome = deploy(instantRollback("s_x", "null", NEW_FAILURE));
+    assertEquals(rolledBack("s_x", "task s_x.1: exit 3"), outcome.err());
+    assertEquals(1, outcome.code());
+  }
+
+  @Test
+  void anEarlierRollbackDoesNotFailADeployThatChangesNothing() throws IOException {
+    Outcome outcome = deploy(instantRollback("s_x", ROLLBACK_COMPLETED, NEW_FAILURE));
+    assertEquals(0, outcome.code(), outcome.err());
+  }
+
+  private static Outcome deploy(CommandRun run) throws IOException {
+    return run.typing("services: {x: {image: bb}}")
+        .run("stack", "deploy", "--detach=false", "--resolve-image=never", "-c", "-", "s");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"service rollback x", "service update --rollback x"})
+  void aRequestedRollbackSucceeds(String line) throws IOException {
+    Outcome outcome = instantRollback("x", "null", NEW_FAILURE).run(line.split(" "));
+    assertTrue(outcome.out().endsWith("rollback: rollback completed\n"), outcome.out());
+    assertEquals(0, outcome.code());
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.cli.e2e.lab.Balancer;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Output;
 import dev.swarm.cli.e2e.lab.Swarms;
 import dev.swarm.cli.e2e.lab.Until;
 import java.io.IOException;
@@ -104,7 +105,9 @@ final class RollingUpdateIT {
       throws IOException {
     lab.journal().step("an update to " + what);
     String before = updateStarted(manager);
-    manager.swarm("service", "update", "-d", flag, broken, "web").ok();
+    Output update = manager.swarm("service", "update", flag, broken, "web");
+    assertEquals(1, update.code(), update::toString);
+    assertTrue(update.err().contains("was rolled back: task web."), update::toString);
     awaitState(manager, "rollback_completed", before);
     Balancer.Served during = balancer.served();
     lab.journal().step("clients saw " + during);
