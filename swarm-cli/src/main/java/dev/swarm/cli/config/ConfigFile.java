@@ -8,10 +8,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -21,8 +17,6 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Reads options from YAML: a mapping of their keys to a value or, for lists, values. */
 final class ConfigFile {
-  private static final int CODE_POINTS_MAX = 1 << 20;
-
   private final String name;
   private final List<String> problems;
   private final Map<DaemonOption, Setting> settings = new EnumMap<>(DaemonOption.class);
@@ -38,19 +32,10 @@ final class ConfigFile {
    */
   static Map<DaemonOption, Setting> read(String name, String text, List<String> problems) {
     ConfigFile file = new ConfigFile(name, problems);
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setLabel(name)
-            .setAllowDuplicateKeys(true)
-            .setCodePointLimit(CODE_POINTS_MAX)
-            .build();
     try {
-      file.document(new Compose(settings).composeAllFromString(text).iterator());
-    } catch (MarkedYamlEngineException e) {
-      int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
-      problems.add(name + ":" + line + ": not valid YAML: " + Printable.of(e.getProblem()));
-    } catch (YamlEngineException e) {
-      problems.add(name + ": not valid YAML: " + Printable.of(String.valueOf(e.getMessage())));
+      file.document(YamlDocuments.parse(text).iterator());
+    } catch (YamlDocuments.InvalidYaml e) {
+      problems.add(name + ":" + e.line() + ": " + Printable.of(String.valueOf(e.getMessage())));
     }
     return file.settings;
   }
@@ -62,7 +47,7 @@ final class ConfigFile {
     Node node = documents.next();
     if (node instanceof MappingNode mapping) {
       mapping.getValue().forEach(tuple -> entry("", tuple));
-    } else if (!isNothing(node)) {
+    } else {
       wrong(node, "this is no list of options; write one a line, like \"log-level: debug\"");
     }
     if (documents.hasNext()) {

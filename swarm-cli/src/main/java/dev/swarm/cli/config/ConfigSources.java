@@ -2,7 +2,6 @@ package dev.swarm.cli.config;
 
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
-import java.nio.charset.MalformedInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ public record ConfigSources(
     Map<DaemonOption, Setting> flags) {
   static final String FILE = "/etc/swarm/daemon.yaml";
 
-  private static final long BYTES_MAX = 1 << 20;
+  private static final int BYTES_MAX = 1 << 20;
   private static final String YAML = ".yaml";
 
   /**
@@ -91,13 +90,6 @@ public record ConfigSources(
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new IOException(file + " does not exist or cannot be read: name another --config-file");
     }
-    if (Files.size(file) > BYTES_MAX) {
-      throw new IOException(file + " is larger than any file of options");
-    }
-    try {
-      return Files.readString(file);
-    } catch (MalformedInputException e) {
-      throw new IOException(file + " is not text in UTF-8", e);
-    }
+    return TextFiles.read(file, BYTES_MAX);
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -85,9 +86,9 @@ public final class Settings {
    */
   static List<String> values(DaemonOption option, String text) {
     if (option.isSwitch()) {
-      return switch (text) {
-        case "true", "1" -> List.of("true");
-        case "false", "0" -> List.of();
+      return switch (text.toLowerCase(Locale.ROOT)) {
+        case "true", "yes", "on", "1" -> List.of("true");
+        case "false", "no", "off", "0" -> List.of();
         default ->
             throw new IllegalArgumentException(
                 "\"" + option.key() + "\" is true or false, not " + text);

@@ -1,10 +1,12 @@
 package dev.swarm.cli.config;
 
+import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -27,5 +29,16 @@ public final class TextFiles {
     } catch (AccessDeniedException e) {
       throw new IOException("open " + file + ": permission denied", e);
     }
+  }
+
+  /** The message for a path that Java cannot pass to the operating system. */
+  public static String explain(InvalidPathException error) {
+    String path = error.getInput();
+    return "cannot use the path "
+        + Printable.of(path)
+        + (path.indexOf('\0') >= 0
+            ? ": it contains a NUL character"
+            : ": a path with non-ASCII characters must be valid UTF-8 and needs a UTF-8 locale;"
+                + " install the locale C.UTF-8");
   }
 }

@@ -83,6 +83,27 @@ class ConfigSourcesTest {
     assertEquals(1, wrong.problems().size());
   }
 
+  @ParameterizedTest
+  @CsvSource({"True, true", "TRUE, true", "yes, true", "On, true", "False, false", "no, false"})
+  void switchesTakeEverySpellingOfABoolean(String word, boolean on) throws Exception {
+    file("daemon.yaml", "tlsverify: " + word + "\n");
+    assertEquals(on, read(Map.of(), Map.of()).isOn(DaemonOption.TLS_VERIFY));
+  }
+
+  @Test
+  void aFileMayBeUtf16WithTabsEmojiAndATrailingSeparator() throws Exception {
+    String text = "\uFEFF#" + "🐳".repeat(600) + "\r\nlog-level:\tdebug\r\n---\r\n";
+    Files.writeString(folder.resolve("daemon.yaml"), text, StandardCharsets.UTF_16LE);
+    assertEquals("debug", read(Map.of(), Map.of()).text(DaemonOption.LOG_LEVEL));
+  }
+
+  @Test
+  void deepNestingIsRejectedWithTheLimit() throws IOException {
+    file("daemon.yaml", "host: " + "[".repeat(20_000));
+    ConfigError wrong = assertThrows(ConfigError.class, () -> read(Map.of(), Map.of()));
+    assertTrue(wrong.problems().getFirst().endsWith("64 levels deep"), wrong::getMessage);
+  }
+
   @Test
   void allMistakesAreSaidAtOnce() throws IOException {
     file("daemon.yaml", "a: 1\nengine: none\nengine: none\n");

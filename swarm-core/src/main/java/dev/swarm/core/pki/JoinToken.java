@@ -46,7 +46,8 @@ public record JoinToken(String rootDigest, String secret) {
    * @throws CredentialException saying which part is wrong, without repeating the secret
    */
   public static JoinToken parse(String text) throws CredentialException {
-    String trimmed = text.strip();
+    // "$(cat token.txt)" includes the file's byte order mark.
+    String trimmed = text.replace("\uFEFF", "").strip();
     if (trimmed.isEmpty()) {
       throw new CredentialException("the join token is empty");
     }

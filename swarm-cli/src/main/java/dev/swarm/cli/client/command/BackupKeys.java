@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextDecoder;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ final class BackupKeys {
   /** By which the daemon takes and gives keys. */
   static final String HEADER = "Swarm-Backup-Key";
 
-  private static final int LENGTH_MAX = 1000;
+  private static final int BYTES_MAX = 4096;
 
   private BackupKeys() {}
 
@@ -32,7 +33,7 @@ final class BackupKeys {
   /** The key in a file; whether it is one says the daemon. */
   static String read(Path file) throws IOException {
     try (InputStream in = open(file)) {
-      String key = line(in);
+      String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
       if (key.isEmpty()) {
         throw new IOException("there is no key in " + file);
       }
@@ -45,19 +46,11 @@ final class BackupKeys {
     if (context.surroundings().terminal()) {
       context.print("Enter the key of the backup: ");
     }
-    String key = line(context.surroundings().in());
+    String key = TextDecoder.firstNonBlankLine(context.surroundings().in(), "the key", BYTES_MAX);
     if (key.isEmpty()) {
       throw new IOException("a backup needs its key: type it, or name its file by --key-file");
     }
     return key;
-  }
-
-  private static String line(InputStream in) throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LENGTH_MAX; c = in.read()) {
-      line.append((char) c);
-    }
-    return line.toString().strip();
   }
 
   /** Nobody else can read it, and it is there before the backup that it opens. */

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.stack.ComposeError;
+import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.DaemonRejection;
 import dev.swarm.cli.http.Endpoint;
@@ -13,6 +14,7 @@ import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -183,6 +185,9 @@ public final class Program {
       return 1;
     } catch (IOException e) {
       report(surroundings.err(), e);
+      return 1;
+    } catch (InvalidPathException e) {
+      surroundings.err().print(TextFiles.explain(e) + "\n");
       return 1;
     } catch (UncheckedIOException e) {
       surroundings.err().print(Printable.lines(String.valueOf(e.getMessage())) + "\n");

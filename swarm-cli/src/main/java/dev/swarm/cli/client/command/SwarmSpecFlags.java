@@ -7,20 +7,20 @@ import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.Unexpected;
 import dev.swarm.cli.client.command.flag.Words;
+import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Defaults;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
 /** The flags that set a cluster's own spec, shared by init, update and ca. */
 final class SwarmSpecFlags {
-  private static final long PEM_BYTES_MAX = 1024 * 1024;
+  private static final int PEM_BYTES_MAX = 1024 * 1024;
 
   private SwarmSpecFlags() {}
 
@@ -141,11 +141,7 @@ final class SwarmSpecFlags {
   /** A PEM file's text. */
   static String pem(String file) {
     try {
-      Path path = Path.of(file);
-      if (Files.size(path) > PEM_BYTES_MAX) {
-        throw new IllegalArgumentException("it is too large for a PEM file");
-      }
-      String text = Files.readString(path);
+      String text = TextFiles.read(Path.of(file), PEM_BYTES_MAX);
       if (!text.contains("-----BEGIN ")) {
         throw new IllegalArgumentException("it holds no PEM text");
       }

@@ -3,14 +3,14 @@ package dev.swarm.cli.client.command;
 import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.Target;
-import java.io.BufferedReader;
+import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** {@code swarm unlock}. */
 final class Unlock {
+  private static final int KEY_BYTES_MAX = 4096;
+
   private Unlock() {}
 
   static Command command() {
@@ -28,11 +28,8 @@ final class Unlock {
     if (context.surroundings().terminal()) {
       context.print("Enter unlock key: ");
     }
-    BufferedReader in =
-        new BufferedReader(
-            new InputStreamReader(context.surroundings().in(), StandardCharsets.UTF_8));
-    String line = in.readLine();
-    String key = line == null ? "" : line.strip();
+    String key =
+        TextDecoder.firstNonBlankLine(context.surroundings().in(), "the unlock key", KEY_BYTES_MAX);
     context.api().post(Target.of("swarm", "unlock"), Json.object().put("UnlockKey", key));
     return 0;
   }

@@ -6,6 +6,7 @@ import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_PEERS;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_SECRET_FILE;
 
 import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.bootstrap.SharedSecret;
 import dev.swarm.core.net.HostPort;
@@ -23,6 +24,8 @@ import java.util.Optional;
 
 /** What a daemon is told of the machines that it is to found a swarm with. */
 final class BootstrapFlags {
+  private static final int SECRET_BYTES_MAX = 1 << 20;
+
   private BootstrapFlags() {}
 
   /**
@@ -88,7 +91,7 @@ final class BootstrapFlags {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
         throw wrong(flag + " can be read by everybody: 'chmod 600' it");
       }
-      return new SharedSecret(Files.readString(file).strip());
+      return new SharedSecret(TextFiles.read(file, SECRET_BYTES_MAX).strip());
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + " cannot be read: " + Reason.of(e), e);
     } catch (SharedSecret.TooShort e) {

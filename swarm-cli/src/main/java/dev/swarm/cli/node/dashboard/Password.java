@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.dashboard;
 
+import dev.swarm.cli.config.TextFiles;
 import dev.swarm.core.port.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ public final class Password implements Entrance {
     if (Files.size(file) > LENGTH_MAX) {
       throw new IOException("the password file " + file + " is too long for one line");
     }
-    String password = Files.readString(file).strip();
+    String password = TextFiles.read(file, LENGTH_MAX).strip();
     if (password.length() < LENGTH_MIN) {
       throw new IOException(
           "the password in " + file + " is too short: take " + LENGTH_MIN + " characters or more");

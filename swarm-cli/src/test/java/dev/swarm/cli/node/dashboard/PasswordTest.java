@@ -32,6 +32,13 @@ class PasswordTest {
     assertEquals(Password.Outcome.RIGHT, password.attempt(RIGHT, "10.0.0.9"));
   }
 
+  @Test
+  void aByteOrderMarkIsNotPartOfThePassword(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("password"), "\uFEFF" + RIGHT + "\r\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    assertEquals(Password.Outcome.RIGHT, Password.read(file, time).attempt(RIGHT, "10.0.0.7"));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "rw----r--, correct horse, chmod 600",

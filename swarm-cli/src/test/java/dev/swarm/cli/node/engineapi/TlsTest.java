@@ -13,10 +13,12 @@ import docker.swarmkit.v1.NodeSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,8 @@ import javax.net.ssl.SSLSocket;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsTest {
   @TempDir Path directory;
@@ -131,6 +135,20 @@ class TlsTest {
             throw new IOException("the connection was closed without a word");
           });
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void pemFilesMayStartWithAByteOrderMark(Charset charset) throws Exception {
+    TlsFiles files = files("own");
+    Certificate expected = files.open().getKeyStore().getCertificate("daemon");
+    for (Path file : List.of(files.ca().orElseThrow(), files.cert(), files.key())) {
+      Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n"), charset);
+    }
+    assertEquals(expected, files.open().getKeyStore().getCertificate("daemon"));
+
+    Files.write(files.cert(), expected.getEncoded());
+    assertEquals(expected, files.open().getKeyStore().getCertificate("daemon"), "DER is binary");
   }
 
   @Test

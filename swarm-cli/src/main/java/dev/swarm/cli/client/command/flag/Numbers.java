@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Parses counts, CPUs, bytes and ratios of flags. Readers throw {@link Unexpected}. */
 public final class Numbers {
   private static final Pattern BYTES =
-      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?) ?([kKmMgGtTpP]?)(?:[iI]?[bB])?");
+      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?(?:e\\+\\d\\d)?) ?([kKmMgGtTpP]?)(?:[iI]?[bB])?");
   private static final String SIZE = "a size such as 512m or 2g (b, k, m, g, t or p)";
   private static final String CPUS = "a number of CPUs such as 1.5";
   public static final int PORT_MAX = 65_535;
@@ -124,10 +124,16 @@ public final class Numbers {
   }
 
   private static BigDecimal decimal(String text, String wanted) {
+    BigDecimal number;
     try {
-      return new BigDecimal(text.length() > DECIMAL_LENGTH_MAX ? "" : text);
+      number = new BigDecimal(text.length() > DECIMAL_LENGTH_MAX ? "" : text);
     } catch (NumberFormatException e) {
       throw new Unexpected(wanted, text);
     }
+    // Arithmetic on 1e999999999 would expand it to a billion digits.
+    if (Math.abs((long) number.scale()) > DECIMAL_LENGTH_MAX) {
+      throw new Unexpected(wanted, text);
+    }
+    return number;
   }
 }

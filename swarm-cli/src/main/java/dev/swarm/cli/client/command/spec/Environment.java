@@ -2,10 +2,9 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.flag.Words;
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.core.port.Reason;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +13,7 @@ import java.util.Map;
 
 /** Reads environment variables from flags and files; a bare name takes the caller's own value. */
 public final class Environment {
-  private static final long FILE_BYTES_MAX = 1024 * 1024;
+  private static final int FILE_BYTES_MAX = 1024 * 1024;
 
   private final Map<String, String> own;
 
@@ -58,7 +57,8 @@ public final class Environment {
   public List<String> read(Path file) throws IOException {
     List<String> variables = new ArrayList<>();
     for (String line : lines(file)) {
-      String text = line.stripLeading();
+      // Files that were concatenated have a byte order mark at the start of each part.
+      String text = line.replaceFirst("^\uFEFF", "").stripLeading();
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }
@@ -78,16 +78,11 @@ public final class Environment {
     return variables;
   }
 
-  private static List<String> lines(Path file) throws IOException {
+  private static List<String> lines(Path file) {
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw UsageError.conflict(file + " is larger than " + FILE_BYTES_MAX + " bytes");
-      }
-      return Files.readAllLines(file);
-    } catch (NoSuchFileException e) {
-      throw UsageError.conflict("cannot read " + file + ": no such file or directory");
-    } catch (CharacterCodingException e) {
-      throw UsageError.conflict(file + " is not UTF-8 text");
+      return TextFiles.read(file, FILE_BYTES_MAX).lines().toList();
+    } catch (IOException e) {
+      throw UsageError.conflict(Reason.of(e));
     }
   }
 }

@@ -10,8 +10,13 @@ package dev.swarm.cli.client.command.stack;
  */
 public record Place(String file, int line, int column, String path) {
   ComposeError error(String message) {
+    return new ComposeError(describe(message));
+  }
+
+  /** {@code message} with this position in front of it. */
+  String describe(String message) {
     String where = file + ":" + line + ":" + column + ": ";
-    return new ComposeError(where + (path.isEmpty() ? "" : path + ": ") + message);
+    return where + (path.isEmpty() ? "" : path + ": ") + message;
   }
 
   /** The same spot, for a member that was not written there but follows from it. */

@@ -1,13 +1,10 @@
 package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.stack.Value.Mapping;
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +45,12 @@ public final class Project {
     EnvironmentFiles environment = new EnvironmentFiles(folder, variables);
     Optional<Mapping> merged = Optional.empty();
     for (String file : files) {
-      boolean typed = file.equals(STDIN);
-      Mapping raw = YamlReader.read(typed ? "stdin" : file, typed ? text(in) : text(Path.of(file)));
+      String name = file.equals(STDIN) ? "stdin" : file;
+      String text =
+          file.equals(STDIN)
+              ? TextDecoder.read(in, name, FILE_BYTES_MAX)
+              : TextFiles.read(Path.of(file), FILE_BYTES_MAX);
+      Mapping raw = YamlReader.read(name, text, notes);
       Mapping read = FileShapes.FILE.read(interpolate ? interpolation.mapping(raw) : raw, notes);
       Mapping resolved = located(resolve(read, environment), new LocalPaths(folder, variables));
       merged = Optional.of(merged.map(base -> Merge.merge(base, resolved)).orElse(resolved));
@@ -82,31 +83,6 @@ public final class Project {
       resolved.put(service.getKey(), environment.resolve((Mapping) service.getValue()));
     }
     return file.with("services", new Mapping(services.place(), resolved, services.keys()));
-  }
-
-  private static String text(Path path) throws IOException {
-    if (Files.isDirectory(path)) {
-      throw new ComposeError(path + ": is a directory; name the file in it");
-    }
-    try (InputStream in = Files.newInputStream(path)) {
-      return text(in);
-    } catch (NoSuchFileException e) {
-      throw new IOException("open " + path + ": no such file or directory", e);
-    } catch (AccessDeniedException e) {
-      throw new IOException("open " + path + ": permission denied", e);
-    }
-  }
-
-  private static String text(InputStream in) throws IOException {
-    byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-    if (bytes.length > FILE_BYTES_MAX) {
-      throw new IOException("a Compose file may have at most " + FILE_BYTES_MAX + " bytes");
-    }
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(java.nio.ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      throw new IOException("a Compose file must be UTF-8 text", e);
-    }
   }
 
   Mapping tree() {

@@ -5,25 +5,21 @@ import dev.swarm.cli.client.command.stack.Value.Kind;
 import dev.swarm.cli.client.command.stack.Value.Mapping;
 import dev.swarm.cli.client.command.stack.Value.Scalar;
 import dev.swarm.cli.client.command.stack.Value.Sequence;
-import java.math.BigDecimal;
+import dev.swarm.cli.config.YamlDocuments;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.Mark;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
  * Reads YAML with the position of everything in it. Anchors, aliases and merge keys are resolved.
@@ -32,38 +28,31 @@ final class YamlReader {
   /** Aliases of aliases multiply; no honest file comes near. */
   private static final int VALUES_MAX = 200_000;
 
-  private static final int DEPTH_MAX = 64;
-  private static final int CODE_POINTS_MAX = 4 << 20;
+  /** The paths of values that reach a container or a label as text. */
+  private static final Pattern USER_TEXT =
+      Pattern.compile("^services\\..*\\.(?:environment|labels)\\.");
+
   private static final String MERGE = "<<";
   private static final String TAGS = "tag:yaml.org,2002:";
 
   private final String file;
+  private final Notes notes;
   private int values;
 
-  private YamlReader(String file) {
+  private YamlReader(String file, Notes notes) {
     this.file = file;
+    this.notes = notes;
   }
 
   /**
    * @param file what to call {@code text} in errors
-   * @throws ComposeError also for what is no mapping
+   * @throws ComposeError also if the document is not a mapping
    */
-  static Mapping read(String file, String text) {
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setLabel(file)
-            .setSchema(new CoreSchema())
-            .setAllowDuplicateKeys(true)
-            .setMaxAliasesForCollections(VALUES_MAX)
-            .setCodePointLimit(CODE_POINTS_MAX)
-            .build();
+  static Mapping read(String file, String text, Notes notes) {
     try {
-      return new YamlReader(file).document(new Compose(settings).composeAllFromString(text));
-    } catch (MarkedYamlEngineException e) {
-      Place place = place(file, e.getProblemMark().orElse(null), "");
-      throw place.error("not valid YAML: " + e.getProblem());
-    } catch (YamlEngineException e) {
-      throw new ComposeError(file + ": not valid YAML: " + e.getMessage());
+      return new YamlReader(file, notes).document(YamlDocuments.parse(text));
+    } catch (YamlDocuments.InvalidYaml e) {
+      throw new Place(file, e.line(), e.column(), "").error(String.valueOf(e.getMessage()));
     }
   }
 
@@ -87,7 +76,7 @@ final class YamlReader {
 
   private Value value(Node node, String path, int depth) {
     Place place = place(node, path);
-    if (++values > VALUES_MAX || depth > DEPTH_MAX) {
+    if (++values > VALUES_MAX || depth > YamlDocuments.DEPTH_MAX) {
       throw place.error("too many or too deeply nested values; do aliases refer to themselves?");
     }
     return switch (node) {
@@ -145,7 +134,7 @@ final class YamlReader {
     }
   }
 
-  private static Scalar scalar(ScalarNode node, Place place) {
+  private Scalar scalar(ScalarNode node, Place place) {
     String text = node.getValue();
     String tag = node.getTag().getValue();
     Kind kind =
@@ -161,8 +150,11 @@ final class YamlReader {
     return switch (kind) {
       case NULL -> new Scalar(place, kind, "", false);
       case BOOLEAN -> new Scalar(place, kind, text.toLowerCase(java.util.Locale.ROOT), false);
-      case INTEGER -> new Scalar(place, kind, integer(text), false);
-      case DECIMAL -> new Scalar(place, kind, decimal(text), false);
+      case INTEGER -> number(place, kind, text, integer(text));
+      case DECIMAL ->
+          YamlFloats.canonical(text)
+              .map(canonical -> number(place, kind, text, canonical))
+              .orElseGet(() -> Scalar.text(place, text));
       case TEXT -> new Scalar(place, kind, text, false);
     };
   }
@@ -176,12 +168,15 @@ final class YamlReader {
     }
   }
 
-  private static String decimal(String text) {
-    try {
-      return new BigDecimal(text.length() > 40 ? "" : text).stripTrailingZeros().toPlainString();
-    } catch (NumberFormatException e) {
-      return text;
+  /** Docker rewrites such a number silently, which corrupts versions, hashes and PINs. */
+  private Scalar number(Place place, Kind kind, String written, String canonical) {
+    if (!written.equals(canonical) && USER_TEXT.matcher(place.path()).find()) {
+      notes.warn(
+          place.describe(
+              "this unquoted value is read as a number, which changes how it is written; put it in"
+                  + " quotes to keep it unchanged"));
     }
+    return new Scalar(place, kind, canonical, false);
   }
 
   private static void standard(Node node, Place place, Tag expected) {

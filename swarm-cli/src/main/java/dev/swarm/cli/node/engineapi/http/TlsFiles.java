@@ -3,7 +3,9 @@ package dev.swarm.cli.node.engineapi.http;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -153,6 +155,14 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
     if (Files.size(file) > BYTES_MAX) {
       throw new IOException("the TLS file " + file + " is larger than any key or certificate");
     }
-    return Files.readAllBytes(file);
+    byte[] bytes = Files.readAllBytes(file);
+    return isDer(bytes)
+        ? bytes
+        : TextDecoder.decode(bytes, "the TLS file " + file).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Java also accepts binary certificates: an ASN.1 sequence with a long-form length. */
+  private static boolean isDer(byte[] bytes) {
+    return bytes.length > 1 && bytes[0] == 0x30 && bytes[1] < 0;
   }
 }
