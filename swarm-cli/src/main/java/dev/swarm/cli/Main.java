@@ -3,14 +3,19 @@ package dev.swarm.cli;
 import dev.swarm.cli.client.command.Context;
 import dev.swarm.cli.client.command.Program;
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,6 +28,7 @@ import java.util.Optional;
  */
 public final class Main {
   private static final int OUTPUT_BUFFER_BYTES = 8 * 1024;
+  private static final ProcessInput INPUT = new ProcessInput(Path.of("/proc/self"));
 
   private Main() {}
 
@@ -32,7 +38,14 @@ public final class Main {
     Runtime.getRuntime().halt(code);
   }
 
-  static int run(String[] arguments) throws Exception {
+  static int run(String[] decoded) throws Exception {
+    String[] arguments;
+    try {
+      arguments = INPUT.arguments(decoded);
+    } catch (IOException e) {
+      System.err.println("swarm: " + e.getMessage());
+      return ExitCode.FLAGS;
+    }
     int at = command(arguments);
     if (at == arguments.length) {
       return client(arguments);
@@ -71,7 +84,7 @@ public final class Main {
               out,
               err,
               System.in,
-              System.getenv(),
+              INPUT.environment(System.getenv()),
               InstantSource.system(),
               Sleeper.real(),
               Boolean.getBoolean("swarm.terminal"));
@@ -80,10 +93,24 @@ public final class Main {
               .filter(text -> !text.isBlank())
               .orElse(Endpoint.DEFAULT);
       return Program.run(Arrays.asList(arguments), host, surroundings);
+    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+      err.print(internalError(e));
+      return 1;
     } finally {
       out.flush();
       err.flush();
     }
+  }
+
+  /** One line instead of a stack trace, with enough detail for a bug report. */
+  static String internalError(Throwable error) {
+    String origin =
+        Arrays.stream(error.getStackTrace())
+            .filter(frame -> frame.getClassName().startsWith("dev.swarm."))
+            .findFirst()
+            .map(frame -> " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
+            .orElse("");
+    return "swarm: internal error: " + Printable.of(Reason.of(error)) + origin + "\n";
   }
 
   /** Writes each line at once: advice during a wait is of no use after it. */

@@ -1,6 +1,7 @@
 package dev.swarm.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -8,6 +9,13 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class MainTest {
+  @Test
+  void anUnexpectedExceptionIsReportedOnOneLineWithItsOrigin() {
+    String report = Main.internalError(new IllegalStateException("two\nlines"));
+    assertTrue(
+        report.matches("swarm: internal error: two.+lines \\(MainTest.java:\\d+\\)\n"), report);
+  }
+
   @Test
   void whatIsWrongIsSaidWhileTheCommandGoesOn() {
     ByteArrayOutputStream seen = new ByteArrayOutputStream();
