@@ -13,6 +13,7 @@ import docker.swarmkit.v1.HealthConfig;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.SecretReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -23,17 +24,21 @@ final class ContainerRules {
 
   private ContainerRules() {}
 
-  static Optional<Rejection> check(ContainerSpec container) {
-    return ImageReference.flaw(container.getImage())
-        .map(Refuse::invalid)
-        .or(() -> Checks.duration(container.getStopGracePeriod(), "stop-grace-period"))
-        .or(() -> Checks.each(container.getEnvList(), ContainerRules::env))
-        .or(() -> Checks.each(container.getMountsList(), ContainerRules::mount))
-        .or(() -> distinctMounts(container))
-        .or(() -> health(container.getHealthcheck()))
-        .or(() -> secrets(container))
-        .or(() -> configs(container))
-        .or(() -> credentialSpec(container));
+  static Optional<Rejection> check(SpecField<ContainerSpec> container) {
+    return container
+        .check(ContainerSpec::getImage, image -> ImageReference.flaw(image).map(Refuse::invalid))
+        .or(
+            () ->
+                container.check(
+                    ContainerSpec::getStopGracePeriod,
+                    period -> Checks.duration(period, "stop-grace-period")))
+        .or(() -> container.checkEach(ContainerSpec::getEnvList, ContainerRules::env))
+        .or(() -> container.checkEach(ContainerSpec::getMountsList, ContainerRules::mount))
+        .or(() -> container.check(ContainerSpec::getMountsList, ContainerRules::distinctMounts))
+        .or(() -> container.check(ContainerSpec::getHealthcheck, ContainerRules::health))
+        .or(() -> container.check(ContainerSpec::getSecretsList, ContainerRules::secrets))
+        .or(() -> container.check(ContainerSpec::getConfigsList, ContainerRules::configs))
+        .or(() -> credentialSpec(container.requested()));
   }
 
   /** Whether the spec's templates can be rendered for a task of {@code service}. */
@@ -86,9 +91,9 @@ final class ContainerRules {
     };
   }
 
-  private static Optional<Rejection> distinctMounts(ContainerSpec container) {
+  private static Optional<Rejection> distinctMounts(List<Mount> mounts) {
     return Checks.distinct(
-        container.getMountsList().stream().map(Mount::getTarget).toList(),
+        mounts.stream().map(Mount::getTarget).toList(),
         target -> "two mounts have the target '" + target + "'");
   }
 
@@ -104,12 +109,12 @@ final class ContainerRules {
     return Checks.durationAtLeast(period, HEALTH_DURATION_MIN, "1ms", what);
   }
 
-  private static Optional<Rejection> secrets(ContainerSpec container) {
-    return Checks.each(container.getSecretsList(), ContainerRules::secret)
+  private static Optional<Rejection> secrets(List<SecretReference> secrets) {
+    return Checks.each(secrets, ContainerRules::secret)
         .or(
             () ->
                 Checks.distinct(
-                    container.getSecretsList().stream().map(s -> s.getFile().getName()).toList(),
+                    secrets.stream().map(s -> s.getFile().getName()).toList(),
                     target -> "two secrets have the target '" + target + "'"));
   }
 
@@ -121,12 +126,12 @@ final class ContainerRules {
         secret.hasFile() && !secret.getFile().getName().isEmpty());
   }
 
-  private static Optional<Rejection> configs(ContainerSpec container) {
-    return Checks.each(container.getConfigsList(), ContainerRules::config)
+  private static Optional<Rejection> configs(List<ConfigReference> configs) {
+    return Checks.each(configs, ContainerRules::config)
         .or(
             () ->
                 Checks.distinct(
-                    container.getConfigsList().stream()
+                    configs.stream()
                         .filter(ConfigReference::hasFile)
                         .map(c -> c.getFile().getName())
                         .toList(),

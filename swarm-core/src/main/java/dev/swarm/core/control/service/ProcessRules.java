@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.plan.Rejection;
+import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.Resources;
@@ -19,31 +20,46 @@ final class ProcessRules {
 
   private ProcessRules() {}
 
-  static Optional<Rejection> check(ServiceSpec spec) {
-    TaskSpec task = spec.getTask();
-    if (!task.hasGeneric() || !task.getGeneric().getKind().equalsIgnoreCase(KIND)) {
+  static Optional<Rejection> check(SpecField<ServiceSpec> service) {
+    if (!isProcess(service.requested())) {
       return Checks.OK;
     }
-    return Checks.refuseIf(
-            References.networks(spec).findAny().isPresent(),
-            "a process has no networks of its own: it uses its node's")
-        .or(() -> limits(task.getResources()))
+    SpecField<ServiceSpec> spec = service.comparedOnlyIf(ProcessRules::isProcess);
+    SpecField<TaskSpec> task = spec.at(ServiceSpec::getTask);
+    return spec.checkEach(
+            all -> References.networks(all).toList(),
+            _ -> Checks.refuseIf(true, "a process has no networks of its own: it uses its node's"))
+        .or(() -> limits(task.at(TaskSpec::getResources)))
         .or(
             () ->
-                Checks.refuseIf(
-                    task.hasLogDriver(),
-                    "the output of a process is kept by its node, no log driver gets it"))
-        .or(() -> Checks.each(spec.getEndpoint().getPortsList(), ProcessRules::port));
+                task.check(
+                    all -> Optional.of(all.getLogDriver()).filter(_ -> all.hasLogDriver()),
+                    driver ->
+                        Checks.refuseIf(
+                            driver.isPresent(),
+                            "the output of a process is kept by its node, no log driver gets it")))
+        .or(
+            () ->
+                spec.at(ServiceSpec::getEndpoint)
+                    .checkEach(EndpointSpec::getPortsList, ProcessRules::port));
   }
 
-  private static Optional<Rejection> limits(ResourceRequirements required) {
-    Resources limits = required.getLimits();
+  private static boolean isProcess(ServiceSpec spec) {
+    return spec.getTask().getGeneric().getKind().equalsIgnoreCase(KIND);
+  }
+
+  private static Optional<Rejection> limits(SpecField<ResourceRequirements> required) {
+    SpecField<Resources> limits = required.at(ResourceRequirements::getLimits);
+    return limits
+        .check(Resources::getNanoCpus, cpus -> noLimit(cpus != 0))
+        .or(() -> limits.check(Resources::getMemoryBytes, bytes -> noLimit(bytes != 0)))
+        .or(() -> required.check(ResourceRequirements::hasSwapBytes, ProcessRules::noLimit))
+        .or(() -> required.check(ResourceRequirements::hasMemorySwappiness, ProcessRules::noLimit));
+  }
+
+  private static Optional<Rejection> noLimit(boolean limited) {
     return Checks.refuseIf(
-        limits.getNanoCpus() != 0
-            || limits.getMemoryBytes() != 0
-            || required.hasSwapBytes()
-            || required.hasMemorySwappiness(),
-        "a process is not limited by its node: reserve what it needs, or run a container");
+        limited, "a process is not limited by its node: reserve what it needs, or run a container");
   }
 
   /** The program itself listens; what is published says where, so that a node has one such task. */

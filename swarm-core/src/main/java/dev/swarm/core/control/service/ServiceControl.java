@@ -86,13 +86,22 @@ public final class ServiceControl {
                 () ->
                     Checks.refuseIf(
                         request.getRollback() == Rollback.UNRECOGNIZED,
-                        "rollback must be none or previous"))
-            .or(
-                () ->
-                    rollback
-                        ? Checks.OK
-                        : ServiceRules.check(request.hasSpec(), request.getSpec()));
-    return Refuse.unless(wrong, () -> (draft, context) -> update(request, draft, context));
+                        "rollback must be none or previous"));
+    // Validation runs here, off the control loop. Only a spec that fails needs the stored one.
+    boolean valid = rollback || ServiceRules.check(request.hasSpec(), request.getSpec()).isEmpty();
+    Decision<UpdateServiceResponse> update = (draft, context) -> update(request, draft, context);
+    return Refuse.unless(wrong, () -> valid ? update : ifChangesAreValid(request, update));
+  }
+
+  private static Decision<UpdateServiceResponse> ifChangesAreValid(
+      UpdateServiceRequest request, Decision<UpdateServiceResponse> update) {
+    return (draft, context) -> {
+      Optional<ServiceSpec> stored =
+          draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
+      return Refuse.unless(
+              ServiceRules.check(request.hasSpec(), request.getSpec(), stored), () -> update)
+          .decide(draft, context);
+    };
   }
 
   private static Verdict<UpdateServiceResponse> update(

@@ -4,12 +4,15 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.OnDisconnect;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Rules for a service spec by itself, whatever else is in the cluster. */
 final class ServiceRules {
@@ -21,20 +24,52 @@ final class ServiceRules {
 
   private ServiceRules() {}
 
+  /** Validates a spec in full, as for a new service. */
   static Optional<Rejection> check(boolean present, ServiceSpec spec) {
+    return check(present, spec, Optional.empty());
+  }
+
+  /** Validates the parts of {@code requested} that differ from {@code stored}. */
+  static Optional<Rejection> check(
+      boolean present, ServiceSpec requested, Optional<ServiceSpec> stored) {
+    SpecField<ServiceSpec> spec = new SpecField<>(requested, stored);
     return Checks.refuseIf(!present, "the spec of the service is missing")
-        .or(() -> Checks.size(spec, SPEC_BYTES_MAX, "spec of the service"))
-        .or(() -> NameRules.dnsLabel("service", spec.getAnnotations().getName()))
+        .or(() -> Checks.size(requested, SPEC_BYTES_MAX, "spec of the service"))
+        .or(() -> annotations(spec.at(ServiceSpec::getAnnotations)))
+        .or(() -> mode(requested))
+        .or(() -> TaskRules.check(spec.at(ServiceSpec::getTask)))
+        .or(() -> spec.check(Templated::of, Templated::check))
+        .or(() -> spec.check(ServiceSpec::getUpdate, config -> update("update", config)))
+        .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
+        .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
+        .or(() -> ProcessRules.check(spec));
+  }
+
+  /** The fields that template expansion reads. */
+  private record Templated(ContainerSpec container, Annotations service) {
+    static Templated of(ServiceSpec spec) {
+      return new Templated(spec.getTask().getContainer(), spec.getAnnotations());
+    }
+
+    Optional<Rejection> check() {
+      return ContainerRules.templates(container, service);
+    }
+  }
+
+  private static Optional<Rejection> annotations(SpecField<Annotations> annotations) {
+    return annotations
+        .check(Annotations::getName, name -> NameRules.dnsLabel("service", name))
         .or(
             () ->
-                Checks.refuseIf(!OnDisconnect.isValid(spec.getAnnotations()), OnDisconnect.REFUSAL))
-        .or(() -> mode(spec))
-        .or(() -> TaskRules.check(spec.getTask()))
-        .or(() -> ContainerRules.templates(spec.getTask().getContainer(), spec.getAnnotations()))
-        .or(() -> update("update", spec.getUpdate()))
-        .or(() -> update("rollback", spec.getRollback()))
-        .or(() -> endpoint(spec.getEndpoint()))
-        .or(() -> ProcessRules.check(spec));
+                label(
+                    annotations, OnDisconnect.LABEL, OnDisconnect::isValid, OnDisconnect.REFUSAL));
+  }
+
+  private static Optional<Rejection> label(
+      SpecField<Annotations> annotations, String key, Predicate<Annotations> valid, String error) {
+    return annotations.check(
+        all -> Optional.ofNullable(all.getLabelsMap().get(key)),
+        _ -> Checks.refuseIf(!valid.test(annotations.requested()), error));
   }
 
   private static Optional<Rejection> mode(ServiceSpec spec) {
@@ -88,12 +123,17 @@ final class ServiceRules {
                     what + "-order must be stop-first or start-first"));
   }
 
-  private static Optional<Rejection> endpoint(EndpointSpec endpoint) {
+  private static Optional<Rejection> endpoint(SpecField<EndpointSpec> field) {
+    EndpointSpec endpoint = field.requested();
     return Checks.refuseIf(
             endpoint.getMode() == EndpointSpec.ResolutionMode.UNRECOGNIZED,
             "endpoint-mode must be vip or dnsrr")
-        .or(() -> Checks.each(endpoint.getPortsList(), port -> port(endpoint, port)))
-        .or(() -> distinctPorts(endpoint.getPortsList()));
+        .or(
+            () ->
+                field
+                    .comparedOnlyIf(stored -> stored.getMode() == endpoint.getMode())
+                    .checkEach(EndpointSpec::getPortsList, port -> port(endpoint, port)))
+        .or(() -> field.check(EndpointSpec::getPortsList, ServiceRules::distinctPorts));
   }
 
   private static Optional<Rejection> port(EndpointSpec endpoint, PortConfig port) {

@@ -32,17 +32,20 @@ final class TaskRules {
 
   private TaskRules() {}
 
-  static Optional<Rejection> check(TaskSpec task) {
-    return resources(task.getResources())
-        .or(() -> restart(task.getRestart()))
-        .or(() -> placement(task.getPlacement()))
+  static Optional<Rejection> check(SpecField<TaskSpec> task) {
+    return task.check(TaskSpec::getResources, TaskRules::resources)
+        .or(() -> task.check(TaskSpec::getRestart, TaskRules::restart))
+        .or(() -> placement(task.at(TaskSpec::getPlacement)))
         .or(() -> runtime(task));
   }
 
-  private static Optional<Rejection> runtime(TaskSpec task) {
-    return switch (task.getRuntimeCase()) {
-      case CONTAINER -> ContainerRules.check(task.getContainer());
-      case GENERIC -> generic(task.getGeneric());
+  private static Optional<Rejection> runtime(SpecField<TaskSpec> task) {
+    return switch (task.requested().getRuntimeCase()) {
+      case CONTAINER ->
+          ContainerRules.check(
+              task.comparedOnlyIf(TaskSpec::hasContainer).at(TaskSpec::getContainer));
+      case GENERIC ->
+          task.comparedOnlyIf(TaskSpec::hasGeneric).check(TaskSpec::getGeneric, TaskRules::generic);
       case ATTACHMENT ->
           Optional.of(
               Refuse.unimplemented(
@@ -143,16 +146,16 @@ final class TaskRules {
                     "restart-condition must be none, on-failure or any"));
   }
 
-  private static Optional<Rejection> placement(Placement placement) {
-    return Checks.each(placement.getConstraintsList(), TaskRules::constraint)
-        .or(() -> Checks.each(placement.getPreferencesList(), TaskRules::preference))
+  private static Optional<Rejection> placement(SpecField<Placement> placement) {
+    return placement
+        .checkEach(Placement::getConstraintsList, TaskRules::constraint)
+        .or(() -> placement.checkEach(Placement::getPreferencesList, TaskRules::preference))
         .or(
             () ->
-                Checks.range(
-                    placement.getMaxReplicas(),
-                    0,
-                    ServiceRules.REPLICAS_MAX,
-                    "max replicas per node"));
+                placement.check(
+                    Placement::getMaxReplicas,
+                    max ->
+                        Checks.range(max, 0, ServiceRules.REPLICAS_MAX, "max replicas per node")));
   }
 
   private static Optional<Rejection> constraint(String text) {

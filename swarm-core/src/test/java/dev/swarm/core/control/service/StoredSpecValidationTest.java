@@ -1,0 +1,131 @@
+package dev.swarm.core.control.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Any;
+import dev.swarm.core.control.Swarm;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A stored spec that breaks a newer rule can be updated while the offending field is unchanged. */
+class StoredSpecValidationTest {
+  private final Swarm swarm = new Swarm();
+
+  static Stream<Named<Consumer<ServiceSpec.Builder>>> specsThatAreInvalidToday() {
+    return Stream.of(
+        Named.of("process with a port", s -> publish(process(s), 80)),
+        Named.of("process with a memory limit", s -> limits(process(s)).setMemoryBytes(64 << 20)),
+        Named.of("process with a CPU limit", s -> limits(process(s)).setNanoCpus(1_000_000_000)),
+        Named.of(
+            "process with a network",
+            s -> process(s).getTaskBuilder().addNetworksBuilder().setTarget("bridge")),
+        Named.of(
+            "process with a log driver",
+            s -> process(s).getTaskBuilder().getLogDriverBuilder().setName("none")),
+        Named.of(
+            "malformed label",
+            s -> s.getAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "soon")),
+        Named.of(
+            "overlong constraint",
+            s ->
+                s.getTaskBuilder()
+                    .getPlacementBuilder()
+                    .addConstraints("node.id==" + "a".repeat(600))),
+        Named.of("unnamed variable", s -> s.getTaskBuilder().getContainerBuilder().addEnv("=x")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("specsThatAreInvalidToday")
+  void updatesOfOtherFieldsAreAccepted(Consumer<ServiceSpec.Builder> edit) {
+    store(edit);
+    swarm.reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("copy", edit))));
+
+    accept(s -> s.getReplicatedBuilder().setReplicas(0));
+    accept(s -> s.getAnnotationsBuilder().putLabels("team", "db"));
+    accept(s -> s.getTaskBuilder().getPlacementBuilder().addConstraints("node.role==worker"));
+    accept(
+        s ->
+            s.getTaskBuilder()
+                .getResourcesBuilder()
+                .getReservationsBuilder()
+                .setMemoryBytes(8 << 20));
+
+    assertEquals(new ServiceMode.Replicated(0), swarm.service("old").mode());
+  }
+
+  @Test
+  void aChangedOrAddedValueIsStillValidated() {
+    store(s -> limits(publish(process(s), 80)).setMemoryBytes(64 << 20));
+
+    reject("not limited", s -> limits(s).setMemoryBytes(128 << 20));
+    reject("not limited", s -> limits(s).setNanoCpus(1_000_000_000));
+    reject("target=81", s -> publish(s, 81));
+    reject("number of replicas", s -> s.getReplicatedBuilder().setReplicas(-1));
+  }
+
+  @Test
+  void offendingFieldsCanBeRemovedOneAtATimeButNotAddedAgain() {
+    store(s -> limits(publish(process(s), 80)).setMemoryBytes(64 << 20));
+
+    accept(s -> limits(s).clearMemoryBytes());
+    accept(ServiceSpec.Builder::clearEndpoint);
+
+    reject("target=80", s -> publish(s, 80));
+  }
+
+  @Test
+  void aContainerServiceThatBecomesAProcessIsValidatedInFull() {
+    store(s -> publish(s, 80));
+
+    reject("no port is forwarded to a process", StoredSpecValidationTest::process);
+  }
+
+  /** Stores a spec without validation, as an earlier release with fewer rules did. */
+  private void store(Consumer<ServiceSpec.Builder> edit) {
+    swarm.addIngress();
+    ServiceSpec spec = Swarm.spec("old", edit);
+    swarm.apply(
+        new Change.PutService(
+            Service.create(new ServiceId("old"), spec, Endpoint.getDefaultInstance(), 1)));
+  }
+
+  private void accept(Consumer<ServiceSpec.Builder> edit) {
+    swarm.accept(ServiceControl.update(swarm.updateRequest("old", edit)));
+  }
+
+  private void reject(String cause, Consumer<ServiceSpec.Builder> edit) {
+    String message =
+        swarm.reject(ServiceControl.update(swarm.updateRequest("old", edit))).message();
+    assertTrue(message.contains(cause), message);
+  }
+
+  private static ServiceSpec.Builder process(ServiceSpec.Builder spec) {
+    spec.getTaskBuilder()
+        .getGenericBuilder()
+        .setKind("process")
+        .setPayload(Any.newBuilder().setTypeUrl("t/dev.swarm.v1.ProcessSpec"));
+    return spec;
+  }
+
+  private static ServiceSpec.Builder publish(ServiceSpec.Builder spec, int port) {
+    spec.getEndpointBuilder().addPorts(Swarm.port(port, port));
+    return spec;
+  }
+
+  private static Resources.Builder limits(ServiceSpec.Builder spec) {
+    return spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder();
+  }
+}
