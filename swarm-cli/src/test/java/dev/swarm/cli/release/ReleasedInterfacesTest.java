@@ -1,0 +1,141 @@
+package dev.swarm.cli.release;
+
+import static java.util.stream.Collectors.toCollection;
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Everything that a release offered to programs is still offered. Additions are allowed.
+ *
+ * <p>{@code -Drelease.record=NAME} records the current interfaces as release NAME. The files of an
+ * existing release are never rewritten.
+ */
+@SuppressWarnings("SameNameButDifferent") // the samples are three versions of one API
+class ReleasedInterfacesTest {
+  @BeforeAll
+  static void recordIfAsked() throws Exception {
+    String name = System.getProperty("release.record");
+    if (name != null) {
+      Path release = Files.createDirectories(Surface.RELEASES.resolve(name));
+      for (Surface surface : Surface.values()) {
+        Files.write(surface.file(release), surface.current(), StandardOpenOption.CREATE_NEW);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Surface.class)
+  void nothingReleasedIsRemovedOrChanged(Surface surface) throws Exception {
+    Set<String> released = released(surface);
+
+    assertFalse(released.isEmpty(), "no release recorded " + surface);
+    assertEquals(
+        "",
+        String.join("\n", breaks(released, surface.current())),
+        "this change breaks programs written for a release");
+  }
+
+  private static Set<String> released(Surface surface) throws IOException {
+    Set<String> lines = new TreeSet<>();
+    try (Stream<Path> releases = Files.list(Surface.RELEASES)) {
+      for (Path file : releases.map(surface::file).filter(Files::exists).toList()) {
+        lines.addAll(Files.readAllLines(file));
+      }
+    }
+    return lines;
+  }
+
+  private static List<String> breaks(Set<String> released, Set<String> current) {
+    List<String> breaks = new ArrayList<>();
+    released.stream()
+        .filter(line -> !line.contains(JavaSignatures.REQUIRES) && !current.contains(line))
+        .forEach(line -> breaks.add("removed: " + line));
+    Set<String> implementable =
+        released.stream()
+            .filter(line -> line.endsWith(" is extensible"))
+            .map(line -> line.split(" ", 2)[0])
+            .collect(toSet());
+    current.stream()
+        .filter(line -> line.contains(JavaSignatures.REQUIRES) && !released.contains(line))
+        .filter(line -> implementable.contains(line.split(" ", 2)[0]))
+        .forEach(line -> breaks.add("needs a default implementation: " + line));
+    return breaks;
+  }
+
+  @Test
+  void compatibleAdditionsAreAccepted() {
+    assertEquals(List.of(), breaks(signatures(Released.class), signatures(Extended.class)));
+  }
+
+  @Test
+  void incompatibleChangesOfReachableTypesAreReported() {
+    assertEquals(
+        List.of(
+            "removed: Api$Mode static SLOW: Api$Mode",
+            "removed: Api$Options new(int)",
+            "needs a default implementation: Api requires stop(): void"),
+        breaks(signatures(Released.class), signatures(Broken.class)));
+  }
+
+  private static Set<String> signatures(Class<?> version) {
+    return JavaSignatures.of(List.of(version)).stream()
+        .map(line -> line.replace(version.getName(), "Api"))
+        .collect(toCollection(TreeSet::new));
+  }
+
+  public interface Released {
+    Mode start(Options options);
+
+    record Options(int size) {}
+
+    enum Mode {
+      FAST,
+      SLOW
+    }
+  }
+
+  public interface Extended {
+    Mode start(Options options);
+
+    default void stop() {}
+
+    record Options(int size, boolean strict) {
+      public Options(int size) {
+        this(size, false);
+      }
+    }
+
+    enum Mode {
+      FAST,
+      SLOW,
+      PAUSED
+    }
+  }
+
+  public interface Broken {
+    Mode start(Options options);
+
+    void stop();
+
+    record Options(int size, boolean strict) {}
+
+    enum Mode {
+      FAST
+    }
+  }
+}
