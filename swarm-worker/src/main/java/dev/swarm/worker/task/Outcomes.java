@@ -1,6 +1,7 @@
 package dev.swarm.worker.task;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.StatusWarnings;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
@@ -18,7 +19,11 @@ final class Outcomes {
 
   /** An operation worked, and {@code unit} is what stands for the task now. */
   static TaskStatus.Builder reached(TaskStatus status, TaskState state, String message, Unit unit) {
-    TaskStatus.Builder next = status.toBuilder().setState(state).setMessage(message).setErr("");
+    TaskStatus.Builder next =
+        status.toBuilder()
+            .setState(state)
+            .setMessage(StatusWarnings.message(message, status.getMessage(), unit.warnings()))
+            .setErr("");
     if (!unit.container().equals(ContainerStatus.getDefaultInstance())) {
       next.setContainer(unit.container());
     }

@@ -489,7 +489,7 @@ final class TaskRunner {
 
   private void report(TaskState state, String message) {
     if (state.getNumber() > status.getState().getNumber()) {
-      report(status.toBuilder().setState(state).setMessage(message).setErr(""));
+      report(Outcomes.reached(status, state, message, Unit.NONE));
     }
   }
 
