@@ -338,7 +338,9 @@ class ArchitectureTest {
                         "dev.swarm.core.port",
                         "dev.swarm.core.spec",
                         "dev.swarm.core.template",
-                        "dev.swarm.core.text"))
+                        "dev.swarm.core.text",
+                        "dev.swarm.host.exec",
+                        "dev.swarm.host.registry"))
                 .or(type(DurableFiles.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);

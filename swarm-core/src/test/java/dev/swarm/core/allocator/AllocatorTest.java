@@ -372,6 +372,17 @@ class AllocatorTest {
   }
 
   @Test
+  void aManagedNetworkPluginMatchesWithoutItsDefaultTagOnly() {
+    stage.withNetworkPlugin(stage.node("other-tag"), "weave:stable");
+    NodeId latest = stage.withNetworkPlugin(stage.node("latest"), "weave:latest");
+    NetworkSpec.Builder spec = named("near", "").toBuilder();
+    spec.getDriverConfigBuilder().setName("weave");
+    ServiceId web = stage.service(on(stage.network(spec.build()).orElseThrow(), 2));
+    stage.settle();
+    assertEquals(Set.of(latest), nodes(web));
+  }
+
+  @Test
   void subnetsComeFromTheClustersPool() {
     stage.apply(
         new Change.PutCluster(

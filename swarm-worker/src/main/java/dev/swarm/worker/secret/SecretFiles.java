@@ -67,17 +67,22 @@ public final class SecretFiles {
    * @throws EngineException if something it refers to was not assigned to this node
    */
   public List<FileMount> write(Task task, Dependencies dependencies) {
+    return write(task, dependencies, RootIds.UNMAPPED);
+  }
+
+  /** Like {@link #write(Task, Dependencies)}, with owners counted from {@code ids}. */
+  public List<FileMount> write(Task task, Dependencies dependencies, RootIds ids) {
     ContainerSpec spec = task.getSpec().getContainer();
     List<FileMount> mounts = new ArrayList<>();
     try {
       for (SecretReference reference : spec.getSecretsList()) {
         if (reference.hasFile()) {
-          mounts.add(secret(task.getId(), mounts.size(), reference, dependencies));
+          mounts.add(secret(task.getId(), mounts.size(), reference, dependencies, ids));
         }
       }
       for (ConfigReference reference : spec.getConfigsList()) {
         if (reference.hasFile()) {
-          mounts.add(config(task.getId(), mounts.size(), reference, dependencies));
+          mounts.add(config(task.getId(), mounts.size(), reference, dependencies, ids));
         }
       }
     } catch (IOException e) {
@@ -87,7 +92,7 @@ public final class SecretFiles {
   }
 
   private FileMount secret(
-      String taskId, int number, SecretReference reference, Dependencies dependencies)
+      String taskId, int number, SecretReference reference, Dependencies dependencies, RootIds ids)
       throws IOException {
     Secret secret =
         dependencies
@@ -96,11 +101,11 @@ public final class SecretFiles {
                 () -> new EngineException("secret " + reference.getSecretName() + " not found"));
     FileTarget file = reference.getFile();
     String target = absolute("/run/secrets/", file.getName(), reference.getSecretName());
-    return put(taskId, number, file, target, secret.getSpec().getData().toByteArray());
+    return put(taskId, number, file, target, secret.getSpec().getData().toByteArray(), ids);
   }
 
   private FileMount config(
-      String taskId, int number, ConfigReference reference, Dependencies dependencies)
+      String taskId, int number, ConfigReference reference, Dependencies dependencies, RootIds ids)
       throws IOException {
     Config config =
         dependencies
@@ -109,7 +114,7 @@ public final class SecretFiles {
                 () -> new EngineException("config " + reference.getConfigName() + " not found"));
     FileTarget file = reference.getFile();
     String target = absolute("/", file.getName(), reference.getConfigName());
-    return put(taskId, number, file, target, config.getSpec().getData().toByteArray());
+    return put(taskId, number, file, target, config.getSpec().getData().toByteArray(), ids);
   }
 
   private static String absolute(String base, String name, String fallback) {
@@ -117,7 +122,8 @@ public final class SecretFiles {
     return chosen.startsWith("/") ? chosen : base + chosen;
   }
 
-  private FileMount put(String taskId, int number, FileTarget file, String target, byte[] data)
+  private FileMount put(
+      String taskId, int number, FileTarget file, String target, byte[] data, RootIds ids)
       throws IOException {
     Path above = root.toAbsolutePath().getParent();
     if (above != null) {
@@ -131,9 +137,9 @@ public final class SecretFiles {
     write(path, data);
     int mode = file.getMode() == 0 ? MODE_DEFAULT : file.getMode() & 07777;
     if (FileSystems.getDefault().supportedFileAttributeViews().contains("unix")) {
+      own(path, "unix:uid", ids.uid(), file.getUid());
+      own(path, "unix:gid", ids.gid(), file.getGid());
       Files.setAttribute(path, "unix:mode", mode);
-      own(path, "unix:uid", file.getUid());
-      own(path, "unix:gid", file.getGid());
     }
     return new FileMount(path, target);
   }
@@ -158,7 +164,7 @@ public final class SecretFiles {
   }
 
   /** Only root can give files away; for anyone else they stay the node's own. */
-  private static void own(Path path, String attribute, String id) throws IOException {
+  private static void own(Path path, String attribute, long rootId, String id) throws IOException {
     int number;
     try {
       number = id.isEmpty() ? 0 : Integer.parseInt(id);
@@ -166,7 +172,8 @@ public final class SecretFiles {
       throw new EngineException("a secret's owner must be a number, not \"" + id + "\"");
     }
     if (Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
-      Files.setAttribute(path, attribute, number);
+      // Ids are unsigned 32-bit numbers.
+      Files.setAttribute(path, attribute, (int) (rootId + number));
     }
   }
 

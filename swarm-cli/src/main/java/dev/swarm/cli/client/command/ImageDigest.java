@@ -26,9 +26,11 @@ final class ImageDigest {
    * the image into {@code spec}. A name that has its digest, and a task that is no container, stay
    * as they are.
    *
+   * @param withAuth whether {@code --with-registry-auth} was given, which allows credential helpers
    * @return what to tell the user if the registry did not say
    */
-  static Optional<String> pin(Context context, ObjectNode spec) throws IOException {
+  static Optional<String> pin(Context context, ObjectNode spec, boolean withAuth)
+      throws IOException {
     JsonNode container = spec.path("TaskTemplate").path("ContainerSpec");
     String image = ImageReference.normalized(container.path("Image").asText());
     if (image.isEmpty()
@@ -39,7 +41,9 @@ final class ImageDigest {
     JsonNode found;
     try {
       found =
-          context.api().get(Target.of("distribution", image, "json"), credentials(context, image));
+          context
+              .api()
+              .get(Target.of("distribution", image, "json"), credentials(context, image, withAuth));
     } catch (DaemonRejection e) {
       // A manager without an engine of its own asks nobody.
       return e.status() == UNAVAILABLE ? Optional.empty() : Optional.of(warning(image, e));
@@ -56,10 +60,18 @@ final class ImageDigest {
     return Optional.empty();
   }
 
-  /** A helper that keeps them is not asked for what most registries tell everybody. */
-  private static Map<String, String> credentials(Context context, String image) {
+  static Optional<String> pin(Context context, ObjectNode spec) throws IOException {
+    return pin(context, spec, false);
+  }
+
+  private static Map<String, String> credentials(Context context, String image, boolean withAuth)
+      throws IOException {
+    Map<String, String> environment = context.surroundings().environment();
+    if (withAuth) {
+      return RegistryAuth.header(image, environment);
+    }
     try {
-      return RegistryAuth.header(image, context.surroundings().environment());
+      return RegistryAuth.headerWithoutHelpers(image, environment);
     } catch (IOException unreadable) {
       return Map.of();
     }

@@ -1,64 +1,49 @@
 package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
-import dev.swarm.core.docker.ImageReference;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.host.registry.DockerConfig;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
-/** Credentials for an image's registry, from the file {@code docker login} writes. */
+/** Builds the request header with the user's credentials for an image's registry. */
 final class RegistryAuth {
-  private static final String HUB = "https://index.docker.io/v1/";
-  private static final String HEADER = "X-Registry-Auth";
-
   private RegistryAuth() {}
 
-  /** The header that carries the credentials, or none when there are none. */
+  /** Returns the header, or no header if the user has no credentials for the registry. */
   static Map<String, String> header(String image, Map<String, String> environment)
       throws IOException {
-    String registry = registry(image);
-    JsonNode config = config(environment);
-    boolean helper =
-        config.path("credHelpers").has(registry) || !config.path("credsStore").asText().isEmpty();
-    JsonNode entry = config.path("auths").path(registry);
-    if (entry.path("auth").asText().isEmpty() && entry.path("identitytoken").asText().isEmpty()) {
-      if (helper) {
-        throw new IOException(
-            "the credentials for "
-                + registry
-                + " are in a credential helper, which is not supported");
+    return header(config(environment).find(image));
+  }
+
+  private static Map<String, String> header(Optional<Credentials> credentials) {
+    return credentials.map(found -> Map.of(Credentials.HEADER, found.encoded())).orElse(Map.of());
+  }
+
+  /** Like {@link #header(String, Map)}, but runs no credential helper, which might prompt. */
+  static Map<String, String> headerWithoutHelpers(String image, Map<String, String> environment)
+      throws IOException {
+    return header(config(environment).findWithoutHelpers(image));
+  }
+
+  private static DockerConfig config(Map<String, String> environment) {
+    return DockerConfig.ofUser(environment, text -> fields(Json.parse(text)));
+  }
+
+  private static Map<String, Object> fields(JsonNode object) throws IOException {
+    if (!object.isObject()) {
+      throw new IOException("not a JSON object");
+    }
+    Map<String, Object> fields = new HashMap<>();
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      JsonNode value = field.getValue();
+      if (value.isObject() || value.isTextual()) {
+        fields.put(field.getKey(), value.isObject() ? fields(value) : value.asText());
       }
-      return Map.of();
     }
-    ObjectNode auth = Json.object();
-    String[] pair =
-        new String(Base64.getDecoder().decode(entry.path("auth").asText()), StandardCharsets.UTF_8)
-            .split(":", 2);
-    auth.put("username", pair[0]).put("password", pair.length > 1 ? pair[1].replace("\0", "") : "");
-    if (entry.has("identitytoken")) {
-      auth.put("identitytoken", entry.path("identitytoken").asText());
-    }
-    auth.put("serveraddress", registry);
-    byte[] json = Json.text(auth).getBytes(StandardCharsets.UTF_8);
-    return Map.of(HEADER, Base64.getUrlEncoder().encodeToString(json));
-  }
-
-  static String registry(String image) {
-    ImageReference name = ImageReference.parse(image);
-    return name.isOnHub() ? HUB : name.registry();
-  }
-
-  private static JsonNode config(Map<String, String> environment) throws IOException {
-    String folder = environment.get("DOCKER_CONFIG");
-    Path file =
-        folder == null
-            ? Path.of(environment.getOrDefault("HOME", "/"), ".docker", "config.json")
-            : Path.of(folder, "config.json");
-    return Files.exists(file) ? Json.parse(Files.readString(file)) : Json.object();
+    return fields;
   }
 }

@@ -35,7 +35,9 @@ final class ServiceCreate {
             ? RegistryAuth.header(operands.getFirst(), environment)
             : Map.of();
     Optional<String> unpinned =
-        flags.on("no-resolve-image") ? Optional.empty() : ImageDigest.pin(context, spec);
+        flags.on("no-resolve-image")
+            ? Optional.empty()
+            : ImageDigest.pin(context, spec, flags.on("with-registry-auth"));
     JsonNode answer = context.api().post(Target.of("services", "create"), spec, headers);
     context.warn(answer);
     unpinned.ifPresent(context::warn);

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.port.Clock;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -18,6 +19,7 @@ import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs containers on whatever speaks the Docker Engine API on a socket, Podman included. Containers
@@ -44,12 +48,15 @@ public final class DockerEngine implements Engine {
    */
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
 
+  private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
   private static final String UNHEALTHY = "dockerexec: unhealthy container";
   private static final long DESCRIBE_SECONDS_MAX = 8;
 
   private final EngineApi api;
   private final Supplier<String> nodeId;
-  private final SecretFiles secrets;
+  private final TaskFiles files;
+  private final VolumeDrift volumes;
+  private final EngineDisk disk = new EngineDisk();
   private final ExecutorService executor;
   private final Calls calls;
   private final EngineAvailability presence;
@@ -70,6 +77,7 @@ public final class DockerEngine implements Engine {
     // Known for a container that this life of the daemon created: it needs no looking up.
     private volatile String containerId = "";
     private volatile boolean fresh;
+    private volatile List<String> warnings = List.of();
   }
 
   /**
@@ -100,9 +108,26 @@ public final class DockerEngine implements Engine {
       boolean preferLocalImages,
       Optional<OwnAddresses> addresses,
       ImagePulls pulls) {
+    this(engine, nodeId, secrets, clock, preferLocalImages, addresses, pulls, Optional.empty());
+  }
+
+  /**
+   * @param nodeCredentials used when a pull with the service's credentials fails; the rest is as
+   *     above
+   */
+  public DockerEngine(
+      URI engine,
+      Supplier<String> nodeId,
+      SecretFiles secrets,
+      Clock clock,
+      boolean preferLocalImages,
+      Optional<OwnAddresses> addresses,
+      ImagePulls pulls,
+      Optional<NodeCredentials> nodeCredentials) {
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
-    this.secrets = secrets;
+    this.files = new TaskFiles(api, secrets);
+    this.volumes = new VolumeDrift(api);
     this.executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("docker-engine-", 0).factory());
     this.calls = new Calls(executor);
@@ -111,7 +136,7 @@ public final class DockerEngine implements Engine {
     this.spansNodes = addresses.isPresent();
     this.networks = new NodeNetworks(api, nodeId, addresses.orElse(network -> Optional.empty()));
     this.watch = new ContainerWatch(api, containers, presence, executor);
-    this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls);
+    this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls, nodeCredentials);
     watch.start();
   }
 
@@ -127,9 +152,16 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return async(() -> EngineInfo.of(api.get("/info"), spansNodes))
+    return async(this::offer)
         .orTimeout(DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
         .handle(this::described);
+  }
+
+  private EngineOffer offer() {
+    JsonNode info = api.get("/info");
+    // Podman has no managed plugins and answers 404.
+    JsonNode plugins = api.find("/plugins").orElseGet(EngineApi.JSON::missingNode);
+    return EngineInfo.of(info, plugins, spansNodes).withConditions(disk.conditions(info));
   }
 
   /** So that an engine that is away does not hide what else the node is. */
@@ -166,28 +198,46 @@ public final class DockerEngine implements Engine {
         () -> {
           // What cannot work is refused before anything is fetched for it.
           ContainerRequest.of(task, List.of(), TaskPlaces.of(task));
-          CompletableFuture<Void> pulled = puller.pull(task.getSpec().getContainer());
+          CompletableFuture<TaskImages> pulled = puller.pull(task);
           CompletableFuture.anyOf(pulled, handle.cancelled).join();
-          create(task, dependencies, handle);
+          TaskImages images = pulled.getNow(TaskImages.AS_SPECIFIED);
+          List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
+          TaskFiles.Written written = create(images.applyTo(task), dependencies, handle);
+          String id = need(task);
+          files.relabel(written, id).ifPresent(warnings::add);
+          warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
+          // The puller has logged its own, once for all tasks.
+          warnings.addAll(images.warnings());
+          handle.warnings = List.copyOf(warnings);
           return new Unit(
-              ContainerStatus.newBuilder().setContainerId(need(task)).build(), List.of());
+              ContainerStatus.newBuilder().setContainerId(id).build(), List.of(), warnings);
         });
   }
 
-  private void create(Task task, Dependencies dependencies, Handle handle) {
+  private TaskFiles.Written create(Task task, Dependencies dependencies, Handle handle) {
     handle.lock.lock();
     try {
       if (handle.cancelled.isDone()) {
         throw new EngineException("the task was stopped");
       }
-      List<FileMount> files = secrets.write(task, dependencies);
-      handle.containerId = networks.joining(task, places -> containers.create(task, files, places));
+      TaskFiles.Written written = files.write(task, dependencies);
+      createOrAdopt(task, written.mounts(), handle);
+      return written;
+    } finally {
+      handle.lock.unlock();
+    }
+  }
+
+  private void createOrAdopt(Task task, List<FileMount> mounts, Handle handle) {
+    try {
+      handle.containerId =
+          networks.joining(task, places -> containers.create(task, mounts, places));
       handle.fresh = true;
     } catch (ApiException e) {
       // A name in use is our own container, made before this daemon was started again.
       Optional<String> earlier = e.status() == 409 ? find(task.getId()) : Optional.empty();
       if (earlier.isEmpty()) {
-        secrets.remove(task.getId());
+        files.remove(task.getId());
         throw e;
       }
       networks.joining(
@@ -196,8 +246,6 @@ public final class DockerEngine implements Engine {
             containers.connect(earlier.get(), places);
             return places;
           });
-    } finally {
-      handle.lock.unlock();
     }
   }
 
@@ -207,7 +255,7 @@ public final class DockerEngine implements Engine {
     CompletableFuture<Container> settled =
         async(() -> startNow(task, handle))
             .thenCompose(id -> watch.until(id, c -> !c.isRunning() || c.isSettled()));
-    return calls.then(settled, container -> started(task, container));
+    return calls.then(settled, container -> started(task, container, handle.warnings));
   }
 
   private String startNow(Task task, Handle handle) {
@@ -236,7 +284,7 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  private Unit started(Task task, Container container) {
+  private Unit started(Task task, Container container, List<String> warnings) {
     if (container.isUnhealthy()) {
       Exit exit = Exit.of(containers.end(task, container), UNHEALTHY);
       throw new EngineException(exit.failure(), exit.unit().container());
@@ -248,7 +296,7 @@ public final class DockerEngine implements Engine {
         throw new EngineException(exit.failure(), unit.container());
       }
     }
-    return unit;
+    return new Unit(unit.container(), unit.ports(), warnings);
   }
 
   @Override
@@ -301,7 +349,7 @@ public final class DockerEngine implements Engine {
           handle.lock.lock();
           try {
             containers.delete(taskId);
-            secrets.remove(taskId);
+            files.remove(taskId);
             networks.sweep();
           } finally {
             handle.lock.unlock();

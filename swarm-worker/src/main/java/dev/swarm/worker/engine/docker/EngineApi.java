@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -78,6 +79,18 @@ public final class EngineApi implements AutoCloseable {
 
   public JsonNode get(String path) {
     return call(request("GET", path).build());
+  }
+
+  /** A GET for something optional: empty if the engine answers with an error. */
+  Optional<JsonNode> find(String path) {
+    try {
+      return Optional.of(get(path));
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** A POST without a body. */

@@ -12,15 +12,23 @@ import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Resources;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts an engine's {@code /info} to its part of a node's description. */
+/** Converts an engine's {@code /info} and {@code /plugins} to its part of a node's description. */
 final class EngineInfo {
   private static final Comparator<PluginDescription> ORDER =
       Comparator.comparing(PluginDescription::getType).thenComparing(PluginDescription::getName);
+
+  /** Plugin types by the interface that a managed plugin implements, without its version. */
+  private static final Map<String, String> MANAGED_TYPES =
+      Map.of(
+          "docker.volumedriver", "Volume",
+          "docker.logdriver", "Log",
+          "docker.networkdriver", Node.NETWORK_PLUGIN);
 
   private static final String OWN_OVERLAY = "overlay";
   private static final Pattern MAJOR = Pattern.compile("\\d{1,5}");
@@ -30,9 +38,10 @@ final class EngineInfo {
 
   /**
    * @param info the reply to {@code GET /info}
+   * @param managed the reply to {@code GET /plugins}
    * @param carried whether this node carries networks to others, if the engine can use them
    */
-  static EngineOffer of(JsonNode info, boolean carried) {
+  static EngineOffer of(JsonNode info, JsonNode managed, boolean carried) {
     Resources.Builder resources =
         Resources.newBuilder()
             .setNanoCpus(info.path("NCPU").asLong() * 1_000_000_000L)
@@ -48,23 +57,39 @@ final class EngineInfo {
             .build(),
         resources.build(),
         engine
-            .addAllPlugins(plugins(info.path("Plugins"), carried && !isRootless(info)))
+            .addAllPlugins(plugins(info.path("Plugins"), managed, carried && !isRootless(info)))
             .addAllPlugins(mounts(info.path("ServerVersion").asText()))
             .build());
   }
 
   /** Such an engine's containers are in namespaces that the node's own cannot be joined to. */
   private static boolean isRootless(JsonNode info) {
-    for (JsonNode option : info.path("SecurityOptions")) {
-      if (option.asText().contains("rootless")) {
-        return true;
-      }
-    }
-    return false;
+    return hasSecurityOption(info, "rootless");
   }
 
-  private static Set<PluginDescription> plugins(JsonNode known, boolean carried) {
+  /** Whether {@code /info} lists a security feature, such as {@code name=seccomp,profile=…}. */
+  static boolean hasSecurityOption(JsonNode info, String name) {
+    return info.path("SecurityOptions")
+        .valueStream()
+        .anyMatch(option -> option.asText().split(",", 2)[0].equals("name=" + name));
+  }
+
+  /** {@code /info} omits the volume and log drivers from {@code docker plugin install}. */
+  private static void addManaged(Set<PluginDescription> plugins, JsonNode plugin) {
+    if (!plugin.path("Enabled").asBoolean()) {
+      return;
+    }
+    for (JsonNode implemented : plugin.path("Config").path("Interface").path("Types")) {
+      String type = MANAGED_TYPES.get(implemented.asText().split("/", 2)[0]);
+      if (type != null) {
+        plugins.add(plugin(type, plugin.path("Name").asText()));
+      }
+    }
+  }
+
+  private static Set<PluginDescription> plugins(JsonNode known, JsonNode managed, boolean carried) {
     TreeSet<PluginDescription> plugins = new TreeSet<>(ORDER);
+    managed.forEach(plugin -> addManaged(plugins, plugin));
     plugins.add(plugin(EngineOffer.RUNTIME, "container"));
     known.path("Volume").forEach(name -> plugins.add(plugin("Volume", name.asText())));
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));

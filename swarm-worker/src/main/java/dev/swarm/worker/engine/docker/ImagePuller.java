@@ -1,220 +1,204 @@
 package dev.swarm.worker.engine.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.github.dockerjava.transport.DockerHttpClient.Response;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.docker.TaskImages.Image;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls images, one pull an image at a time however many tasks want it. A pull that fails is no
- * error here: whether the image exists shows when a container is created from it. Safe for use by
- * many threads.
+ * Provides the images of tasks. It tries the registry with the service's credentials, then with the
+ * node's, then a local image with the same tag or digest. Concurrent tasks share one pull.
+ * Thread-safe.
  */
 final class ImagePuller {
-  private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
-  private static final Duration PULL_MAX = Duration.ofMinutes(30);
-  // With the image at hand, a registry that does not even answer is not worth waiting for.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
-  private static final Duration FAILURE_REMEMBERED = Duration.ofSeconds(60);
-  private static final int FAILURES_REMEMBERED_MAX = 1000;
+  /** How long tasks of an unchanged service reuse a local image before the next pull attempt. */
+  static final Duration FALLBACK_REUSE = Duration.ofSeconds(60);
 
-  private final EngineApi api;
+  private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
+
+  /** Includes the credentials, so that one service's credentials do not decide another's pull. */
+  private record Request(String image, String registryAuth) {
+    @Override
+    public String toString() {
+      return image;
+    }
+  }
+
+  /** Includes the spec version, so that a service update always tries the registry again. */
+  private record FallbackKey(Request request, String serviceId, long specVersion) {}
+
+  private record Fallback(Image image, long sinceNanos) {}
+
+  private final ImageDownloads downloads;
+  private final LocalImages local;
   private final Executor executor;
   private final Clock clock;
   private final boolean preferLocal;
   private final ImagePulls pulls;
-  private final ConcurrentHashMap<String, CompletableFuture<Void>> underWay =
-      new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<String, Long> failures = new ConcurrentHashMap<>();
+  private final Optional<NodeCredentials> nodeCredentials;
+  private final Map<Request, CompletableFuture<Image>> running = new ConcurrentHashMap<>();
+  private final Map<FallbackKey, Fallback> fallbacks = new ConcurrentHashMap<>();
 
   /**
-   * @param preferLocal never to pull at all
+   * @param preferLocal whether pulling is turned off
    */
   ImagePuller(
-      EngineApi api, Executor executor, Clock clock, boolean preferLocal, ImagePulls pulls) {
-    this.api = api;
+      EngineApi api,
+      Executor executor,
+      Clock clock,
+      boolean preferLocal,
+      ImagePulls pulls,
+      Optional<NodeCredentials> nodeCredentials) {
+    this.downloads = new ImageDownloads(api, executor, clock);
+    this.local = new LocalImages(api);
     this.executor = executor;
     this.clock = clock;
     this.preferLocal = preferLocal;
     this.pulls = pulls;
-  }
-
-  /** Pulls a container's image and those that it mounts, as {@link #pull(String, String)} does. */
-  CompletableFuture<Void> pull(ContainerSpec spec) {
-    String auth = spec.getPullOptions().getRegistryAuth();
-    return CompletableFuture.allOf(
-        Stream.concat(
-                Stream.of(pull(spec.getImage(), auth)),
-                spec.getMountsList().stream()
-                    .filter(mount -> mount.getType() == Mount.Type.IMAGE)
-                    .map(Mount::getSource)
-                    .map(image -> pull(image, isBeside(spec.getImage(), image) ? auth : "")))
-            .toArray(CompletableFuture[]::new));
-  }
-
-  /** Whether one registry has both: no other must see the credentials for it. */
-  private static boolean isBeside(String image, String other) {
-    return ImageReference.parse(image).registry().equals(ImageReference.parse(other).registry());
+    this.nodeCredentials = nodeCredentials;
   }
 
   /**
-   * Completes when the newest {@code image} is there or cannot be had; fails if the engine was
-   * away, with an {@link ApiException} that says so.
+   * Pulls the container's image and the images that it mounts. The result fails with an {@link
+   * EngineException} if an image is unavailable, or an {@link ApiException} if the engine is.
    */
-  private CompletableFuture<Void> pull(String image, String registryAuth) {
+  CompletableFuture<TaskImages> pull(Task task) {
     if (preferLocal) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(TaskImages.AS_SPECIFIED);
     }
-    CompletableFuture<Void> mine = new CompletableFuture<>();
-    // Another's credentials must not decide about this task's pull.
-    String key = image + '\n' + registryAuth;
-    CompletableFuture<Void> running = underWay.putIfAbsent(key, mine);
-    if (running != null) {
-      return running;
+    ContainerSpec spec = task.getSpec().getContainer();
+    Map<String, CompletableFuture<Image>> pending = new LinkedHashMap<>();
+    pending.put(spec.getImage(), provide(task, spec.getImage()));
+    for (Mount mount : spec.getMountsList()) {
+      if (mount.getType() == Mount.Type.IMAGE) {
+        pending.computeIfAbsent(mount.getSource(), image -> provide(task, image));
+      }
     }
-    executor.execute(
+    return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              Map<String, Image> images = new LinkedHashMap<>();
+              pending.forEach((name, image) -> images.put(name, image.join()));
+              return new TaskImages(images);
+            });
+  }
+
+  private CompletableFuture<Image> provide(Task task, String image) {
+    Request request = new Request(image, registryAuth(task.getSpec().getContainer(), image));
+    FallbackKey key =
+        new FallbackKey(request, task.getServiceId(), task.getSpecVersion().getIndex());
+    fallbacks
+        .values()
+        .removeIf(old -> clock.nanoTime() - old.sinceNanos() >= FALLBACK_REUSE.toNanos());
+    Fallback recent = fallbacks.get(key);
+    if (recent != null && local.has(recent.image().reference())) {
+      return CompletableFuture.completedFuture(recent.image());
+    }
+    return shared(request)
+        .thenApply(
+            found -> {
+              if (found.warning().isPresent()) {
+                fallbacks.put(key, new Fallback(found, clock.nanoTime()));
+              }
+              return found;
+            });
+  }
+
+  /** The service's credentials go only to the registry of its own image. */
+  private static String registryAuth(ContainerSpec spec, String image) {
+    String registry = ImageReference.parse(spec.getImage()).registry();
+    return registry.equals(ImageReference.parse(image).registry())
+        ? spec.getPullOptions().getRegistryAuth()
+        : "";
+  }
+
+  private CompletableFuture<Image> shared(Request request) {
+    CompletableFuture<Image> created = new CompletableFuture<>();
+    CompletableFuture<Image> existing = running.putIfAbsent(request, created);
+    if (existing != null) {
+      return existing;
+    }
+    return created.completeAsync(
         () -> {
           try {
-            pullNow(image, registryAuth);
-            underWay.remove(key);
-            mine.complete(null);
-          } catch (RuntimeException e) {
-            underWay.remove(key);
-            mine.completeExceptionally(e);
+            return resolve(request);
+          } finally {
+            running.remove(request);
           }
-        });
-    return mine;
+        },
+        executor);
   }
 
-  private void pullNow(String image, String registryAuth) {
-    boolean local = isLocal(image);
-    if (local && (image.contains("@") || failedLately(image))) {
-      return;
+  private Image resolve(Request request) {
+    String image = request.image();
+    boolean pinned = ImageReference.parse(image).digest().isPresent();
+    if (ImageReference.isId(image) || (pinned && local.has(image))) {
+      return new Image(image, Optional.empty());
     }
     long start = clock.nanoTime();
-    String failure = fetch(image, registryAuth, local);
+    Optional<PullFailure> failure =
+        downloads
+            .pull(image, request.registryAuth())
+            .flatMap(first -> retryWithNodeCredentials(request, first));
     pulls.pulled(failure.isEmpty(), clock.nanoTime() - start);
-    if (failure.isEmpty()) {
-      failures.remove(image);
-      return;
-    }
-    if (!failedLately(image)) {
-      if (local) {
-        // As it is with every image that was only built here.
-        LOG.debug("{} is not pulled, and the local image is used: {}", image, failure);
-      } else {
-        LOG.warn("cannot pull {}: {}", image, failure);
-      }
-    }
-    if (failures.size() >= FAILURES_REMEMBERED_MAX) {
-      failures.clear();
-    }
-    failures.put(image, clock.nanoTime());
-  }
-
-  private boolean failedLately(String image) {
-    Long at = failures.get(image);
-    return at != null && clock.nanoTime() - at < FAILURE_REMEMBERED.toNanos();
-  }
-
-  private boolean isLocal(String image) {
-    try {
-      api.get("/images/" + image + "/json");
-      return true;
-    } catch (ApiException e) {
-      throwIfAway(e);
-      return false;
-    }
+    return failure.isEmpty()
+        ? new Image(image, Optional.empty())
+        : fallBack(image, failure.get().reason());
   }
 
   /**
-   * @return why it failed; empty if it did not
+   * Registries word a rejection in many ways, including "not found" and a rate limit, so every
+   * failure other than a network error is retried.
    */
-  private String fetch(String image, String registryAuth, boolean local) {
-    CompletableFuture<Response> response =
-        CompletableFuture.supplyAsync(
-            () -> api.stream("POST", path(image), headers(registryAuth)), executor);
-    CompletableFuture<Void> spoke = new CompletableFuture<>();
-    CompletableFuture<String> outcome =
-        response
-            .thenApplyAsync(open -> read(open, spoke), executor)
-            .exceptionally(ImagePuller::failure);
+  private Optional<PullFailure> retryWithNodeCredentials(Request request, PullFailure first) {
+    if (nodeCredentials.isEmpty() || first.unreachable()) {
+      return Optional.of(first);
+    }
+    Optional<String> auth;
     try {
-      Duration first = local ? SILENCE_MAX : PULL_MAX;
-      CompletableFuture.anyOf(spoke, outcome).get(first.toMillis(), TimeUnit.MILLISECONDS);
-      return outcome.get(PULL_MAX.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return "the registry does not answer";
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return "interrupted";
-    } catch (ExecutionException e) {
-      return failure(e);
-    } finally {
-      var _ = response.whenComplete((open, error) -> closeUnlessDone(open, outcome));
-    }
-  }
-
-  private static void closeUnlessDone(@Nullable Response open, CompletableFuture<String> outcome) {
-    if (open != null && !outcome.isDone()) {
-      open.close();
-    }
-  }
-
-  private static String read(Response response, CompletableFuture<Void> spoke) {
-    try (response;
-        MappingIterator<JsonNode> lines =
-            EngineApi.JSON.readerFor(JsonNode.class).readValues(new BodyStream(response))) {
-      String error = "";
-      while (lines.hasNextValue()) {
-        spoke.complete(null);
-        error = lines.nextValue().path("error").asText(error);
-      }
-      return error;
+      auth = nodeCredentials.get().find(request.image());
     } catch (IOException e) {
-      throw new ApiException(
-          ApiException.UNANSWERED, "the engine broke off a pull: " + e.getMessage());
+      return Optional.of(first.withRetry(Reason.of(e)));
     }
-  }
-
-  private static String failure(Throwable error) {
-    Throwable cause = error.getCause() == null ? error : error.getCause();
-    throwIfAway(cause);
-    return String.valueOf(cause.getMessage());
-  }
-
-  private static void throwIfAway(Throwable cause) {
-    if (cause instanceof ApiException api && api.isUnanswered()) {
-      throw api;
+    if (auth.isEmpty() || auth.get().equals(request.registryAuth())) {
+      return Optional.of(first);
     }
+    Optional<PullFailure> second = downloads.pull(request.image(), auth.get());
+    if (second.isEmpty()) {
+      LOG.info("pulled {} with the node's credentials after: {}", request.image(), first.reason());
+    }
+    return second.map(again -> first.withRetry(again.reason()));
   }
 
-  private static Map<String, String> headers(String registryAuth) {
-    return registryAuth.isEmpty() ? Map.of() : Map.of("X-Registry-Auth", registryAuth);
-  }
-
-  /** Name and tag apart, or the engine would fetch all tags; a digest takes the tag's place. */
-  static String path(String image) {
-    ImageReference name = ImageReference.parse(image);
-    return "/images/create?fromImage="
-        + EngineApi.escape(name.name())
-        + "&tag="
-        + EngineApi.escape(name.version());
+  private Image fallBack(String image, String reason) {
+    Optional<String> digest = ImageReference.parse(image).digest();
+    Optional<String> found =
+        local.has(image) ? Optional.of(image) : digest.flatMap(local::withDigest);
+    if (found.isEmpty()) {
+      LOG.warn("cannot pull {}: {}", image, reason);
+      throw new EngineException("pull failed: " + reason + " (image " + image + ")");
+    }
+    String warning =
+        "using the local image %s, which %s, because the pull failed: %s"
+            .formatted(
+                found.get(),
+                digest.isPresent() ? "has the same digest" : "may be outdated",
+                reason);
+    LOG.warn("{}", warning);
+    return new Image(found.get(), Optional.of(warning));
   }
 }

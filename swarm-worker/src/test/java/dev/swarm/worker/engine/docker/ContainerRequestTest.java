@@ -392,12 +392,12 @@ final class ContainerRequestTest {
 
   @Test
   void nameAndTagOfAnImageTravelApart() {
-    assertEquals("/images/create?fromImage=nginx&tag=latest", ImagePuller.path("nginx"));
-    assertEquals("/images/create?fromImage=nginx&tag=1.2", ImagePuller.path("nginx:1.2"));
+    assertEquals("/images/create?fromImage=nginx&tag=latest", ImageDownloads.path("nginx"));
+    assertEquals("/images/create?fromImage=nginx&tag=1.2", ImageDownloads.path("nginx:1.2"));
     assertEquals(
-        "/images/create?fromImage=r%3A5000%2Fa%2Fb&tag=latest", ImagePuller.path("r:5000/a/b"));
+        "/images/create?fromImage=r%3A5000%2Fa%2Fb&tag=latest", ImageDownloads.path("r:5000/a/b"));
     assertEquals(
         "/images/create?fromImage=r%3A5000%2Fb&tag=sha256%3Aff",
-        ImagePuller.path("r:5000/b:1@sha256:ff"));
+        ImageDownloads.path("r:5000/b:1@sha256:ff"));
   }
 }

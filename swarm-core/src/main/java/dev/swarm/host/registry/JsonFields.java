@@ -1,0 +1,50 @@
+package dev.swarm.host.registry;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Typed access to a parsed JSON object. A missing field reads as empty. */
+record JsonFields(Map<?, ?> fields) {
+  static final JsonFields EMPTY = new JsonFields(Map.of());
+
+  /**
+   * @param source names the text in the error, which omits the parser's message: it may quote a
+   *     secret
+   */
+  static JsonFields parse(JsonParser parser, String text, String source) throws IOException {
+    try {
+      return text.isBlank() ? EMPTY : new JsonFields(parser.object(text));
+    } catch (IOException _) {
+      throw new IOException(source + " is not a valid JSON object");
+    }
+  }
+
+  List<String> names() {
+    return fields.keySet().stream().map(String::valueOf).sorted().toList();
+  }
+
+  String text(String name) {
+    return find(name).orElse("") instanceof String text ? text : "";
+  }
+
+  JsonFields object(String name) {
+    return find(name).orElse("") instanceof Map<?, ?> inner ? new JsonFields(inner) : EMPTY;
+  }
+
+  boolean has(String name) {
+    return find(name).isPresent();
+  }
+
+  /** Ignores case, as Go's decoder does: credential helpers differ in their spelling. */
+  private Optional<Object> find(String name) {
+    return names().stream().filter(name::equalsIgnoreCase).findFirst().<Object>map(fields::get);
+  }
+
+  /** Omits the values. */
+  @Override
+  public String toString() {
+    return names().toString();
+  }
+}

@@ -1,0 +1,16 @@
+package dev.swarm.host.registry;
+
+import java.io.IOException;
+import java.util.Map;
+
+/** Parses JSON. The caller supplies it, because this module depends on no JSON library. */
+@FunctionalInterface
+public interface JsonParser {
+  /**
+   * Returns the fields of a JSON object: strings as {@code String}, objects as {@code Map}. Values
+   * of other types may be omitted.
+   *
+   * @throws IOException if {@code text} is not a JSON object; the message is never shown
+   */
+  Map<?, ?> object(String text) throws IOException;
+}

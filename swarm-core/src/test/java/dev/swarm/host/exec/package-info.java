@@ -1,0 +1,2 @@
+/** Tests of external commands. */
+package dev.swarm.host.exec;

@@ -1,0 +1,39 @@
+package dev.swarm.worker.engine.docker;
+
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.Excerpt;
+import java.util.regex.Pattern;
+
+/**
+ * The cause of a failed pull.
+ *
+ * @param unreachable whether the network failed, so that other credentials cannot help
+ */
+record PullFailure(String reason, boolean unreachable) {
+  private static final int REASON_BYTES_MAX = 600;
+
+  /** Engines put the request before the cause, and clients truncate long errors. */
+  private static final Pattern REQUEST =
+      Pattern.compile(
+          "^(?:(?:unknown|failed to do request|failed to resolve reference \"[^\"]*\""
+              + "|(?:Get|Head) \"?https?://\\S+?\"?): ){1,5}");
+
+  /** Registries redirect to blob stores with signed URLs. */
+  private static final Pattern QUERY = Pattern.compile("(https?://[^\\s\"?]*)\\?[^\\s\"]*");
+
+  private static final Pattern NETWORK =
+      Pattern.compile(
+          "dial tcp|i/o timeout|Client\\.Timeout|TLS handshake timeout|context deadline exceeded");
+
+  /** Converts an error message of the engine. */
+  static PullFailure of(String message) {
+    String cause = REQUEST.matcher(message.strip()).replaceFirst("");
+    String reason = QUERY.matcher(Excerpt.of(cause, REASON_BYTES_MAX)).replaceAll("$1");
+    return new PullFailure(Printable.of(reason), NETWORK.matcher(message).find());
+  }
+
+  /** Adds the outcome of the retry with the node's credentials. */
+  PullFailure withRetry(String outcome) {
+    return new PullFailure(reason + "; with the node's credentials: " + outcome, unreachable);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.exec.ExternalCommand;
+import dev.swarm.worker.engine.Dependencies;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.secret.FileMount;
+import dev.swarm.worker.secret.RootIds;
+import dev.swarm.worker.secret.SecretFiles;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Writes a task's secrets and configs so that its container can read them under user namespace
+ * remapping and SELinux. Calls block.
+ *
+ * @param chcon sets SELinux labels. The engine's own relabelling is available only for bind mounts
+ *     that it would silently recreate as directories after a reboot.
+ */
+record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
+  /** The API exposes the remapped root user only as the last element of the data root. */
+  private static final Pattern REMAPPED_ROOT = Pattern.compile("/(\\d{1,10})\\.(\\d{1,10})/?$");
+
+  /**
+   * @param selinux whether the files need the label of the container that mounts them
+   */
+  record Written(List<FileMount> mounts, boolean selinux) {}
+
+  TaskFiles(EngineApi api, SecretFiles secrets) {
+    this(
+        api,
+        secrets,
+        new ExternalCommand("chcon", Map.of("PATH", "/usr/bin:/bin"), Duration.ofSeconds(10)));
+  }
+
+  Written write(Task task, Dependencies dependencies) {
+    ContainerSpec spec = task.getSpec().getContainer();
+    if (spec.getSecretsCount() == 0 && spec.getConfigsCount() == 0) {
+      return new Written(List.of(), false);
+    }
+    // Not cached: the engine may have been restarted with other settings.
+    JsonNode info = api.get("/info");
+    List<FileMount> mounts = secrets.write(task, dependencies, rootIds(info));
+    return new Written(mounts, !mounts.isEmpty() && EngineInfo.hasSecurityOption(info, "selinux"));
+  }
+
+  private static RootIds rootIds(JsonNode info) {
+    if (!EngineInfo.hasSecurityOption(info, "userns")) {
+      return RootIds.UNMAPPED;
+    }
+    String dataRoot = info.path("DockerRootDir").asText();
+    Matcher ids = REMAPPED_ROOT.matcher(dataRoot);
+    if (!ids.find()) {
+      throw new EngineException(
+          "cannot set the owner of secrets and configs: the engine remaps users, but its data root "
+              + dataRoot
+              + " does not end in UID.GID");
+    }
+    return new RootIds(Long.parseLong(ids.group(1)), Long.parseLong(ids.group(2)));
+  }
+
+  /**
+   * Gives the files the container's SELinux label. As in Docker, a failure does not fail the task.
+   *
+   * @return a warning if that failed
+   */
+  Optional<String> relabel(Written files, String containerId) {
+    String label =
+        files.selinux()
+            ? api.get("/containers/" + containerId + "/json").path("MountLabel").asText("")
+            : "";
+    if (label.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> arguments = new ArrayList<>(List.of("--", label));
+    files.mounts().forEach(file -> arguments.add(file.source().toString()));
+    String failure = "cannot set the SELinux label of the task's secrets and configs: ";
+    try {
+      int code = chcon.run(arguments, "").exitCode();
+      return code == 0 ? Optional.empty() : Optional.of(failure + "chcon exited with code " + code);
+    } catch (IOException e) {
+      return Optional.of(failure + Reason.of(e));
+    }
+  }
+
+  void remove(String taskId) {
+    secrets.remove(taskId);
+  }
+}

@@ -1,0 +1,45 @@
+package dev.swarm.worker.engine.docker;
+
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Task;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The local images from which a task's container is created.
+ *
+ * @param byName by the names in the task's spec
+ */
+record TaskImages(Map<String, Image> byName) {
+  static final TaskImages AS_SPECIFIED = new TaskImages(Map.of());
+
+  /**
+   * @param reference by which the engine finds the image
+   * @param warning present if the pull failed and a local image is used instead
+   */
+  record Image(String reference, Optional<String> warning) {}
+
+  List<String> warnings() {
+    return byName.values().stream().flatMap(image -> image.warning().stream()).toList();
+  }
+
+  /** Returns {@code task} with its images replaced by their local references. */
+  Task applyTo(Task task) {
+    Task.Builder local = task.toBuilder();
+    ContainerSpec.Builder spec = local.getSpecBuilder().getContainerBuilder();
+    spec.setImage(reference(spec.getImage()));
+    for (Mount.Builder mount : spec.getMountsBuilderList()) {
+      if (mount.getType() == Mount.Type.IMAGE) {
+        mount.setSource(reference(mount.getSource()));
+      }
+    }
+    return local.build();
+  }
+
+  private String reference(String name) {
+    Image image = byName.get(name);
+    return image == null ? name : image.reference();
+  }
+}

@@ -1,0 +1,10 @@
+package dev.swarm.worker.secret;
+
+/**
+ * The host's user and group ids of a container's root user. Under user namespace remapping, the ids
+ * inside the container are offsets from these.
+ */
+public record RootIds(long uid, long gid) {
+  /** The container uses the host's ids. */
+  public static final RootIds UNMAPPED = new RootIds(0, 0);
+}

@@ -1,0 +1,339 @@
+package dev.swarm.worker.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.worker.assignment.AssignmentSet;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.docker.FakeDocker.Reply;
+import dev.swarm.worker.engine.docker.FakeDocker.Request;
+import dev.swarm.worker.secret.SecretFiles;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Image pulls, as a task's preparation sees them. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ImagePullerTest {
+  private static final String IMAGE = "r.example/app:1";
+  private static final String DIGEST = "sha256:" + "ab".repeat(32);
+  private static final Reply PULLED = Reply.ok("{\"status\":\"Downloaded newer image\"}");
+  private static final Reply DENIED = new Reply(500, "{\"message\":\"unauthorized: expired\"}");
+  private static final String NODE_AUTH =
+      new Credentials("r.example", "node", "node-secret", "", "").encoded();
+
+  @TempDir Path directory;
+  private final AtomicLong nanos = new AtomicLong();
+  private final Semaphore clockReads = new Semaphore(0);
+  private final CompletableFuture<Void> asked = new CompletableFuture<>();
+  private final CompletableFuture<Reply> slowReply = new CompletableFuture<>();
+  private FakeDocker docker;
+  private DockerEngine engine;
+  private int tasks;
+  private volatile Function<Request, Reply> registry = _ -> PULLED;
+  private volatile boolean local;
+  private volatile String images = "[]";
+
+  private final class ManualClock implements Clock {
+    @Override
+    public Instant now() {
+      return Instant.EPOCH;
+    }
+
+    @Override
+    public long nanoTime() {
+      long now = nanos.get();
+      clockReads.release();
+      return now;
+    }
+  }
+
+  @BeforeEach
+  void start() throws IOException {
+    docker = new FakeDocker(directory);
+    docker.answer = request -> Optional.of(answer(request));
+    engine =
+        new DockerEngine(
+            docker.address(),
+            () -> "n1",
+            new SecretFiles(directory.resolve("s")),
+            new ManualClock(),
+            false,
+            Optional.empty(),
+            ImagePulls.UNWATCHED,
+            Optional.of(new NodeCredentials(directory, Map.of("PATH", directory.toString()))));
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    slowReply.complete(DENIED);
+    engine.close();
+    docker.close();
+  }
+
+  private Reply answer(Request request) {
+    if (request.is("POST", "/images/create")) {
+      return registry.apply(request);
+    } else if (request.is("GET", "/images/json")) {
+      return Reply.ok(images);
+    } else if (request.is("GET", "/images/")) {
+      return local ? Reply.ok("{}") : new Reply(404, "{\"message\":\"No such image\"}");
+    } else if (request.is("POST", "/containers/create")) {
+      return new Reply(201, "{\"Id\":\"c1\"}");
+    } else if (request.is("GET", "/containers/c1/json")) {
+      return Reply.ok("{\"Id\":\"c1\",\"State\":{\"Status\":\"running\",\"Running\":true}}");
+    }
+    return Reply.ok("[]");
+  }
+
+  private Task.Builder task(String image) {
+    Task.Builder task = Task.newBuilder().setId("t" + ++tasks).setServiceId("web").setSlot(1);
+    task.getSpecBuilder()
+        .getContainerBuilder()
+        .setImage(image)
+        .getPullOptionsBuilder()
+        .setRegistryAuth("stored");
+    return task;
+  }
+
+  private CompletableFuture<Unit> prepare(Task.Builder task) {
+    return engine.prepare(task.build(), AssignmentSet.EMPTY).toCompletableFuture();
+  }
+
+  private String rejection(String image) {
+    CompletableFuture<Unit> prepared = prepare(task(image));
+    EngineException failure =
+        assertInstanceOf(
+            EngineException.class,
+            assertThrows(CompletionException.class, prepared::join).getCause());
+    assertFalse(failure.isAway());
+    assertEquals(List.of(), created());
+    return String.valueOf(failure.getMessage());
+  }
+
+  private List<String> created() {
+    return docker.requests.stream()
+        .filter(request -> request.is("POST", "/containers/create"))
+        .map(request -> request.body().path("Image").asText())
+        .toList();
+  }
+
+  /** The credentials of each pull so far. */
+  private List<String> pulls() {
+    return docker.requests.stream()
+        .filter(request -> request.is("POST", "/images/create"))
+        .map(ImagePullerTest::auth)
+        .toList();
+  }
+
+  private static String auth(Request request) {
+    return request.headers().stream()
+        .filter(line -> line.startsWith(Credentials.HEADER))
+        .map(line -> line.split(": ", 2)[1])
+        .findFirst()
+        .orElse("");
+  }
+
+  private void nodeConfig(String json) throws IOException {
+    Files.writeString(directory.resolve("config.json"), json.replace('\'', '"'));
+  }
+
+  private void nodeHelper(String script) throws IOException {
+    nodeConfig("{'credHelpers':{'r.example':'test'}}");
+    Path helper = directory.resolve("docker-credential-test");
+    Files.writeString(helper, "#!/bin/sh\n" + script + "\n");
+    Files.setPosixFilePermissions(helper, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private CompletableFuture<Unit> prepareWithSlowRegistry(Duration wait) {
+    registry =
+        _ -> {
+          asked.complete(null);
+          return slowReply.join();
+        };
+    CompletableFuture<Unit> prepared = prepare(task(IMAGE));
+    asked.join();
+    nanos.addAndGet(wait.toNanos());
+    return prepared;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"errorDetail\":{\"message\":\"toomanyrequests: rate limit\"}}",
+        "{\"error\":\"toomanyrequests: rate limit\"}"
+      })
+  void anErrorInTheProgressStreamRejectsTheTaskWithItsReason(String error) {
+    registry = _ -> Reply.ok("{\"status\":\"Pulling from app\"}\n" + error);
+    assertEquals(
+        "pull failed: toomanyrequests: rate limit (image r.example/app:1)", rejection(IMAGE));
+  }
+
+  @Test
+  void anErrorStatusRejectsTheTaskWithItsReason() {
+    registry = _ -> DENIED;
+    assertEquals("pull failed: unauthorized: expired (image r.example/app:1)", rejection(IMAGE));
+    assertEquals(List.of("stored"), pulls(), "the node has no credentials for this registry");
+  }
+
+  @Test
+  void theReasonOmitsTheRequestAndSignedUrls() {
+    assertEquals(
+        "no basic auth credentials",
+        PullFailure.of("Head \"http://r:5000/v2/app/manifests/1\": no basic auth credentials")
+            .reason());
+    assertEquals("unauthorized", PullFailure.of("Get https://r:5000/v2/: unauthorized").reason());
+    assertEquals(
+        "pull access denied",
+        PullFailure.of("failed to resolve reference \"r/app:1\": pull access denied").reason());
+    assertEquals(
+        "download failed: Get \"https://blobs/x\": EOF",
+        PullFailure.of("download failed: Get \"https://blobs/x?Signature=abc\": EOF").reason());
+  }
+
+  @Test
+  void aSlowRegistryIsAwaitedAlthoughALocalImageExists() throws InterruptedException {
+    local = true;
+    CompletableFuture<Unit> prepared =
+        prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT.minusSeconds(1));
+    clockReads.drainPermits();
+    clockReads.acquire(3);
+    assertEquals(List.of(), created(), "after several stall checks");
+    slowReply.complete(PULLED);
+    assertEquals(List.of(), prepared.join().warnings());
+  }
+
+  @Test
+  void aStalledPullRejectsTheTaskWithoutALocalImage() {
+    CompletableFuture<Unit> prepared = prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT);
+    String error = String.valueOf(assertThrows(CompletionException.class, prepared::join));
+    assertTrue(error.contains("pull failed: the registry did not answer within 60 s"), error);
+  }
+
+  @Test
+  void aStalledPullFallsBackToTheLocalImageWithAWarning() {
+    local = true;
+    assertEquals(
+        List.of(
+            "using the local image r.example/app:1, which may be outdated, because the pull"
+                + " failed: the registry did not answer within 60 s"),
+        prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT).join().warnings());
+  }
+
+  @Test
+  void theWarningIsRepeatedWhenTheTaskStarts() {
+    local = true;
+    registry = _ -> DENIED;
+    Task.Builder task = task(IMAGE);
+    List<String> warnings = prepare(task).join().warnings();
+    assertEquals(1, warnings.size());
+    assertEquals(warnings, engine.start(task.build()).toCompletableFuture().join().warnings());
+  }
+
+  @Test
+  void aFallbackIsReusedOnlyBrieflyAndOnlyByTheSameServiceVersion() {
+    local = true;
+    registry = _ -> DENIED;
+    List<String> warnings = prepare(task(IMAGE)).join().warnings();
+    registry = _ -> PULLED;
+    assertEquals(warnings, prepare(task(IMAGE)).join().warnings());
+    assertEquals(1, pulls().size());
+
+    Task.Builder updated = task(IMAGE);
+    updated.getSpecVersionBuilder().setIndex(2);
+    assertEquals(List.of(), prepare(updated).join().warnings());
+    assertEquals(2, pulls().size());
+
+    nanos.addAndGet(ImagePuller.FALLBACK_REUSE.toNanos());
+    assertEquals(List.of(), prepare(task(IMAGE)).join().warnings());
+    assertEquals(3, pulls().size());
+  }
+
+  @Test
+  void aLocalPinnedImageAndAnImageIdAreNotPulled() {
+    local = true;
+    assertEquals(List.of(), prepare(task(IMAGE + "@" + DIGEST)).join().warnings());
+    assertEquals(List.of(), prepare(task(DIGEST)).join().warnings());
+    assertEquals(List.of(), pulls());
+  }
+
+  @Test
+  void aPinnedImageFallsBackToTheSameDigestUnderAnotherName() {
+    registry = _ -> DENIED;
+    images = "[{\"RepoDigests\":[\"r.example/app@sha256:" + "cd".repeat(32) + "\"]}]";
+    assertTrue(rejection(IMAGE + "@" + DIGEST).startsWith("pull failed: unauthorized"));
+
+    images = "[{\"RepoDigests\":null},{\"RepoDigests\":[\"mirror/app@" + DIGEST + "\"]}]";
+    String warning = prepare(task(IMAGE + "@" + DIGEST)).join().warnings().getFirst();
+    assertTrue(warning.contains("mirror/app@" + DIGEST + ", which has the same digest"), warning);
+
+    images = "[{\"Id\":\"" + DIGEST + "\"}]";
+    prepare(task(IMAGE + "@" + DIGEST)).join();
+    assertEquals(List.of("mirror/app@" + DIGEST, DIGEST), created());
+  }
+
+  @Test
+  void aRejectedTokenIsReplacedByTheNodesCredentials() throws IOException {
+    nodeHelper("echo '{\"Username\":\"node\",\"Secret\":\"node-secret\"}'");
+    registry = request -> auth(request).equals(NODE_AUTH) ? PULLED : DENIED;
+    assertEquals(List.of(), prepare(task(IMAGE)).join().warnings());
+    assertEquals(List.of("stored", NODE_AUTH), pulls());
+  }
+
+  @Test
+  void theNodesCredentialsAreNotUsedAfterSuccessOrANetworkErrorOrForOtherRegistries()
+      throws IOException {
+    nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
+    registry = _ -> DENIED;
+    rejection("other.example/app:1");
+    registry = _ -> new Reply(500, "{\"message\":\"dial tcp 10.0.0.1:443: i/o timeout\"}");
+    rejection(IMAGE);
+    registry = _ -> PULLED;
+    prepare(task(IMAGE)).join();
+    assertEquals(List.of("stored", "stored", "stored"), pulls());
+  }
+
+  @Test
+  void bothFailuresAreReportedWithoutSecrets() throws IOException {
+    registry = _ -> DENIED;
+    nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
+    assertEquals(
+        "pull failed: unauthorized: expired; with the node's credentials: unauthorized: expired"
+            + " (image r.example/app:1)",
+        rejection(IMAGE));
+
+    nodeHelper("echo hunter2; echo hunter2 >&2; exit 3");
+    String failedHelper = rejection(IMAGE);
+    assertTrue(failedHelper.contains("docker-credential-test exited with code 3"), failedHelper);
+
+    nodeConfig("{'auths': hunter2}");
+    String malformed = rejection(IMAGE);
+    assertTrue(malformed.contains("config.json is not a valid JSON object"), malformed);
+    assertFalse((failedHelper + malformed).contains("hunter2"));
+  }
+}
