@@ -95,6 +95,7 @@ class HttpRightsTest {
           GET /swarm/unlockkey
           POST /swarm/unlock
           GET /containers/json
+          GET /containers/{id}/json
           POST /containers/create
           GET /networks
           GET /networks/

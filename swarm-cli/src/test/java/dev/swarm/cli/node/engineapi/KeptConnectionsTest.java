@@ -64,9 +64,9 @@ class KeptConnectionsTest {
       delimiter = '|',
       nullValues = "-",
       value = {
-        "GET /containers/x/json  | -     | 200 OK\\nContent-Length: 2         | {}",
-        "GET /containers/x/json  | -     | 404 No\\nContent-Length: 2         | {}",
-        "GET /containers/x/json  | -     | 304 Not Modified\\nContent-Length: 9 | -",
+        "GET /containers/x/top   | -     | 200 OK\\nContent-Length: 2         | {}",
+        "GET /containers/x/top   | -     | 404 No\\nContent-Length: 2         | {}",
+        "GET /containers/x/top   | -     | 304 Not Modified\\nContent-Length: 9 | -",
         "GET /containers/x/logs  | -     | 200 OK\\nTransfer-Encoding: chunked | 2\\n{}\\n0\\n\\n",
         "GET /containers/x/logs  | -     | 200 OK\\nTransfer-Encoding: chunked"
             + " | 2;a=b\\n{}\\n0\\nT: v\\n\\n",

@@ -33,12 +33,14 @@ class PassThroughTest {
   @ValueSource(
       strings = {
         "/v1.38/containers/json?all=1&filters=%7B%22a%22%3A%5B%22b%22%5D%7D",
+        "/containers/x/json?size=1",
         "/images/a%2Fb:c/json",
         "/v1.99/volumes",
         "/containers/x/attach/ws?stream=1",
         "/nothing//that/./anybody/knows"
       })
   void pathsArriveAsTheyWereWritten(String path) throws Exception {
+    front.engine.reply("/networks?", "[]");
     try (SocketChannel client = front.send("GET " + path + " HTTP/1.1\nHost: docker\nX-A: b c");
         FakeEngine.Call call = front.engine.next()) {
       assertTrue(call.head().startsWith("GET " + path + " HTTP/1.1\r\n"), call.head());

@@ -42,7 +42,7 @@ class PlacesTest {
   void aContainerIsMadeWithThePlaceThatTheSwarmGives() throws Exception {
     String body =
         "{\"Image\":\"b\",\"HostConfig\":{\"NetworkMode\":\"attachable\"},\"NetworkingConfig\":"
-            + "{\"EndpointsConfig\":{\"attachable\":{\"Aliases\":[\"a\"]}}}}";
+            + "{\"EndpointsConfig\":{\"attachable\":{\"NetworkID\":\"n\",\"Aliases\":[\"a\"]}}}}";
     try (SocketChannel client = post("/v1.41/containers/create?name=c", body)) {
       refuse();
       reply(200, "[]");
@@ -56,6 +56,7 @@ class PlacesTest {
         JsonNode endpoint = endpoints.path("attachable-here");
         assertEquals("10.0.1.7", endpoint.at("/IPAMConfig/IPv4Address").asText());
         assertTrue(endpoint.path("Aliases").isMissingNode(), "the swarm answers to them");
+        assertTrue(endpoint.path("NetworkID").isMissingNode(), "the engine has another id");
         assertEquals(List.of("a"), front.node.asked.take().aliases());
         assertEquals("10.0.1.2", sent.at("/HostConfig/Dns/0").asText());
         answer(call, 201, "{\"Id\":\"c1\",\"Warnings\":[]}");

@@ -1,8 +1,12 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import dev.swarm.cli.node.engineapi.json.EnumNames;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,6 +105,20 @@ public record QueryFilters(Map<String, List<String>> values) {
 
   public List<String> get(String name) {
     return values.getOrDefault(name, List.of());
+  }
+
+  /** A copy in which {@code name} has these values; without values it is left out. */
+  public QueryFilters with(String name, List<String> replacement) {
+    Map<String, List<String>> copy = new LinkedHashMap<>(values);
+    copy.compute(name, (_, _) -> replacement.isEmpty() ? null : replacement);
+    return new QueryFilters(copy);
+  }
+
+  /** The URL-encoded value of the {@code filters} parameter. */
+  public String encoded() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    values.forEach((name, list) -> list.forEach(json.putArray(name)::add));
+    return URLEncoder.encode(json.toString(), StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   /** Values of the form {@code key=value}, or a bare key. */

@@ -3,66 +3,82 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Body;
 import dev.swarm.cli.node.engineapi.http.Exchange;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Route {@code /containers/json} with the filter {@code is-task}: the engine behind us does not
- * know which of its containers are tasks, their labels do. Everything else about containers is the
- * engine's.
+ * Lists and inspects containers. Adds what the engine cannot know: the ids of swarm networks, and
+ * the filter {@code is-task}. Requests that need neither go to the engine unchanged.
  */
 final class ContainerRoutes {
   private static final String IS_TASK = "is-task";
   private static final String TASK_LABEL = "com.docker.swarm.task.id";
 
+  private final LocalMembership node;
   private final Optional<InnerEngine> engine;
 
-  ContainerRoutes(Optional<InnerEngine> engine) {
+  ContainerRoutes(LocalMembership node, Optional<InnerEngine> engine) {
+    this.node = node;
     this.engine = engine;
   }
 
-  void list(Exchange exchange) throws IOException {
-    Optional<String> text = exchange.parameter("filters").filter(f -> f.contains(IS_TASK));
-    if (engine.isEmpty()
-        || text.isEmpty()
-        || !(Body.parse(text.get()) instanceof ObjectNode filters)
-        || !filters.has(IS_TASK)) {
+  void inspect(Exchange exchange) throws IOException {
+    NetworkIds ids = networkIds();
+    if (ids.isEmpty()) {
       exchange.passOn();
       return;
     }
-    boolean tasks = isTask(filters.remove(IS_TASK));
+    JsonNode container = engine.orElseThrow().get(exchange.target());
+    ids.translate(container);
+    exchange.reply(200, container);
+  }
+
+  void list(Exchange exchange) throws IOException {
+    NetworkIds ids = networkIds();
+    boolean mayFilterTasks = exchange.parameter("filters").orElse("").contains(IS_TASK);
+    if (engine.isEmpty() || (ids.isEmpty() && !mayFilterTasks)) {
+      exchange.passOn();
+      return;
+    }
+    QueryFilters filters = QueryFilters.of(exchange);
+    Optional<Boolean> tasks = isTask(filters.get(IS_TASK));
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    for (JsonNode container : engine.get().get(target(exchange, filters))) {
-      if (container.path("Labels").has(TASK_LABEL) == tasks) {
+    String target = target(exchange, ids.forEngine(filters.with(IS_TASK, List.of())));
+    for (JsonNode container : engine.get().get(target)) {
+      if (tasks.isEmpty() || tasks.get() == container.path("Labels").has(TASK_LABEL)) {
+        ids.translate(container);
         out.add(container);
       }
     }
     exchange.reply(200, out);
   }
 
-  /** In one of the forms {@code ["true"]} and {@code {"true":true}}. */
-  private static boolean isTask(JsonNode filter) {
-    JsonNode value = filter.isArray() ? filter.path(0) : filter;
-    String word =
-        value.isObject() && value.size() == 1
-            ? value.fieldNames().next()
-            : value.isValueNode() ? value.asText() : "";
+  private NetworkIds networkIds() {
+    return engine.isEmpty() || node.status().state() == LocalNode.State.INACTIVE
+        ? NetworkIds.NONE
+        : new NetworkIds(new LocalNetworks(engine.get()).swarmInstances());
+  }
+
+  private static Optional<Boolean> isTask(List<String> values) {
+    if (values.isEmpty()) {
+      return Optional.empty();
+    }
+    String word = String.join(",", values);
     return switch (word) {
-      case "1", "t", "T", "true", "TRUE", "True" -> true;
-      case "0", "f", "F", "false", "FALSE", "False" -> false;
+      case "1", "t", "T", "true", "TRUE", "True" -> Optional.of(true);
+      case "0", "f", "F", "false", "FALSE", "False" -> Optional.of(false);
       default -> throw ApiRejection.badRequest("invalid filter 'is-task=" + word + "'");
     };
   }
 
-  private static String target(Exchange exchange, ObjectNode filters) {
-    StringBuilder query =
-        new StringBuilder("?filters=").append(LocalNetworks.escaped(filters.toString()));
-    for (String name : new String[] {"all", "limit", "size", "since", "before"}) {
+  private static String target(Exchange exchange, QueryFilters filters) {
+    StringBuilder query = new StringBuilder("?filters=").append(filters.encoded());
+    for (String name : List.of("all", "limit", "size", "since", "before")) {
       exchange
           .parameter(name)
           .ifPresent(value -> query.append("&" + name + "=" + LocalNetworks.escaped(value)));

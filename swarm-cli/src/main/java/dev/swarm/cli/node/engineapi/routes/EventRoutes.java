@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +50,7 @@ final class EventRoutes {
   private record Wish(
       Exchange exchange,
       EventFilter filter,
+      QueryFilters engineFilters,
       Optional<Instant> since,
       Optional<Instant> until,
       Instant now) {
@@ -83,19 +83,20 @@ final class EventRoutes {
           new StringBuilder(exchange.request().getHttpURI().getPath()).append('?');
       from.ifPresent(time -> target.append("since=").append(UnixTime.format(time)).append('&'));
       to.ifPresent(time -> target.append("until=").append(UnixTime.format(time)).append('&'));
-      exchange
-          .parameter("filters")
-          .map(text -> URLEncoder.encode(text, StandardCharsets.UTF_8))
-          .ifPresent(text -> target.append("filters=").append(text));
+      if (!engineFilters.values().isEmpty()) {
+        target.append("filters=").append(engineFilters.encoded());
+      }
       return target.toString();
     }
   }
 
   void stream(Exchange exchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(exchange);
     Wish wish =
         new Wish(
             exchange,
-            new EventFilter(QueryFilters.of(exchange)),
+            new EventFilter(filters),
+            forEngine(filters),
             exchange.parameter("since").map(text -> UnixTime.parse("since", text)),
             exchange.parameter("until").map(text -> UnixTime.parse("until", text)),
             clock.now());
@@ -121,6 +122,12 @@ final class EventRoutes {
     } finally {
       events.unfollow(follower);
     }
+  }
+
+  private QueryFilters forEngine(QueryFilters filters) {
+    return engine.isPresent() && filters.has("network")
+        ? new NetworkIds(new LocalNetworks(engine.get()).swarmInstances()).forEngine(filters)
+        : filters;
   }
 
   private List<Line> past(Wish wish, List<SwarmEvent> last) {
@@ -199,7 +206,7 @@ final class EventRoutes {
   /**
    * When the engine's stream ends, all does: the client would not know that it misses something.
    */
-  private static void copy(InnerEngine.Streaming reply, EventFeed feed) {
+  private void copy(InnerEngine.Streaming reply, EventFeed feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));
     } catch (IOException e) {
@@ -209,13 +216,13 @@ final class EventRoutes {
     }
   }
 
-  private static void eachLine(InnerEngine.Streaming reply, Consumer<String> to)
-      throws IOException {
+  private void eachLine(InnerEngine.Streaming reply, Consumer<String> to) throws IOException {
+    NetworkEvents networks = new NetworkEvents(new LocalNetworks(engine.orElseThrow()));
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
       if (!line.isBlank()) {
-        to.accept(line);
+        to.accept(networks.translate(line));
       }
     }
   }

@@ -4,15 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
 import dev.swarm.core.model.Network;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Networks of the local engine, some of which are this node's part of one of the swarm's. */
 final class LocalNetworks {
+  /** Length of the ids that clients print. A shorter prefix could be another network's name. */
+  private static final int SHORT_ID = 12;
+
   private final InnerEngine engine;
 
   LocalNetworks(InnerEngine engine) {
@@ -47,15 +52,31 @@ final class LocalNetworks {
       if (e.status() != 404) {
         throw e;
       }
-      return ofSwarm(name);
+      return swarmInstances().stream()
+          .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
+          .findFirst()
+          .map(local -> engine.get("/networks/" + escaped(local.path("Name").asText())));
     }
+  }
+
+  /** Whether {@code text} is the full or the short form of a swarm network's id. */
+  static boolean isId(String text, String id) {
+    return id.equals(text) || (text.length() >= SHORT_ID && id.startsWith(text));
+  }
+
+  /** The engine's networks that are instances of swarm networks. */
+  List<JsonNode> swarmInstances() {
+    return labelled(Network.ID_LABEL).valueStream().toList();
+  }
+
+  private JsonNode labelled(String label) {
+    return engine.get(
+        "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
   }
 
   /** What stands for the swarm's network {@code id} here. */
   Optional<JsonNode> ofSwarm(String id) {
-    ObjectNode filters = JsonNodeFactory.instance.objectNode();
-    filters.putArray("label").add(Network.ID_LABEL + "=" + id);
-    JsonNode found = engine.get("/networks?filters=" + escaped(filters.toString()));
+    JsonNode found = labelled(Network.ID_LABEL + "=" + id);
     return found.isEmpty()
         ? Optional.empty()
         : Optional.of(engine.get("/networks/" + escaped(found.path(0).path("Name").asText())));

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
@@ -22,6 +23,7 @@ import java.util.function.Predicate;
 record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<String> used) {
   private static final Set<String> FILTERS =
       Set.of("dangling", "driver", "id", "label", "name", "scope", "type");
+  private static final List<String> SWARM_FIELDS = List.of("driver", "id", "scope");
 
   static NetworkFilter of(Exchange exchange, SwarmClient swarm, boolean isManager) {
     QueryFilters filters = QueryFilters.of(exchange, FILTERS);
@@ -87,6 +89,27 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
                     labels.containsKey(label.getKey())
                         && (label.getValue().isEmpty()
                             || label.getValue().equals(labels.get(label.getKey()))));
+  }
+
+  /** Whether a filter selects by a field in which a swarm network and its local instance differ. */
+  boolean usesSwarmFields() {
+    return SWARM_FIELDS.stream().anyMatch(filters::has);
+  }
+
+  /** The filters that the engine can apply to the local instances of swarm networks. */
+  QueryFilters withoutSwarmFields() {
+    QueryFilters rest = filters;
+    for (String name : SWARM_FIELDS) {
+      rest = rest.with(name, List.of());
+    }
+    return rest;
+  }
+
+  /** Applies the other filters, to an instance that has the swarm's id and driver. */
+  boolean admitsSwarmFields(JsonNode network) {
+    return any("id", network.path("Id").asText()::startsWith)
+        && any("driver", network.path("Driver").asText()::equals)
+        && any("scope", "swarm"::equals);
   }
 
   private boolean any(String filter, Predicate<String> matches) {

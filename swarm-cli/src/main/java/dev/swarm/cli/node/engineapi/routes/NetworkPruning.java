@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,12 +65,11 @@ final class NetworkPruning {
 
   /** What stands for the swarm's networks goes when the last of its containers does. */
   private static String target(Exchange exchange, QueryFilters filters) {
-    ObjectNode all = JsonNodeFactory.instance.objectNode();
-    filters.values().forEach((name, values) -> values.forEach(all.withArray("/" + name)::add));
-    all.withArray("/label!").add(dev.swarm.core.model.Network.ID_LABEL);
+    List<String> excluded = new ArrayList<>(filters.get("label!"));
+    excluded.add(dev.swarm.core.model.Network.ID_LABEL);
     return exchange.request().getHttpURI().getPath()
         + "?filters="
-        + LocalNetworks.escaped(all.toString());
+        + filters.with("label!", excluded).encoded();
   }
 
   private static boolean mayGo(Network network, QueryFilters filters, Optional<Instant> until) {

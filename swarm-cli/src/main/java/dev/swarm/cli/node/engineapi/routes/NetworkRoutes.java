@@ -70,12 +70,29 @@ final class NetworkRoutes {
     if (engine.isPresent()) {
       for (JsonNode local : engine.get().get(exchange.target())) {
         boolean swarms = LocalNetworks.swarmId(local).isPresent();
-        if (!ids.contains(local.path("Id").asText()) && !(swarms && isManager)) {
+        if (!ids.contains(local.path("Id").asText())
+            && !(swarms && (isManager || filter.usesSwarmFields()))) {
           out.add(LocalNetworks.asSwarms(local));
         }
       }
+      if (!isManager && filter.usesSwarmFields()) {
+        out.addAll(swarmInstances(exchange, filter));
+      }
     }
     exchange.reply(200, out);
+  }
+
+  /** The engine would filter its instances of swarm networks by their local id and driver. */
+  private List<JsonNode> swarmInstances(Exchange exchange, NetworkFilter filter) {
+    String path = exchange.request().getHttpURI().getPath();
+    return engine
+        .orElseThrow()
+        .get(path + "?filters=" + filter.withoutSwarmFields().encoded())
+        .valueStream()
+        .filter(local -> LocalNetworks.swarmId(local).isPresent())
+        .map(LocalNetworks::asSwarms)
+        .filter(filter::admitsSwarmFields)
+        .toList();
   }
 
   private List<Network> all() {

@@ -209,6 +209,8 @@ final class PlaceRoutes {
    * with its own containers alone.
    */
   private static void fix(ObjectNode endpoint, LocalPlace place) {
+    // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
+    endpoint.remove("NetworkID");
     object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
     if (place.resolver().isPresent()) {
       endpoint.remove("Aliases");

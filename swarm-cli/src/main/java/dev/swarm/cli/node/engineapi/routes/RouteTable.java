@@ -42,7 +42,7 @@ public final class RouteTable {
     var configs = new PayloadRoutes<>(new Configs(client));
     NetworkRoutes networks = new NetworkRoutes(client, node, versions.engine());
     NetworkPruning pruning = new NetworkPruning(client, node, versions.engine(), clock);
-    ContainerRoutes containers = new ContainerRoutes(versions.engine());
+    ContainerRoutes containers = new ContainerRoutes(node, versions.engine());
     PlaceRoutes places = new PlaceRoutes(node, versions.engine());
     EventRoutes events = new EventRoutes(swarmEvents, versions.engine(), clock, serving);
     LogRoutes logs = new LogRoutes(client, serving);
@@ -94,6 +94,7 @@ public final class RouteTable {
         Route.of("DELETE", "/configs/{id}", configs::remove).since(CONFIGS_SINCE),
         Route.of("POST", "/configs/{id}/update", configs::update).since(CONFIGS_SINCE),
         Route.of("GET", "/containers/json", containers::list),
+        Route.of("GET", "/containers/{id}/json", containers::inspect),
         Route.of("POST", "/containers/create", places::create),
         Route.of("POST", "/networks/{id}/connect", places::connect),
         Route.of("POST", "/networks/{id}/disconnect", places::disconnect),

@@ -1,0 +1,55 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.Body;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Gives the engine's events about a swarm network the swarm's id and driver. For one event stream
+ * and one thread.
+ */
+final class NetworkEvents {
+  private final LocalNetworks networks;
+
+  /** By the engine's id. A destroyed network can no longer be looked up, so it is kept here. */
+  private final Map<String, JsonNode> known = new HashMap<>();
+
+  NetworkEvents(LocalNetworks networks) {
+    this.networks = networks;
+  }
+
+  /** Translates one line of the engine's stream; other events are returned unchanged. */
+  String translate(String line) {
+    if (!line.contains("\"Type\":\"network\"")) {
+      return line;
+    }
+    JsonNode event = Body.parse(line);
+    String engineId = event.at("/Actor/ID").asText();
+    if (!known.containsKey(engineId)) {
+      refresh();
+    }
+    JsonNode network =
+        event.path("Action").asText().equals("destroy")
+            ? known.remove(engineId)
+            : known.get(engineId);
+    if (network == null || !(event.path("Actor") instanceof ObjectNode actor)) {
+      return line;
+    }
+    actor.set("ID", network.get("Id"));
+    actor.withObjectProperty("Attributes").set("type", network.get("Driver"));
+    return event.toString();
+  }
+
+  private void refresh() {
+    try {
+      for (JsonNode local : networks.swarmInstances()) {
+        known.put(local.path("Id").asText(), LocalNetworks.asSwarms(local));
+      }
+    } catch (ApiRejection engineStopped) {
+      // The event is still delivered, with the engine's id.
+    }
+  }
+}
