@@ -8,6 +8,7 @@ import dev.swarm.worker.engine.NoEngine;
 import dev.swarm.worker.engine.docker.AttachmentEngine;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import dev.swarm.worker.engine.docker.ImagePulls;
+import dev.swarm.worker.engine.docker.NodeCredentials;
 import dev.swarm.worker.engine.process.ProcessEngine;
 import dev.swarm.worker.engine.process.ProcessSettings;
 import dev.swarm.worker.secret.SecretFiles;
@@ -44,7 +45,8 @@ record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {
               clock,
               preferLocal,
               networks.map(own -> own.plane()::ownAddress),
-              options.metrics().map(one -> one.figures().pulls()).orElse(ImagePulls.UNWATCHED));
+              options.metrics().map(one -> one.figures().pulls()).orElse(ImagePulls.UNWATCHED),
+              options.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())));
       engines.add(
           options
               .taskSocket()
