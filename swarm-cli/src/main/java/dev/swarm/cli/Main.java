@@ -1,5 +1,6 @@
 package dev.swarm.cli;
 
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.client.command.Context;
 import dev.swarm.cli.client.command.Program;
 import dev.swarm.cli.http.Endpoint;
@@ -28,7 +29,6 @@ import java.util.Optional;
  */
 public final class Main {
   private static final int OUTPUT_BUFFER_BYTES = 8 * 1024;
-  private static final ProcessInput INPUT = new ProcessInput(Path.of("/proc/self"));
 
   private Main() {}
 
@@ -41,7 +41,7 @@ public final class Main {
   static int run(String[] decoded) throws Exception {
     String[] arguments;
     try {
-      arguments = INPUT.arguments(decoded);
+      arguments = ProcessInput.SELF.arguments(decoded);
     } catch (IOException e) {
       System.err.println("swarm: " + e.getMessage());
       return ExitCode.FLAGS;
@@ -84,7 +84,7 @@ public final class Main {
               out,
               err,
               System.in,
-              INPUT.environment(System.getenv()),
+              ProcessInput.SELF.environment(System.getenv()),
               InstantSource.system(),
               Sleeper.real(),
               Boolean.getBoolean("swarm.terminal"));

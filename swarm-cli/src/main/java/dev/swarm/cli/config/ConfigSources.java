@@ -1,5 +1,6 @@
 package dev.swarm.cli.config;
 
+import java.io.UncheckedIOException;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,11 @@ public record ConfigSources(
     } catch (IOException e) {
       problems.add(Reason.of(e));
     }
-    layers.add(Settings.ofEnvironment(environment, problems));
+    try {
+      layers.add(Settings.ofEnvironment(environment, problems));
+    } catch (UncheckedIOException e) {
+      problems.add(Reason.of(e));
+    }
     layers.add(flags);
     return Settings.of(layers);
   }

@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 
 /** Puts an exception into words for people, without the names of classes. */
 public final class Reason {
-  /** What wrappers put before the message of what they wrap. */
+  /** The class name that a wrapper puts before a message. Unbounded, it overflows the stack. */
   private static final Pattern CLASS =
-      Pattern.compile("(?:[a-z_]\\w*\\.)+[A-Z][\\w$]*(?:Exception|Error|Throwable)(?:: |$)");
+      Pattern.compile("(?:[a-z_]\\w*\\.){1,32}[A-Z][\\w$]*(?:Exception|Error|Throwable)(?:: |$)");
 
   private static final Pattern KIND = Pattern.compile("(?:Exception|Error)$");
   private static final Pattern HUMP = Pattern.compile("(?<=[a-z])(?=[A-Z])");

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
@@ -46,7 +47,8 @@ public final class DaemonCommand {
   /** Called by the launcher's main class. */
   public static int run(String[] arguments) {
     Optional<EnginePlugin> handedIn = HeldSocket.serve();
-    int code = NodeCommand.run(new DaemonCommand(System.getenv(), handedIn).spec, arguments);
+    Map<String, String> environment = ProcessInput.SELF.environment(System.getenv());
+    int code = NodeCommand.run(new DaemonCommand(environment, handedIn).spec, arguments);
     if (code != 0) {
       handedIn.ifPresent(HeldSocket::standIn);
     }

@@ -1,5 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.config.TextFiles;
+import java.nio.file.InvalidPathException;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPage;
@@ -65,6 +67,16 @@ final class NodeCommand {
                   + " --help' for more information\n");
           return isOperand(wrong) ? 1 : ExitCode.FLAGS;
         });
+    line.setExecutionExceptionHandler(
+        (error, _, _) -> {
+          if (error instanceof InvalidPathException path) {
+            System.err.println("swarm: " + TextFiles.explain(path));
+            return ExitCode.FLAGS;
+          }
+          throw error;
+        });
+    // An argument that starts with "@" is a value, as in the client, and not a file of arguments.
+    line.setExpandAtFiles(false);
     return line.execute(arguments);
   }
 

@@ -188,6 +188,7 @@ class SavedInputTest {
             SERVICE + "    deploy: {resources: {limits: {cpus: 1e99999999}}}", "a number of CPUs"),
         Arguments.of(
             SERVICE + "    deploy: {update_config: {max_failure_ratio: 1e999999999}}", "a share"),
+        Arguments.of(SERVICE + "    env_file: " + "a.".repeat(10_000), "a.a.a."),
         Arguments.of("---\n", "the file is empty"));
   }
 

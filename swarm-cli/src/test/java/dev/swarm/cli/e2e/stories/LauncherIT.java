@@ -58,18 +58,21 @@ final class LauncherIT {
   /** Without the launcher, the JVM is in the same state as on a host that lacks C.UTF-8. */
   @Test
   void argumentsAndVariablesSurviveInAnAsciiJvm() throws IOException {
-    String java =
-        "\"${SWARM%/*}/../runtime/bin/java\" -cp \"${SWARM%/*}/../lib/client/*\""
-            + " dev.swarm.cli.Main";
-
     Output output =
         shell(
             COMPOSE_FILE.formatted("${T}", "c.yml")
-                + ("T=pässwörd " + java + " stack config -c c.yml\n")
-                + (java + " stack config -c é.yml\n"));
+                + """
+                home=${SWARM%/*}/..
+                main() { "$home/runtime/bin/java" -cp "$home/lib/daemon/*" dev.swarm.cli.Main "$@"; }
+                export T=pässwörd
+                main stack config -c c.yml
+                main stack config -c é.yml || main daemon --config-file é.yml --show-config
+                """);
 
     assertTrue(output.out().contains("<pässwörd>"), output::toString);
     assertTrue(output.err().startsWith("cannot use the path é.yml: "), output::toString);
+    assertEquals(2, output.err().lines().count(), output::toString);
+    assertEquals(125, output.code(), output::toString);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.swarm.cli.client.command.stack;
 
+import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
+import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -375,6 +378,47 @@ class StackConversionTest {
             ComposeError.class, () -> new StackServices(project(yaml), new Stack("app")).check());
     String text = String.valueOf(error.getMessage());
     assertTrue(text.contains(message), text);
+  }
+
+  /** Replaces each word of each valid example with values of the wrong type or size. */
+  @Test
+  void anUnexpectedValueIsAcceptedOrReportedWithItsPosition() {
+    List<String> values =
+        List.of(
+            "1e999999999",
+            "1e-320",
+            "99999999999999999999",
+            "4294967296",
+            "-1",
+            ".nan",
+            "~",
+            "''",
+            "true",
+            "[]",
+            "[[a]]",
+            "{a: {b: c}}",
+            "🐳",
+            "!!int x",
+            "!!float x",
+            "!!bool x",
+            "a".repeat(5000));
+    Map<String, String> failures = new TreeMap<>();
+    for (Arguments example : converted().toList()) {
+      String keys = (String) example.get()[0];
+      for (MatchResult word : Pattern.compile("[\\w.]+").matcher(keys).results().toList()) {
+        for (String value : values) {
+          String changed = keys.substring(0, word.start()) + value + keys.substring(word.end());
+          try {
+            var _ = web(changed);
+          } catch (ComposeError e) {
+            assertTrue(String.valueOf(e.getMessage()).startsWith("stdin:"), e::getMessage);
+          } catch (IOException | RuntimeException | StackOverflowError e) {
+            failures.putIfAbsent(e.getClass() + " at " + e.getStackTrace()[0], changed);
+          }
+        }
+      }
+    }
+    assertEquals(Map.of(), failures);
   }
 
   @Test

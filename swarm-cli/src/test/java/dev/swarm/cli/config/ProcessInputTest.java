@@ -1,4 +1,4 @@
-package dev.swarm.cli;
+package dev.swarm.cli.config;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;

@@ -1,4 +1,4 @@
-package dev.swarm.cli;
+package dev.swarm.cli.config;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * that character appears, the original bytes are read from procfs: either the host has no UTF-8
  * locale, or the input is malformed and must not be stored.
  */
-final class ProcessInput {
+public final class ProcessInput {
+  public static final ProcessInput SELF = new ProcessInput(Path.of("/proc/self"));
+
   /**
    * The launcher saves each variable that it changes under this prefix: as {@code =value}, or as
    * the empty string if the variable was unset.
@@ -49,7 +51,7 @@ final class ProcessInput {
    * @param decoded the arguments of {@code main}
    * @throws IOException if an argument is not valid UTF-8
    */
-  String[] arguments(String[] decoded) throws IOException {
+  public String[] arguments(String[] decoded) throws IOException {
     String[] arguments = decoded.clone();
     for (int i = 0; i < arguments.length; i++) {
       if (arguments[i].indexOf(REPLACEMENT) >= 0) {
@@ -72,7 +74,7 @@ final class ProcessInput {
    *
    * @param decoded the environment of the JVM
    */
-  Map<String, String> environment(Map<String, String> decoded) {
+  public Map<String, String> environment(Map<String, String> decoded) {
     Map<String, String> variables = new HashMap<>(decoded);
     Set<String> malformed = new HashSet<>();
     for (Map.Entry<String, String> variable : decoded.entrySet()) {
