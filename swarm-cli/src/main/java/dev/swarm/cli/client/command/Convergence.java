@@ -34,6 +34,7 @@ final class Convergence {
   private final Context context;
   private final Watched service;
   private final Screen screen;
+  private final TaskWarnings warnings;
   private final Map<String, JsonNode> failures = new LinkedHashMap<>();
   private JsonNode spec = Json.object();
   private long monitorNanos = MONITOR_NANOS;
@@ -71,6 +72,7 @@ final class Convergence {
     this.context = context;
     this.service = service;
     this.screen = screen;
+    this.warnings = new TaskWarnings(context, new Names(context, true));
   }
 
   /**
@@ -230,7 +232,9 @@ final class Convergence {
 
   /** Looks at the tasks; the exit code, when the service is over or a job is done. */
   private OptionalInt look(JsonNode now, ActiveNodes nodes) throws IOException {
-    ProgressView view = ProgressView.of(now, tasks(now), nodes.ids(), rollingBack);
+    List<JsonNode> tasks = tasks(now);
+    warnings.print(tasks);
+    ProgressView view = ProgressView.of(now, tasks, nodes.ids(), rollingBack);
     screen.show(view.lines());
     ending = view.ending();
     if (ending.isPresent() && ending.get().all() && !isUpdating(now)) {

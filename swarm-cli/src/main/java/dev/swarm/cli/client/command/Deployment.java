@@ -189,7 +189,7 @@ final class Deployment {
   }
 
   private Optional<String> pin(ObjectNode spec, boolean asks) throws IOException {
-    return asks ? ImageDigest.pin(context, spec) : Optional.empty();
+    return asks ? ImageDigest.pin(context, spec, withAuth) : Optional.empty();
   }
 
   private JsonNode post(Target target, ObjectNode body, Map<String, String> headers, String what)
