@@ -1,8 +1,8 @@
 package dev.swarm.cli;
 
-import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.client.command.Context;
 import dev.swarm.cli.client.command.Program;
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
@@ -16,7 +16,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.config;
 
-import java.io.UncheckedIOException;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

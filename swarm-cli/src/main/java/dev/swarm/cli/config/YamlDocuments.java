@@ -95,10 +95,20 @@ public final class YamlDocuments {
     return documents;
   }
 
+  /** Adds a hint about invisible characters, which the parser may notice only a line later. */
   private static String problem(MarkedYamlEngineException error, String text) {
-    int line = error.getProblemMark().map(Mark::getLine).orElse(0);
-    boolean tab = text.lines().skip(line).limit(1).anyMatch(each -> each.matches("(?s) *\t.*"));
-    return error.getProblem() + (tab ? "; indent this line with spaces instead of tabs" : "");
+    int last = error.getProblemMark().map(Mark::getLine).orElse(0) + 1;
+    List<String> lines = text.lines().limit(last).toList();
+    for (int number = Math.max(1, last - 1); number <= lines.size(); number++) {
+      String line = lines.get(number - 1);
+      if (line.matches("(?s) *\t\\s*[^\\s#].*")) {
+        return error.getProblem() + "; indent line " + number + " with spaces instead of tabs";
+      }
+      if (line.contains(":\u00A0") || line.matches("(?s) *-?\u00A0.*")) {
+        return error.getProblem() + "; replace the no-break space on line " + number;
+      }
+    }
+    return error.getProblem();
   }
 
   /** The library has the same check, but reports neither the position nor the character. */

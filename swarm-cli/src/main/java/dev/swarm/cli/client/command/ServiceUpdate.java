@@ -50,7 +50,8 @@ final class ServiceUpdate {
               UpdateSpec.apply(flags, spec, environment, new ApiReferences(context.api()));
               warnings.clear();
               if (flags.has("image") && !flags.on("no-resolve-image")) {
-                ImageDigest.pin(context, spec, flags.on("with-registry-auth")).ifPresent(warnings::add);
+                ImageDigest.pin(context, spec, flags.on("with-registry-auth"))
+                    .ifPresent(warnings::add);
               }
             },
             changed -> send(context, flags, environment, changed));

@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.daemon;
 
-import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonOption.CommandLineOnly;
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.config.Setting;
 import dev.swarm.cli.config.Settings;
 import dev.swarm.cli.node.log.ProgramLog;

@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.config.TextFiles;
-import java.nio.file.InvalidPathException;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPage;
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.swarm.cli.client.command.stack;
 
-import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
-import java.util.TreeMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +16,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -404,7 +404,7 @@ class StackConversionTest {
             "a".repeat(5000));
     Map<String, String> failures = new TreeMap<>();
     for (Arguments example : converted().toList()) {
-      String keys = (String) example.get()[0];
+      String keys = String.valueOf(example.get()[0]);
       for (MatchResult word : Pattern.compile("[\\w.]+").matcher(keys).results().toList()) {
         for (String value : values) {
           String changed = keys.substring(0, word.start()) + value + keys.substring(word.end());
