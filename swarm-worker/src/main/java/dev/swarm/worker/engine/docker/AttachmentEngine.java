@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -35,6 +36,7 @@ public final class AttachmentEngine implements Engine {
   /** So long a place waits for its container to be made. */
   static final Duration CLAIMED_WITHIN = Duration.ofSeconds(60);
 
+  private static final long DESCRIBE_SECONDS_MAX = 5;
   private static final String FILTERS =
       "{\"type\":[\"container\",\"network\"],\"event\":[\"destroy\",\"connect\",\"disconnect\"]}";
 
@@ -44,6 +46,7 @@ public final class AttachmentEngine implements Engine {
   private final ExecutorService executor;
   private final EventStream events;
   private final ConcurrentHashMap<String, Held> held = new ConcurrentHashMap<>();
+  private volatile List<String> legacyBridges = List.of();
 
   /** A place on its way to being given back. */
   private static final class Held {
@@ -81,13 +84,24 @@ public final class AttachmentEngine implements Engine {
     return spec.hasAttachment();
   }
 
+  /** Reports legacy bridge networks. If the engine does not answer, repeats the last report. */
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return CompletableFuture.completedFuture(
-        new EngineOffer(
+    return async(networks::migrateLegacyBridges)
+        .thenAccept(names -> legacyBridges = names)
+        .orTimeout(DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
+        .handle((_, _) -> offer());
+  }
+
+  private EngineOffer offer() {
+    return new EngineOffer(
             Platform.getDefaultInstance(),
             Resources.getDefaultInstance(),
-            EngineDescription.getDefaultInstance()));
+            EngineDescription.getDefaultInstance())
+        .withConditions(
+            legacyBridges.stream()
+                .map(name -> new NodeCondition(NodeCondition.Kind.LEGACY_NETWORK, name))
+                .toList());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.model.Node;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.network.plugin.EngineNetwork;
@@ -47,6 +48,8 @@ final class NodeNetworks {
   private final ConcurrentHashMap<String, Set<String>> promised = new ConcurrentHashMap<>();
   // An earlier life of this daemon may have left some.
   private volatile boolean any = true;
+  // This version never creates a legacy bridge, so the check ends once there is none.
+  private volatile boolean mayHaveLegacyBridges = true;
 
   NodeNetworks(EngineApi api, Supplier<String> nodeId, OwnAddresses addresses) {
     this.api = api;
@@ -60,6 +63,9 @@ final class NodeNetworks {
    * @param join is given the places by the names that the engine knows the networks by
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
+    if (!Places.of(task).isEmpty()) {
+      var _ = migrateLegacyBridges();
+    }
     Lock lock = use.readLock();
     lock.lock();
     try {
@@ -242,6 +248,40 @@ final class NodeNetworks {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Removes the unused bridge networks that release 414014ca created for overlays. The next task on
+   * such an overlay then creates a network that reaches other nodes.
+   *
+   * @return the names of the legacy bridges that containers still use
+   */
+  List<String> migrateLegacyBridges() {
+    if (!mayHaveLegacyBridges) {
+      return List.of();
+    }
+    List<JsonNode> bridges = legacyBridges();
+    if (!bridges.stream().allMatch(this::isUsed)) {
+      sweep();
+      bridges = legacyBridges();
+    }
+    if (bridges.isEmpty()) {
+      mayHaveLegacyBridges = false;
+    }
+    return bridges.stream().map(NodeNetworks::name).toList();
+  }
+
+  private List<JsonNode> legacyBridges() {
+    return find("label", NODE + nodeId.get())
+        .valueStream()
+        .filter(NodeNetworks::isLegacyBridge)
+        .toList();
+  }
+
+  private static boolean isLegacyBridge(JsonNode network) {
+    String swarmDriver =
+        network.path("Labels").path(dev.swarm.core.model.Network.DRIVER_LABEL).asText();
+    return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
   }
 
   /** Tasks that have ended don't start again, other containers may. */
