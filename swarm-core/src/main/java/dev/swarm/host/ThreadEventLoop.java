@@ -1,5 +1,6 @@
 package dev.swarm.host;
 
+import java.util.Optional;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import java.time.Duration;
@@ -17,6 +18,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
   private final Consumer<Throwable> faults;
   private volatile boolean closed;
+  private volatile Optional<Thread> thread = Optional.empty();
 
   /**
    * @param name of the thread
@@ -24,10 +26,15 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
    */
   public ThreadEventLoop(String name, Consumer<Throwable> faults) {
     this.faults = faults;
-    this.executor =
-        new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(name).daemon().factory());
+    this.executor = new ScheduledThreadPoolExecutor(1, worker -> newThread(name, worker));
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  private Thread newThread(String name, Runnable worker) {
+    Thread created = Thread.ofPlatform().name(name).daemon().unstarted(worker);
+    thread = Optional.of(created);
+    return created;
   }
 
   @Override
@@ -70,5 +77,33 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   public void close() {
     closed = true;
     executor.shutdown();
+  }
+
+  /**
+   * Waits until the loop is closed and its last task has ended. An interrupt does not end the wait
+   * and stays pending.
+   *
+   * @return false after the timeout, and immediately when called on the loop itself
+   */
+  public boolean awaitTermination(Duration timeout) {
+    if (thread.equals(Optional.of(Thread.currentThread()))) {
+      return false;
+    }
+    long startNanos = System.nanoTime();
+    boolean interrupted = false;
+    try {
+      while (true) {
+        try {
+          long leftNanos = timeout.toNanos() - (System.nanoTime() - startNanos);
+          return executor.awaitTermination(leftNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 }

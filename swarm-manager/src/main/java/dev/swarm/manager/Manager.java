@@ -126,6 +126,7 @@ public final class Manager implements AutoCloseable {
   private static final int READ_SECONDS_MAX = 10;
   private static final int ASK_SECONDS_MAX = 5;
   private static final int SILENCES_SECONDS_MAX = 1;
+  private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
   private static final String RAFT = "dev.swarm.v1.Raft";
   private static final String MANAGERS = "dev.swarm.v1.Managers";
   private static final String MANAGER_CHECKUP = "dev.swarm.v1.ManagerCheckup";
@@ -154,6 +155,7 @@ public final class Manager implements AutoCloseable {
   private final LeaderGate gate;
   private final Leading leading;
   private final RoleKeeper roles;
+  private final UnlockKeySync keySync;
   private final WatchService watch;
   private final Authority authority;
   private final OpenCalls calls;
@@ -164,6 +166,7 @@ public final class Manager implements AutoCloseable {
   private final OwnCheckup ownCheckup;
   private final Checkup checkup;
   private final Set<LocalAgentLink> links = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<Void>> keyWaiters = ConcurrentHashMap.newKeySet();
   private final Object closing = new Object();
   private volatile @Nullable Servers servers;
   private final ManagedChannel localChannel;
@@ -206,8 +209,9 @@ public final class Manager implements AutoCloseable {
         new LevelKeeper(
             log.log(), control, memberEvents, self, FeatureLevel.known(), this::featureLevelOf));
     log.levelFile().ifPresent(file -> control.listen(new LevelFile(file, memberEvents)));
-    control.listen(
-        new UnlockKeySync(memberEvents, options.unlock(), key -> log.seal(key, options.sealing())));
+    keySync =
+        new UnlockKeySync(memberEvents, options.unlock(), key -> log.seal(key, options.sealing()));
+    control.listen(keySync);
     control.listen(new RootKeeper(control, memberEvents, secrets));
     awaited = new ConditionWaiters(control::snapshot, blocking);
     control.listen(awaited);
@@ -551,6 +555,24 @@ public final class Manager implements AutoCloseable {
     }
   }
 
+  /**
+   * Completes when the keys on this manager's disk are encrypted, or not, as that version of the
+   * cluster object or a later one requires. Fails if they cannot be written.
+   *
+   * @param clusterVersion from the reply to an update that was sent after this manager started
+   */
+  public CompletionStage<Void> keysStored(long clusterVersion) {
+    CompletionStage<Void> stored =
+        when(now -> now.cluster().filter(one -> one.meta().version() >= clusterVersion).isPresent())
+            .thenCompose(now -> keySync.flush(now.cluster().orElseThrow()));
+    CompletableFuture<Void> result = stored.toCompletableFuture().copy();
+    keyWaiters.add(result);
+    if (closed) {
+      result.completeExceptionally(closedException());
+    }
+    return result.whenComplete((_, _) -> keyWaiters.remove(result));
+  }
+
   private long readIndex() {
     return RecoveryGrpc.newBlockingStub(localChannel)
         .withDeadlineAfter(READ_SECONDS_MAX, TimeUnit.SECONDS)
@@ -651,6 +673,9 @@ public final class Manager implements AutoCloseable {
     controlEvents.close();
     dispatchEvents.close();
     logEvents.close();
+    // This loop writes the key files, which the caller may delete or reuse next.
+    var _ = memberEvents.awaitTermination(LAST_WRITE_WITHIN);
+    keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());
     awaited.close();
     checkup.close(closedException());

@@ -133,7 +133,12 @@ final class ManagerLog implements AutoCloseable {
       SecureRandom random)
       throws IOException {
     if (file.exists()) {
-      return file.load(options.unlock());
+      DataKeys loaded = file.load(options.unlock());
+      if (options.unlock().isPresent() && !file.isEncrypted()) {
+        // The node's key was encrypted first, by a renewal while this manager was behind.
+        file.store(loaded, options.unlock());
+      }
+      return loaded;
     }
     boolean begins = options.founding().isPresent() || options.restored().isPresent();
     if (!exists && !begins && options.managers().get().isEmpty()) {

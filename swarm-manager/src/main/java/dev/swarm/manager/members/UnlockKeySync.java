@@ -1,5 +1,9 @@
 package dev.swarm.manager.members;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
@@ -33,6 +37,8 @@ public final class UnlockKeySync implements CommitListener {
   private final Seal seal;
   private Optional<UnlockKey> inForce; // on the event loop
   private Optional<UnlockKey> wanted; // on the event loop
+  private long wantedVersion; // on the event loop
+  private Cancellable retry = () -> {}; // on the event loop
   private boolean current; // on the event loop
   private boolean halfDone; // on the event loop; a change of seals has failed somewhere on its way
 
@@ -58,15 +64,42 @@ public final class UnlockKeySync implements CommitListener {
     snapshot
         .cluster()
         .ifPresent(
-            cluster -> {
-              Optional<UnlockKey> key =
-                  UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
-              events.execute(
-                  () -> {
-                    wanted = key;
-                    resealIfNeeded();
-                  });
-            });
+            cluster ->
+                events.execute(
+                    () -> {
+                      want(cluster);
+                      resealIfNeeded();
+                    }));
+  }
+
+  private void want(Cluster cluster) {
+    if (cluster.meta().version() >= wantedVersion) {
+      wantedVersion = cluster.meta().version();
+      wanted = UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
+    }
+  }
+
+  /**
+   * Applies the lock settings of {@code cluster}, or later ones, without waiting for the manager to
+   * catch up. The stage fails if the write fails; the write is still retried.
+   *
+   * @param cluster must have been committed after this manager started
+   */
+  public CompletionStage<Void> flush(Cluster cluster) {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    events.execute(
+        () -> {
+          want(cluster);
+          current = true;
+          try {
+            reseal();
+            written.complete(null);
+          } catch (IOException | RuntimeException e) {
+            retryLater(e);
+            written.completeExceptionally(e);
+          }
+        });
+    return written;
   }
 
   @Override
@@ -82,23 +115,32 @@ public final class UnlockKeySync implements CommitListener {
     if (!current) {
       return;
     }
+    try {
+      reseal();
+    } catch (IOException | RuntimeException e) {
+      retryLater(e);
+    }
+  }
+
+  private void reseal() throws IOException {
     if (wanted.equals(inForce) && !halfDone) {
       return;
     }
     Optional<UnlockKey> next = wanted;
-    try {
-      halfDone = true;
-      seal.with(next);
-      inForce = next;
-      halfDone = false;
-      LOG.info(
-          "this manager's keys on disk are now {}",
-          next.isPresent() ? "sealed with the unlock key" : "not sealed any more");
-    } catch (IOException | RuntimeException e) {
-      LOG.error(
-          "this manager's keys on disk could not be sealed with the new unlock key, trying again",
-          e);
-      events.schedule(RETRY, this::resealIfNeeded);
-    }
+    halfDone = true;
+    seal.with(next);
+    inForce = next;
+    halfDone = false;
+    LOG.info(
+        "this manager's keys on disk are now {}",
+        next.isPresent() ? "sealed with the unlock key" : "not sealed any more");
+  }
+
+  private void retryLater(Exception failure) {
+    LOG.error(
+        "this manager's keys on disk could not be sealed with the new unlock key, trying again",
+        failure);
+    retry.cancel();
+    retry = events.schedule(RETRY, this::resealIfNeeded);
   }
 }

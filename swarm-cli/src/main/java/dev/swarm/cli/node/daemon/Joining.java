@@ -1,5 +1,11 @@
 package dev.swarm.cli.node.daemon;
 
+import java.time.Duration;
+import java.io.IOException;
+import docker.swarmkit.v1.NodeRole;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.core.port.Reason;
+import dev.swarm.cli.node.identity.UnlockKeyClient;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.routes.JoinRequest;
 import dev.swarm.cli.node.identity.DispatcherChannels;
@@ -17,6 +23,9 @@ import java.util.concurrent.Executor;
 
 /** Exchanges a join token for a certificate. */
 final class Joining {
+  private static final int UNLOCK_KEY_ATTEMPTS = 10;
+  private static final Duration UNLOCK_KEY_RETRY_DELAY = Duration.ofSeconds(1);
+
   private Joining() {}
 
   /** What a manager gave, and which. */
@@ -65,6 +74,34 @@ final class Joining {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ApiRejection.unavailable("interrupted while a manager was asked");
+    }
+  }
+
+  /**
+   * Fetches the key that must encrypt the granted identity on disk. Blocks.
+   *
+   * @return empty for a worker, or if autolock is off
+   * @throws ApiRejection if the manager does not answer after several attempts
+   */
+  static Optional<UnlockKey> unlockKey(Granted granted, Clock clock, Executor callbacks) {
+    if (granted.identity().role() != NodeRole.MANAGER) {
+      return Optional.empty();
+    }
+    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
+      UnlockKeyClient client = new UnlockKeyClient(channels, clock);
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return client.fetch(List.of(granted.manager()), granted.identity());
+        } catch (IOException e) {
+          if (attempt == UNLOCK_KEY_ATTEMPTS) {
+            throw ApiRejection.unavailable(Reason.of(e));
+          }
+        }
+        Membership.sleep(UNLOCK_KEY_RETRY_DELAY);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ApiRejection.unavailable("interrupted while fetching the unlock key");
     }
   }
 

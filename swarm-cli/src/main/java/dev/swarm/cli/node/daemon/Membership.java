@@ -1,5 +1,8 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.control.cluster.UnlockKeys;
+import dev.swarm.cli.node.identity.UnlockKeyClient;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.node.engineapi.routes.LocalMembership;
 import dev.swarm.cli.node.engineapi.routes.LocalNode;
@@ -69,9 +72,11 @@ final class Membership implements AutoCloseable {
   private static final Duration STOPPED_WITHIN = Duration.ofSeconds(60);
   private static final Duration BREAK_TAKEN_WITHIN = Duration.ofSeconds(3);
   private static final Duration UP_TO_DATE_WITHIN = Duration.ofSeconds(15);
+  private static final Duration LOOP_ENDED_WITHIN = Duration.ofSeconds(10);
   private static final Duration HEALTH_WITHIN = Duration.ofSeconds(15);
 
   private final NodeDirectory directory;
+  private final MembershipFiles files;
   private final IdentityHolder identity;
   private final SystemClock clock = new SystemClock();
   private final SecureRandom random = new SecureRandom();
@@ -101,6 +106,7 @@ final class Membership implements AutoCloseable {
       boolean joining)
       throws IOException {
     this.directory = directory;
+    files = new MembershipFiles(directory, initial, unlock);
     this.state = state;
     this.joining = joining;
     this.networks = networks;
@@ -122,7 +128,7 @@ final class Membership implements AutoCloseable {
             directory,
             identity,
             () -> this.state,
-            unlock,
+            files,
             options.metrics().map(one -> one.figures().manager()).orElse(Measures.NONE),
             loop,
             blocking,
@@ -148,7 +154,7 @@ final class Membership implements AutoCloseable {
         new RenewalSchedule(
             identity,
             this::renew,
-            manager::store,
+            next -> files.storeRenewed(next, this::fetchUnlockKey),
             this::renewed,
             loop,
             blocking,
@@ -164,13 +170,30 @@ final class Membership implements AutoCloseable {
 
   /** How a membership begins. */
   sealed interface Beginning {
-    record Found(ClusterBootstrap founding) implements Beginning {}
+    /** The key that encrypts a manager's keys on disk; empty if autolock is off. */
+    Optional<UnlockKey> unlock();
+
+    private static Optional<UnlockKey> unlockKeyOf(Cluster cluster) {
+      return UnlockKeys.of(cluster.object()).map(key -> new UnlockKey(key.toByteArray()));
+    }
+
+    record Found(ClusterBootstrap founding) implements Beginning {
+      @Override
+      public Optional<UnlockKey> unlock() {
+        return unlockKeyOf(founding.cluster());
+      }
+    }
 
     /** As the only manager of a cluster that goes on from what was kept of it. */
-    record Restore(Snapshot state) implements Beginning {}
+    record Restore(Snapshot state) implements Beginning {
+      @Override
+      public Optional<UnlockKey> unlock() {
+        return state.cluster().flatMap(Beginning::unlockKeyOf);
+      }
+    }
 
     /** With a certificate that a manager has just given. */
-    record Join() implements Beginning {}
+    record Join(Optional<UnlockKey> unlock) implements Beginning {}
 
     /** Where this node's program stopped. */
     record Resume(Optional<UnlockKey> unlock) implements Beginning {}
@@ -187,12 +210,6 @@ final class Membership implements AutoCloseable {
       Optional<OwnNetworks> networks,
       Beginning beginning)
       throws IOException {
-    Optional<UnlockKey> unlock =
-        switch (beginning) {
-          case Beginning.Resume resume -> resume.unlock();
-          case Beginning.ForceNewCluster force -> force.unlock();
-          case Beginning.Found _, Beginning.Restore _, Beginning.Join _ -> Optional.empty();
-        };
     Membership membership =
         new Membership(
             options,
@@ -200,7 +217,7 @@ final class Membership implements AutoCloseable {
             identity,
             state,
             networks,
-            unlock,
+            beginning.unlock(),
             beginning instanceof Beginning.Join);
     try {
       membership.startManager(beginning);
@@ -336,6 +353,12 @@ final class Membership implements AutoCloseable {
         : last;
   }
 
+  private Optional<UnlockKey> fetchUnlockKey(NodeIdentity renewed) throws IOException {
+    List<HostPort> managers =
+        state.managers().stream().map(peer -> HostPort.manager(peer.addr())).toList();
+    return new UnlockKeyClient(channels, clock).fetch(managers, renewed);
+  }
+
   static void sleep(Duration duration) throws InterruptedException {
     Thread.sleep(duration);
   }
@@ -381,7 +404,7 @@ final class Membership implements AutoCloseable {
       }
       try {
         NodeIdentity next = identity.current().withRoot(RootCertificate.parse(bytes));
-        manager.store(next);
+        files.store(next);
         identity.replace(next);
         worker.reconnect("the cluster has a new root certificate");
       } catch (CredentialException | IOException e) {
@@ -417,7 +440,7 @@ final class Membership implements AutoCloseable {
 
   private synchronized void keep(NodeDirectory.State current) {
     try {
-      directory.store(current);
+      files.store(current);
     } catch (IOException e) {
       problem = "the list of managers cannot be stored: " + e.getMessage();
       LOG.error(problem);
@@ -566,7 +589,18 @@ final class Membership implements AutoCloseable {
 
   /** What this manager's disk is sealed with now. */
   Optional<UnlockKey> sealedWith() {
-    return manager.sealedWith();
+    return files.unlockKey();
+  }
+
+  /** Waits until this manager's disk has the lock settings of that cluster version or later. */
+  void awaitKeysStored(long clusterVersion) throws IOException {
+    Optional<Manager> own = manager.get();
+    if (own.isPresent()) {
+      await(
+          own.get().keysStored(clusterVersion),
+          UP_TO_DATE_WITHIN,
+          "this manager did not rewrite its keys on disk");
+    }
   }
 
   /** The cluster's settings as this node's manager knows them, if it runs. */
@@ -665,9 +699,15 @@ final class Membership implements AutoCloseable {
     renewal.close();
     worker.close();
     manager.close();
+    files.close();
     engines.all().close();
     channels.close();
-    loop.close();
+    // The calls above queued their last steps on the loop.
+    loop.execute(loop::close);
+    if (!loop.awaitTermination(LOOP_ENDED_WITHIN)) {
+      LOG.warn("the agent did not stop within {} s", LOOP_ENDED_WITHIN.toSeconds());
+      loop.close();
+    }
     blocking.shutdownNow();
   }
 }

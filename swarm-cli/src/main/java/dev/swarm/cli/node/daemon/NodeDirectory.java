@@ -1,5 +1,9 @@
 package dev.swarm.cli.node.daemon;
 
+import docker.swarmkit.v1.NodeRole;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.core.pki.UnlockKeyText;
+import dev.swarm.core.pki.NodeIdentity;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -57,6 +61,15 @@ final class NodeDirectory {
 
   IdentityFiles identity() {
     return identity;
+  }
+
+  /** Stores an identity. Only a manager's private key is encrypted: workers are never locked. */
+  void storeIdentity(NodeIdentity node, Optional<UnlockKey> unlock) throws IOException {
+    identity.lock(
+        unlock
+            .filter(_ -> node.role() == NodeRole.MANAGER)
+            .map(key -> UnlockKeyText.of(key.bytes())));
+    identity.store(node);
   }
 
   /** The log and its keys; present on a manager. */

@@ -3,13 +3,10 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.engineapi.routes.LocalNode;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.metrics.Measures;
-import dev.swarm.manager.raft.storage.UnlockKey;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,13 +27,13 @@ final class OwnManager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnManager.class);
 
   private final NodeDirectory directory;
+  private final MembershipFiles files;
   private final IdentityHolder identity;
   private final Supplier<NodeDirectory.State> state;
   private final EventLoop loop;
   private final Measures measures;
   private final Surroundings surroundings;
   private final Supervised<Manager> supervised;
-  private volatile Optional<UnlockKey> unlock;
 
   /** Those who live with the manager. Neither method may block. */
   interface Surroundings {
@@ -48,7 +45,6 @@ final class OwnManager implements AutoCloseable {
   }
 
   /**
-   * @param unlock opens what is sealed on disk
    * @param measures is told what the manager does
    * @param blocking where a manager is started and stopped after a change of role
    */
@@ -56,7 +52,7 @@ final class OwnManager implements AutoCloseable {
       NodeDirectory directory,
       IdentityHolder identity,
       Supplier<NodeDirectory.State> state,
-      Optional<UnlockKey> unlock,
+      MembershipFiles files,
       Measures measures,
       EventLoop loop,
       Executor blocking,
@@ -64,7 +60,7 @@ final class OwnManager implements AutoCloseable {
     this.directory = directory;
     this.identity = identity;
     this.state = state;
-    this.unlock = unlock;
+    this.files = files;
     this.measures = measures;
     this.loop = loop;
     this.surroundings = surroundings;
@@ -82,13 +78,6 @@ final class OwnManager implements AutoCloseable {
   /** Why it is not as it should be, for people; empty if it is. */
   String problem() {
     return supervised.problem();
-  }
-
-  /** What opens the secrets that are on disk now. */
-  Optional<UnlockKey> sealedWith() {
-    synchronized (directory) {
-      return unlock;
-    }
   }
 
   /** Whether the others took it out of their log, and no new certificate has come since. */
@@ -113,7 +102,7 @@ final class OwnManager implements AutoCloseable {
                 NodeAddresses.listen(state.get().listen()),
                 HostPort.exact(state.get().advertise()))
             .withManagers(() -> state.get().managers().stream().map(LocalNode.Peer::addr).toList())
-            .withLock(unlock, this::seal);
+            .withLock(files.unlockKey(), files::encryptWith);
     return TestSwitches.certificateValidity().map(options::withCertificateValidity).orElse(options);
   }
 
@@ -121,24 +110,6 @@ final class OwnManager implements AutoCloseable {
     Manager started = Manager.start(options, measures);
     TestSwitches.rotateCertificates(started.requests(), loop);
     return started;
-  }
-
-  private void seal(Optional<UnlockKey> key) throws IOException {
-    synchronized (directory) {
-      directory.identity().lock(key.map(own -> UnlockKeyText.of(own.bytes())));
-      directory.identity().store(identity.current());
-      unlock = key;
-    }
-  }
-
-  /** A new certificate, made durable: sealed for a manager that is locked, open for a worker. */
-  void store(NodeIdentity renewed) throws IOException {
-    synchronized (directory) {
-      if (renewed.role() != NodeRole.MANAGER) {
-        directory.identity().lock(Optional.empty());
-      }
-      directory.identity().store(renewed);
-    }
   }
 
   /** Brings the manager into line with the node's role; returns at once. */
@@ -181,8 +152,7 @@ final class OwnManager implements AutoCloseable {
 
     @Override
     public void clear() throws IOException {
-      directory.deleteManager();
-      unlock = Optional.empty();
+      files.deleteManager();
       LOG.info("this node is a worker now");
     }
 

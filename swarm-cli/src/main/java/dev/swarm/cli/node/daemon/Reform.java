@@ -67,7 +67,8 @@ final class Reform {
         return;
       }
       try {
-        var _ = control.updateCluster(update);
+        long version = control.updateCluster(update).getCluster().getMeta().getVersion().getIndex();
+        manager.keysStored(version).toCompletableFuture().join();
         return;
       } catch (StatusRuntimeException e) {
         // The cluster's own housekeeping may have been quicker.

@@ -488,13 +488,16 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
         };
     Joining.Granted granted =
         Joining.back(before.identity(), addresses, token, clock, random, blocking);
+    Optional<UnlockKey> clusterKey = Joining.unlockKey(granted, clock, blocking);
     membership().ifPresent(Membership::close);
-    try {
-      directory.identity().store(granted.identity());
+    Optional<UnlockKey> unlock = membership().map(Membership::sealedWith).orElse(before.unlock());
+    try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
+      files.storeRenewed(granted.identity(), _ -> clusterKey);
+      unlock = files.unlockKey();
     } catch (IOException e) {
       throw new ApiRejection(500, "the new certificate cannot be stored: " + e.getMessage());
     }
-    resume(granted.identity(), before.place().knowing(granted.manager()), before.unlock());
+    resume(granted.identity(), before.place().knowing(granted.manager()), unlock);
     Membership back = membership().orElseThrow(() -> new ApiRejection(500, status().error()));
     back.awaitSeen(SEEN_WITHIN);
   }
@@ -545,6 +548,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
         asked.isEmpty()
             ? LocalAddress.towards(granted.manager(), port)
             : NodeAddresses.advertise(asked, NodeAddresses.listen(listen));
+    Optional<UnlockKey> unlock = Joining.unlockKey(granted, clock, blocking);
     changing.lockInterruptibly();
     try {
       var _ =
@@ -555,7 +559,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
                   advertise,
                   NodeAddresses.dataPath(request.dataPathAddr(), advertise),
                   List.of(new LocalNode.Peer("", granted.manager().toString()))),
-              new Beginning.Join());
+              new Beginning.Join(unlock));
       directory.forgetJoin();
     } catch (IOException e) {
       LOG.warn(
@@ -570,7 +574,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       directory.create();
       directory.store(state);
-      directory.identity().store(identity);
+      directory.storeIdentity(identity, beginning.unlock());
       Membership entered =
           Membership.start(options, directory, identity, state, networks, beginning);
       standing = new LocalNodeState.Member(entered);
@@ -682,6 +686,21 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
             .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
             .getUnlockKey();
     return key.isEmpty() ? "" : UnlockKeyText.of(key.toByteArray());
+  }
+
+  @Override
+  public void awaitKeysStored(long clusterVersion) {
+    Optional<Membership> member = membership();
+    try {
+      if (member.isPresent()) {
+        member.get().awaitKeysStored(clusterVersion);
+      }
+    } catch (IOException e) {
+      throw new ApiRejection(
+          500,
+          "the swarm was updated, but %s. The manager keeps retrying: keep the previous unlock key, and run 'swarm unlock-key' for the current one"
+              .formatted(e.getMessage()));
+    }
   }
 
   @Override

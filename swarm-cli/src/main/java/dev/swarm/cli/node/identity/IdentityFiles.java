@@ -47,9 +47,30 @@ public final class IdentityFiles {
   public boolean isLocked() throws IOException {
     try {
       Optional<byte[]> key = read(KEY);
-      return key.isPresent() && PrivateKeys.isEncrypted(key.get());
+      if (key.isEmpty()) {
+        // A crash during the first store leaves the certificate with only the pending key.
+        key = Files.exists(directory.resolve(CHAIN)) ? read(KEY + NEXT) : Optional.empty();
+      }
+      return key.isPresent()
+          && (PrivateKeys.isEncrypted(key.get()) || needsEncryptedPendingKey(key.get()));
     } catch (CredentialException e) {
       return false; // load says what is wrong with it
+    }
+  }
+
+  /** Detects a crash during a promotion: only the pending key matches the new certificate. */
+  private boolean needsEncryptedPendingKey(byte[] key) throws IOException, CredentialException {
+    Optional<byte[]> pending = read(KEY + NEXT);
+    if (pending.isEmpty() || !PrivateKeys.isEncrypted(pending.get())) {
+      return false;
+    }
+    RootCertificate root = RootCertificate.parse(required(ROOT));
+    byte[] chain = required(CHAIN);
+    try {
+      var _ = assemble(root, chain, key);
+      return false;
+    } catch (CredentialException mismatch) {
+      return true;
     }
   }
 
@@ -95,6 +116,7 @@ public final class IdentityFiles {
 
   /** Forgets the identity, as on leaving a swarm. */
   public void delete() throws IOException {
+    passphrase = Optional.empty();
     for (String name : new String[] {KEY, CHAIN, ROOT}) {
       Files.deleteIfExists(directory.resolve(name));
       Files.deleteIfExists(directory.resolve(name + NEXT));

@@ -154,6 +154,31 @@ class IdentityFilesTest {
   }
 
   @Test
+  void crashDuringAPromotionLeavesALockedIdentity() throws Exception {
+    files.store(identity());
+    String workerKey = text("swarm-node.key");
+    NodeIdentity manager = identity();
+    opened("secret").store(manager);
+    Files.move(directory.resolve("swarm-node.key"), directory.resolve("swarm-node.key.next"));
+    assertTrue(opened().isLocked(), "after a crash during the first store");
+
+    Files.writeString(directory.resolve("swarm-node.key"), workerKey);
+
+    assertTrue(opened().isLocked());
+    assertSame(manager, opened("secret").load().orElseThrow());
+  }
+
+  @Test
+  void deleteForgetsThePassphrase() throws Exception {
+    files.lock(Optional.of("secret"));
+    files.delete();
+
+    files.store(identity());
+
+    assertFalse(files.isLocked());
+  }
+
+  @Test
   void aRenewedIdentityIsLockedLikeTheOldOne() throws Exception {
     files.lock(Optional.of("first"));
     files.store(identity());

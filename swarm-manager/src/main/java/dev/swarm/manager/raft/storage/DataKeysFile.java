@@ -53,6 +53,11 @@ public final class DataKeysFile {
     return DataKeys.load(file, unlock);
   }
 
+  /** Whether an unlock key is needed to read the file. */
+  public boolean isEncrypted() throws IOException {
+    return DataKeys.isSealed(file);
+  }
+
   /** The first step: both seals open what they open. */
   public void prepare(DataKeys keys, Optional<UnlockKey> unlock) throws IOException {
     keys.store(next, unlock, random);

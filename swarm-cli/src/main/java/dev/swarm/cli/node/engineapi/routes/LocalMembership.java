@@ -87,6 +87,9 @@ public interface LocalMembership {
   /** The key that unlocks managers after a restart, readable form; empty if auto-lock is off. */
   String unlockKey();
 
+  /** Returns once this manager's disk has the lock settings of that cluster version or later. */
+  default void awaitKeysStored(long clusterVersion) {}
+
   /** Unlocks this manager; a wrong key is a 401, a node that is not locked a 409. */
   void unlock(String key);
 }

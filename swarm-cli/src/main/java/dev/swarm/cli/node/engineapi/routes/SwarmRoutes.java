@@ -178,7 +178,8 @@ final class SwarmRoutes {
         .parameter("featureLevel")
         .map(SwarmRoutes::level)
         .ifPresent(request::setFeatureLevelMax);
-    swarm.control().updateCluster(request.build());
+    Cluster updated = swarm.control().updateCluster(request.build()).getCluster();
+    node.awaitKeysStored(updated.getMeta().getVersion().getIndex());
     exchange.reply(200);
   }
 

@@ -1,0 +1,247 @@
+package dev.swarm.cli.node.daemon;
+
+import static dev.swarm.cli.node.daemon.NodesInOneProcess.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
+import dev.swarm.cli.node.engineapi.routes.InitRequest;
+import dev.swarm.cli.node.engineapi.routes.LocalBackup;
+import dev.swarm.cli.node.engineapi.routes.LocalNode;
+import dev.swarm.cli.node.engineapi.routes.RestoreRequest;
+import dev.swarm.cli.node.identity.IdentityFiles;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.pki.UnlockKeyText;
+import dev.swarm.manager.raft.storage.DataKeysFile;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The state of a manager's key files at the moment when a command returns. */
+class AutolockTest {
+  private static final String AUTOLOCK = "{\"EncryptionConfig\":{\"AutoLockManagers\":%b}}";
+
+  private final SecureRandom random = new SecureRandom();
+  private final NodesInOneProcess nodes;
+
+  AutolockTest(@TempDir Path disk) {
+    nodes = new NodesInOneProcess(disk);
+  }
+
+  @AfterEach
+  void close() {
+    nodes.close();
+  }
+
+  private static void initLocked(One node, boolean forceNewCluster) {
+    var _ =
+        node.node()
+            .init(
+                new InitRequest(
+                    "",
+                    node.address(),
+                    "",
+                    0,
+                    forceNewCluster,
+                    UnaryOperator.identity(),
+                    true,
+                    NodeSpec.Availability.ACTIVE,
+                    List.of(),
+                    0));
+  }
+
+  private One lockedManager() throws IOException {
+    One first = nodes.node("first");
+    initLocked(first, false);
+    return first;
+  }
+
+  private NodeDirectory directory(One node) {
+    return new NodeDirectory(node.options.dataDir(), random);
+  }
+
+  private DataKeysFile logKeys(One node) {
+    return new DataKeysFile(directory(node).manager().resolve("log-keys"), random);
+  }
+
+  private void assertEncrypted(One node, String key) throws IOException, CredentialException {
+    IdentityFiles identity = directory(node).identity();
+    assertTrue(identity.isLocked(), "the private key is encrypted");
+    assertTrue(logKeys(node).isEncrypted(), "the Raft log's keys are encrypted");
+    identity.lock(Optional.of(key));
+    assertEquals(node.id(), identity.load().orElseThrow().nodeId());
+    var _ = logKeys(node).load(Optional.of(new UnlockKey(UnlockKeyText.parse(key))));
+  }
+
+  private void assertClearText(One node) throws IOException {
+    assertFalse(directory(node).identity().isLocked());
+    assertFalse(logKeys(node).isEncrypted());
+  }
+
+  @Test
+  void restartDirectlyAfterInitComesUpLocked() throws Exception {
+    One first = lockedManager();
+    String key = first.node().unlockKey();
+    assertEncrypted(first, key);
+
+    first.restart();
+
+    assertEquals(LocalNode.State.LOCKED, first.node().status().state());
+    first.node().unlock(key);
+    assertEquals(key, first.node().unlockKey());
+  }
+
+  @Test
+  void plainInitAfterLeavingALockedSwarmIsNotLocked() throws Exception {
+    One node = lockedManager();
+    node.node().leave(true);
+    assertFalse(Files.exists(node.options.dataDir().resolve("swarm")));
+
+    String id = node.init();
+
+    assertClearText(node);
+    node.restart();
+    assertEquals(LocalNode.State.ACTIVE, node.node().status().state());
+    assertEquals(id, node.id());
+  }
+
+  @Test
+  void joiningManagerEncryptsItsKeysAndJoiningWorkerDoesNot() throws Exception {
+    One first = lockedManager();
+
+    assertFalse(directory(nodes.joined("worker", first, NodeRole.WORKER)).identity().isLocked());
+    assertEncrypted(nodes.joined("second", first, NodeRole.MANAGER), first.node().unlockKey());
+  }
+
+  @Test
+  void promotionStoresAnEncryptedKeyAndDemotionAClearOne() throws Exception {
+    One first = lockedManager();
+    One second = nodes.joined("second", first, NodeRole.WORKER);
+
+    first.wishes(second, NodeRole.MANAGER);
+    await("the certificate is a manager's", () -> second.node().status().manager());
+    assertTrue(directory(second).identity().isLocked());
+    await("the Raft log's keys are stored", () -> logKeys(second).exists());
+    assertEncrypted(second, first.node().unlockKey());
+
+    await("the node is a voter", () -> first.hasManager(second));
+    first.wishes(second, NodeRole.WORKER);
+    await("the Raft log is deleted", () -> !Files.exists(directory(second).manager()));
+    assertFalse(directory(second).identity().isLocked());
+  }
+
+  @Test
+  void restoreOfALockedSwarmEncryptsTheKeys() throws Exception {
+    One lost = lockedManager();
+    String key = lost.node().unlockKey();
+    LocalBackup backup = lost.node().backup("");
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    backup.writer().write(file);
+    lost.close();
+    One next = nodes.node("next");
+
+    var _ =
+        next.node()
+            .restore(
+                new RestoreRequest(
+                    "",
+                    next.address(),
+                    "",
+                    backup.key(),
+                    new ByteArrayInputStream(file.toByteArray())));
+
+    assertEncrypted(next, key);
+  }
+
+  @Test
+  void forceNewClusterWithAutolockEncryptsTheKeys() throws Exception {
+    One node = nodes.founded("first");
+
+    initLocked(node, true);
+
+    assertEncrypted(node, node.node().unlockKey());
+  }
+
+  @Test
+  void lockChangesAreOnTheAnsweringManagersDisk() throws Exception {
+    One first = nodes.founded("first");
+    assertLockChangesAreStored(first);
+    assertLockChangesAreStored(nodes.joined("second", first, NodeRole.MANAGER));
+  }
+
+  private void assertLockChangesAreStored(One manager) throws Exception {
+    try (ServedNode api = new ServedNode(manager)) {
+      assertEquals("", api.updates("", AUTOLOCK.formatted(true)));
+      String key = manager.node().unlockKey();
+      assertEncrypted(manager, key);
+
+      assertEquals("", api.updates("&rotateManagerUnlockKey=true", "{}"));
+      assertNotEquals(key, manager.node().unlockKey());
+      assertEncrypted(manager, manager.node().unlockKey());
+
+      assertEquals("", api.updates("", AUTOLOCK.formatted(false)));
+      assertClearText(manager);
+    }
+  }
+
+  @Test
+  void lockChangeThatCannotBeStoredIsNotAcknowledged() throws Exception {
+    One node = nodes.founded("first");
+    Path blocker = directory(node).manager().resolve("log-keys.next/blocker");
+    Files.createDirectories(blocker);
+
+    try (ServedNode api = new ServedNode(node)) {
+      String reply = api.updates("", AUTOLOCK.formatted(true));
+      assertTrue(reply.startsWith("500 the swarm was updated, but this manager did not"), reply);
+    }
+  }
+
+  @Test
+  void renewalEncryptsTheKeyOfAManagerThatMissedTheLockChange() throws Exception {
+    One node = nodes.founded("first");
+    node.close();
+    NodeIdentity identity = directory(node).identity().load().orElseThrow();
+    UnlockKey key = new UnlockKey(new byte[UnlockKeyText.KEY_BYTES]);
+
+    try (var files = new MembershipFiles(directory(node), identity, Optional.empty())) {
+      files.storeRenewed(identity, _ -> Optional.of(key));
+    }
+
+    node.restart();
+    assertEquals(LocalNode.State.LOCKED, node.node().status().state());
+  }
+
+  @Test
+  void endedMembershipWritesNothing() throws Exception {
+    One node = nodes.founded("first");
+    NodeDirectory directory = directory(node);
+    NodeDirectory.State state = directory.state().orElseThrow();
+    MembershipFiles files =
+        new MembershipFiles(directory, directory.identity().load().orElseThrow(), Optional.empty());
+    node.node().leave(true);
+    files.close();
+    directory.create();
+
+    files.store(state);
+    assertThrows(IOException.class, () -> files.encryptWith(Optional.empty()));
+
+    assertEquals(Optional.empty(), directory.state());
+    assertEquals(Optional.empty(), directory.identity().load());
+  }
+}
