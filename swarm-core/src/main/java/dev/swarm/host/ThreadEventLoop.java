@@ -1,9 +1,9 @@
 package dev.swarm.host;
 
-import java.util.Optional;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

@@ -2,6 +2,7 @@ package dev.swarm.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,5 +55,26 @@ class ThreadEventLoopTest {
     closed.countDown();
     assertFalse(interrupted.get());
     assertEquals(List.of(), ran);
+  }
+
+  @Test
+  void awaitTerminationWaitsForTheRunningTaskDespiteAnInterrupt() {
+    CompletableFuture<Void> running = new CompletableFuture<>();
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    ThreadEventLoop loop = new ThreadEventLoop("test", fault -> {});
+    loop.execute(
+        () -> {
+          running.complete(null);
+          release.join();
+        });
+    running.join();
+    loop.close();
+    assertFalse(loop.awaitTermination(Duration.ZERO));
+
+    release.complete(null);
+    Thread.currentThread().interrupt();
+
+    assertTrue(loop.awaitTermination(Duration.ofMinutes(1)));
+    assertTrue(Thread.interrupted());
   }
 }

@@ -59,6 +59,11 @@ public record NodeFacts(
 
   /** What the names of all its networks' namespaces begin with, and no other node's. */
   public String namespacePrefix() {
+    return namespacePrefixOf(node);
+  }
+
+  /** The {@link #namespacePrefix} of any node. */
+  public static String namespacePrefixOf(NodeId node) {
     return "swarm-" + start(node.value(), PREFIX_NODE_MAX) + "-";
   }
 

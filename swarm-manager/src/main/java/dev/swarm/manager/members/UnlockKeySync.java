@@ -1,10 +1,8 @@
 package dev.swarm.manager.members;
 
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.model.Cluster;
 import dev.swarm.core.control.cluster.UnlockKeys;
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -14,6 +12,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

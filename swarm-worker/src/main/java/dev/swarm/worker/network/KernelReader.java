@@ -55,7 +55,7 @@ public final class KernelReader {
     return new KernelState(namespaces);
   }
 
-  private SortedSet<String> names(String prefix) throws KernelException {
+  SortedSet<String> names(String prefix) throws KernelException {
     SortedSet<String> names = new TreeSet<>();
     for (JsonNode answer : answers(ok(List.of("ip", "-j", "netns", "list"), ""))) {
       for (JsonNode one : answer) {

@@ -1,8 +1,5 @@
 package dev.swarm.cli.node.daemon;
 
-import dev.swarm.core.model.Cluster;
-import dev.swarm.core.control.cluster.UnlockKeys;
-import dev.swarm.cli.node.identity.UnlockKeyClient;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.node.engineapi.routes.LocalMembership;
 import dev.swarm.cli.node.engineapi.routes.LocalNode;
@@ -12,8 +9,11 @@ import dev.swarm.cli.node.identity.DispatcherChannels;
 import dev.swarm.cli.node.identity.JoinException;
 import dev.swarm.cli.node.identity.Renewal;
 import dev.swarm.cli.node.identity.RenewalSchedule;
+import dev.swarm.cli.node.identity.UnlockKeyClient;
 import dev.swarm.cli.node.metrics.NodeMetrics;
+import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
@@ -85,6 +85,7 @@ final class Membership implements AutoCloseable {
   private final DispatcherChannels channels;
   private final Optional<OwnNetworks> networks;
   private final NodeEngines engines;
+  private final Optional<FormerIdentities> former;
   private final Worker worker;
   private final RenewalSchedule renewal;
   private final OwnManager manager;
@@ -123,6 +124,13 @@ final class Membership implements AutoCloseable {
                     fault));
     channels = new DispatcherChannels(blocking, clock);
     engines = NodeEngines.open(options, directory, initial.nodeId(), networks, clock);
+    former =
+        FormerIdentities.of(
+            initial.nodeId(),
+            options,
+            networks,
+            random,
+            Thread.ofVirtual().name("swarm-cleanup").factory());
     manager =
         new OwnManager(
             directory,
@@ -221,12 +229,23 @@ final class Membership implements AutoCloseable {
             beginning instanceof Beginning.Join);
     try {
       membership.startManager(beginning);
+      membership.removeFormerIdentities(beginning);
       await(membership.worker.start(), MANAGER_READY_WITHIN, "the agent did not start");
       membership.renewal.start();
       return membership;
     } catch (IOException | RuntimeException e) {
       membership.close();
       throw e;
+    }
+  }
+
+  /** A restart does not wait: the engine may be waiting for this daemon. */
+  private void removeFormerIdentities(Beginning beginning) throws IOException {
+    if (former.isPresent()) {
+      former.get().start();
+      if (!(beginning instanceof Beginning.Resume)) {
+        former.get().awaitFirstAttempt();
+      }
     }
   }
 
@@ -696,6 +715,7 @@ final class Membership implements AutoCloseable {
 
   @Override
   public void close() {
+    former.ifPresent(FormerIdentities::close);
     renewal.close();
     worker.close();
     manager.close();

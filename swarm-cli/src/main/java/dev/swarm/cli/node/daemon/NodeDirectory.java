@@ -1,9 +1,5 @@
 package dev.swarm.cli.node.daemon;
 
-import docker.swarmkit.v1.NodeRole;
-import dev.swarm.manager.raft.storage.UnlockKey;
-import dev.swarm.core.pki.UnlockKeyText;
-import dev.swarm.core.pki.NodeIdentity;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -12,8 +8,12 @@ import dev.swarm.cli.node.engineapi.routes.JoinRequest;
 import dev.swarm.cli.node.engineapi.routes.LocalNode;
 import dev.swarm.cli.node.identity.IdentityFiles;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.manager.raft.storage.UnlockKey;
 import dev.swarm.worker.disk.ForeignTree;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;

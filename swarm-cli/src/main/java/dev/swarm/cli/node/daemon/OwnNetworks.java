@@ -13,6 +13,7 @@ import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
 import dev.swarm.worker.network.Latecomers;
+import dev.swarm.worker.network.NodeNamespaces;
 import dev.swarm.worker.network.SystemDataPlane;
 import dev.swarm.worker.network.SystemKernel;
 import dev.swarm.worker.network.gossip.Gossip;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * What carries this machine's containers to other nodes: its kernel, the engine's driver and the
  * names. It is there as long as the daemon, in a cluster or not, for an engine may ask at any time.
  */
-final class OwnNetworks implements AutoCloseable {
+final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OwnNetworks.class);
   private static final Path NAMESPACES = Path.of("/run/netns");
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
@@ -58,6 +59,8 @@ final class OwnNetworks implements AutoCloseable {
   private final ThreadEventLoop gossipLoop = loop("swarm-gossip");
   private final ThreadEventLoop gossipReader = loop("swarm-gossip-port");
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
+  private final NetworkPlugin plugin;
+  private final NodeNamespaces namespaces;
   private final Resolver resolver;
   private final Latecomers latecomers;
   private final SystemDataPlane plane;
@@ -75,6 +78,8 @@ final class OwnNetworks implements AutoCloseable {
             (network, container) -> configured(plugin.nameservers(network, container)),
             new SecureRandom());
     KernelPrograms programs = new KernelPrograms(List.of(), workers);
+    this.plugin = plugin;
+    namespaces = new NodeNamespaces(programs);
     latecomers =
         new InnerResolvers(namesLoop, workers, programs, resolver::names, new SecureRandom());
     gossips = options.gossips();
@@ -140,6 +145,16 @@ final class OwnNetworks implements AutoCloseable {
     return new ThreadEventLoop(
         name,
         fault -> LOG.error("a fault in {}; its other work goes on. Please report it", name, fault));
+  }
+
+  @Override
+  public NetworkPlugin plugin() {
+    return plugin;
+  }
+
+  @Override
+  public void removeNamespaces(NodeId node) throws KernelException {
+    namespaces.remove(node);
   }
 
   Latecomers latecomers() {

@@ -2,10 +2,12 @@ package dev.swarm.cli.node.identity;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.DurableFiles.Readers;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,6 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 
 /**
@@ -70,6 +75,23 @@ public final class IdentityFiles {
       var _ = assemble(root, chain, key);
       return false;
     } catch (CredentialException mismatch) {
+      return true;
+    }
+  }
+
+  /** False only if there is no certificate, or it names another node. Needs no passphrase. */
+  public boolean mayBelongTo(String nodeId) {
+    try {
+      Optional<byte[]> chain = read(CHAIN);
+      if (chain.isEmpty()) {
+        return false;
+      }
+      var leaf =
+          (X509Certificate)
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificate(new ByteArrayInputStream(chain.get()));
+      return PeerIdentity.of(leaf).nodeId().equals(nodeId);
+    } catch (IOException | CertificateException | CredentialException e) {
       return true;
     }
   }

@@ -37,7 +37,7 @@ undo() {
   fi
   rm -rf --one-file-system /opt/swarm /var/lib/swarm
   rm -f /usr/bin/swarm /var/log/swarm.log /var/run/swarm.sock
-  rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints
+  rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints /run/docker/plugins/swarm.nodes
   [ -n "$plugins" ] || rmdir /run/docker/plugins
   if [ -z "$namespaces" ] && [ -z "$(ls -A /run/netns)" ]; then
     umount -n /run/netns # 'ip netns add' has mounted it on itself

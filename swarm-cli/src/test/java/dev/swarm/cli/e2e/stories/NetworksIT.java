@@ -591,11 +591,23 @@ final class NetworksIT {
   }
 
   @Test
-  void whoLeavesKeepsNothing() {
+  void nodeRejoinsWithAnEmptiedDataDirectoryAndKeepsNothingAfterLeaving() {
     Host guest = lab.host("guest");
     swarm.join(guest);
     Until.holds("it has the stack's shell", LIMIT, () -> swarm.count("shop_shell", guest) == 1);
     Until.holds("it answers", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+
+    List<String> formerTasks = guest.engine().tasks();
+    guest.daemon().stop();
+    guest.run("rm", "-rf", guest.daemon().data().toString()).ok();
+    manager.swarm("node", "rm", "--force", "guest").ok();
+    guest.daemon().start();
+    // A slow join reports a timeout and continues in the background.
+    guest.swarm("join", "--token", swarm.workerToken(), swarm.endpoint());
+    swarm.awaitReady(guest);
+    Until.holds("it has a new shell", LIMIT, () -> page(guest, "keeper").startsWith("store "));
+    Until.holds("it answers again", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+    assertTrue(guest.engine().tasks().stream().noneMatch(formerTasks::contains));
 
     guest.swarm("leave").ok();
 

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
@@ -103,12 +104,24 @@ final class NodeNetworks {
   List<ContainerNetwork> places(Task task) {
     return resolve(
         task,
-        network -> {
-          JsonNode found = find("label", NETWORK + network.getId());
-          return found.isEmpty()
-              ? network.getSpec().getAnnotations().getName()
-              : name(found.path(0));
-        });
+        network -> existing(network).orElseGet(() -> network.getSpec().getAnnotations().getName()));
+  }
+
+  /** Skips a former node identity's overlay, which the driver may no longer know. */
+  private Optional<String> existing(Network network) {
+    return find("label", NETWORK + network.getId())
+        .valueStream()
+        .filter(found -> !hasSwarmDriver(found) || owner(found).equals(nodeId.get()))
+        .map(NodeNetworks::name)
+        .findFirst();
+  }
+
+  private static String owner(JsonNode network) {
+    return network.path("Labels").path(dev.swarm.core.model.Network.NODE_LABEL).asText();
+  }
+
+  static boolean hasSwarmDriver(JsonNode network) {
+    return network.path("Driver").asText().equals(NetworkPlugin.DRIVER);
   }
 
   private List<ContainerNetwork> resolve(Task task, Function<Network, String> nameHere) {
@@ -143,8 +156,7 @@ final class NodeNetworks {
     String name = network.getSpec().getAnnotations().getName();
     making.lock();
     try {
-      JsonNode found = find("label", NETWORK + network.getId());
-      return found.isEmpty() ? make(network, free(name, network)) : name(found.path(0));
+      return existing(network).orElseGet(() -> make(network, free(name, network)));
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         throw e;
@@ -318,7 +330,7 @@ final class NodeNetworks {
     return api.get("/networks?filters=" + filter(key, value));
   }
 
-  private static String filter(String key, String value) {
+  static String filter(String key, String value) {
     ObjectNode filter = EngineApi.JSON.createObjectNode();
     ContainerRequest.strings(filter, key, List.of(value));
     return EngineApi.escape(filter.toString());

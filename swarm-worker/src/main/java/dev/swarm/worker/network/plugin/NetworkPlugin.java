@@ -23,6 +23,9 @@ public final class NetworkPlugin {
   /** What the engine calls us. */
   public static final String DRIVER = "swarm";
 
+  /** An IPAM option by which a daemon checks that the engine's calls arrive at its own plugin. */
+  public static final String PROBE_OPTION = "dev.swarm.probe";
+
   private static final Logger LOG = LoggerFactory.getLogger(NetworkPlugin.class);
 
   private final Coming<Kept<EngineNetwork>> networks = new Coming<>();
@@ -30,6 +33,7 @@ public final class NetworkPlugin {
   private final Panel panel = new Panel();
   private final AddressManager addresses = new AddressManager();
   private final NetworkDriver driver;
+  private volatile String lastProbe = "";
 
   /**
    * Answers from the first moment on. Only what brings containers onto networks waits for {@link
@@ -86,6 +90,11 @@ public final class NetworkPlugin {
         .findFirst()
         .map(EngineEndpoint::nameservers)
         .orElse(List.of());
+  }
+
+  /** Whether the latest {@link #PROBE_OPTION} from the engine had this value. */
+  public boolean receivedProbe(String nonce) {
+    return !nonce.isEmpty() && nonce.equals(lastProbe);
   }
 
   /**
@@ -149,7 +158,13 @@ public final class NetworkPlugin {
           empty();
       case "IpamDriver.GetCapabilities" -> empty().put("RequiresMACAddress", false);
       case "IpamDriver.GetDefaultAddressSpaces" -> addresses.addressSpaces();
-      case "IpamDriver.RequestPool" -> addresses.requestPool(call);
+      case "IpamDriver.RequestPool" -> {
+        String probe = EngineCall.text(call.fields().path("Options"), PROBE_OPTION);
+        if (!probe.isEmpty()) {
+          lastProbe = probe;
+        }
+        yield addresses.requestPool(call);
+      }
       case "IpamDriver.RequestAddress" -> addresses.requestAddress(call);
       default -> throw new Refusal("the swarm daemon does not know the call " + name);
     };

@@ -84,6 +84,18 @@ class AttachmentEngineTest {
   }
 
   @Test
+  void overlayOfAFormerNodeIdentityIsNotReused() {
+    String former =
+        "[{\"Name\":\"x\",\"Driver\":\"swarm\",\"Labels\":{\"dev.swarm.node.id\":\"n0\"}}]";
+    docker.answer =
+        request -> Optional.of(Reply.ok(request.is("GET", "/networks") ? former : "[]"));
+
+    var _ = done(places.prepare(attachment(), AssignmentSet.EMPTY));
+
+    assertEquals("x-nx", done(places.place("t1")).network());
+  }
+
+  @Test
   void aNetworkStaysForWhoWasPromisedAPlaceOnIt() {
     var _ = done(places.prepare(attachment(), AssignmentSet.EMPTY));
     var _ = tasks.remove("another").toCompletableFuture().join();

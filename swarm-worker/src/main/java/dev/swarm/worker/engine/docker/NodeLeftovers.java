@@ -1,0 +1,138 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.model.Network;
+import dev.swarm.worker.network.plugin.NetworkPlugin;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Finds and removes the task containers and networks that a node identity left in the engine.
+ * Volumes with a name and standalone containers stay. Calls block and throw {@link ApiException}.
+ */
+public final class NodeLeftovers implements AutoCloseable {
+  private static final String TASK_NODE = ContainerRequest.LABEL + "node.id";
+  private static final String TASK_ID = ContainerRequest.LABEL + "task.id";
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The service's own grace period was lost with the node's data directory. */
+  private static final int STOP_GRACE_SECONDS = 10;
+
+  private final EngineApi api;
+  private final Executor executor;
+
+  /**
+   * @param engine {@code unix:///path/to/docker.sock}
+   * @param executor stops containers concurrently; must have a thread for every task
+   */
+  public NodeLeftovers(URI engine, Executor executor) {
+    this.executor = executor;
+    api = new EngineApi(engine, CALL_TIMEOUT);
+  }
+
+  /** The ids of the nodes that created the engine's networks with the swarm driver. */
+  public SortedSet<String> overlayOwners() {
+    SortedSet<String> owners = new TreeSet<>();
+    for (JsonNode network : networks(Network.NODE_LABEL)) {
+      if (NodeNetworks.hasSwarmDriver(network)) {
+        owners.add(network.path("Labels").path(Network.NODE_LABEL).asText());
+      }
+    }
+    return owners;
+  }
+
+  /** Whether the engine sends its calls for the swarm driver to {@code plugin}. */
+  public boolean isServedBy(NetworkPlugin plugin, String nonce) {
+    ObjectNode request = EngineApi.JSON.createObjectNode();
+    request.put("Name", "swarm-probe-" + nonce).put("Driver", NetworkPlugin.DRIVER);
+    ObjectNode ipam = request.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER);
+    ipam.putObject("Options").put(NetworkPlugin.PROBE_OPTION, nonce);
+    try {
+      api.post("/networks/create", request);
+    } catch (ApiException e) {
+      // Every version of the driver rejects a network without a subnet, so nothing is created.
+      if (e.isUnanswered()) {
+        throw e;
+      }
+    }
+    return plugin.receivedProbe(nonce);
+  }
+
+  /**
+   * Stops and removes the node's task containers, then removes its networks.
+   *
+   * @param taskStopped receives each task's id before its container is removed
+   */
+  public void remove(String nodeId, Consumer<String> taskStopped) {
+    CompletableFuture<?>[] removals =
+        containers("label", TASK_NODE + "=" + nodeId)
+            .valueStream()
+            .map(task -> CompletableFuture.runAsync(() -> removeTask(task, taskStopped), executor))
+            .toArray(CompletableFuture<?>[]::new);
+    try {
+      CompletableFuture.allOf(removals).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+    networks(Network.NODE_LABEL + "=" + nodeId).forEach(this::removeNetwork);
+  }
+
+  private void removeTask(JsonNode container, Consumer<String> taskStopped) {
+    String path = "/containers/" + container.path("Id").asText();
+    ignoring(Set.of(304, 404), () -> api.post(path + "/stop?t=" + STOP_GRACE_SECONDS));
+    taskStopped.accept(container.path("Labels").path(TASK_ID).asText());
+    ignoring(Set.of(404), () -> api.delete(path + "?v=1&force=1"));
+  }
+
+  /**
+   * Keeps a network that another node's task uses. A standalone container is disconnected from an
+   * overlay, which no longer works, but keeps a node-local network.
+   */
+  private void removeNetwork(JsonNode network) {
+    List<JsonNode> users =
+        containers("network", network.path("Name").asText()).valueStream().toList();
+    if (users.stream().anyMatch(user -> user.path("Labels").has(TASK_ID))
+        || (!users.isEmpty() && !NodeNetworks.hasSwarmDriver(network))) {
+      return;
+    }
+    String path = "/networks/" + network.path("Id").asText();
+    for (JsonNode user : users) {
+      ObjectNode request = EngineApi.JSON.createObjectNode();
+      request.put("Container", user.path("Id").asText()).put("Force", true);
+      ignoring(Set.of(404), () -> api.post(path + "/disconnect", request));
+    }
+    ignoring(Set.of(404), () -> api.delete(path));
+  }
+
+  private static void ignoring(Set<Integer> statuses, Runnable call) {
+    try {
+      call.run();
+    } catch (ApiException e) {
+      if (!statuses.contains(e.status())) {
+        throw e;
+      }
+    }
+  }
+
+  private JsonNode containers(String key, String value) {
+    return api.get("/containers/json?all=1&filters=" + NodeNetworks.filter(key, value));
+  }
+
+  private JsonNode networks(String label) {
+    return api.get("/networks?filters=" + NodeNetworks.filter("label", label));
+  }
+
+  @Override
+  public void close() {
+    api.close();
+  }
+}
