@@ -13,6 +13,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskTemplate;
@@ -31,6 +32,7 @@ import dev.swarm.log.v1.ServiceRecord;
 import dev.swarm.log.v1.SlotRecord;
 import dev.swarm.log.v1.TaskRecord;
 import dev.swarm.log.v1.TemplateRecord;
+import dev.swarm.log.v1.VolumeNodeRecord;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -122,6 +124,14 @@ public final class ImageReader {
     for (InvitationRecord record : many(header.getInvitations(), InvitationRecord.parser())) {
       invitations.add(Invitations.decode(record));
     }
+    List<SnapshotImage.VolumeNode> volumeNodes = new ArrayList<>();
+    for (VolumeNodeRecord record : many(header.getVolumeNodes(), VolumeNodeRecord.parser())) {
+      volumeNodes.add(
+          new SnapshotImage.VolumeNode(
+              new ServiceId(record.getServiceId()),
+              new Slot.Replica(record.getReplica()),
+              new NodeId(record.getNodeId())));
+    }
     return new SnapshotImage(
             header.getSequence(),
             Instant.ofEpochMilli(header.getAtEpochMillis()),
@@ -137,7 +147,8 @@ public final class ImageReader {
             cursors,
             removed,
             invitations,
-            new Rotation(header.getLastSubnet(), header.getLastVxlanId(), header.getLastPort()))
+            new Rotation(header.getLastSubnet(), header.getLastVxlanId(), header.getLastPort()),
+            volumeNodes)
         .toSnapshot();
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.core.codec;
 
 import com.google.protobuf.MessageLite;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -18,6 +19,7 @@ import dev.swarm.log.v1.NodeFailures;
 import dev.swarm.log.v1.ServiceRecord;
 import dev.swarm.log.v1.SlotRecord;
 import dev.swarm.log.v1.TemplateRecord;
+import dev.swarm.log.v1.VolumeNodeRecord;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Comparator;
@@ -68,7 +70,8 @@ public final class ImageWriter {
             .setLastSubnet(snapshot.rotation().subnet())
             .setLastVxlanId(snapshot.rotation().vxlanId())
             .setLastPort(snapshot.rotation().port())
-            .setInvitations(snapshot.invitations().size());
+            .setInvitations(snapshot.invitations().size())
+            .setVolumeNodes(snapshot.volumeNodes().stream().mapToInt(Table::size).sum());
     snapshot.cluster().ifPresent(cluster -> header.setCluster(ToWire.cluster(cluster)));
     put(header.build());
     for (TaskTemplate template : templatesInOrder) {
@@ -126,6 +129,20 @@ public final class ImageWriter {
     }
     for (var invitation : sorted(snapshot.invitations(), Comparator.comparing(i -> i.id()))) {
       put(Invitations.encode(invitation));
+    }
+    for (ServiceId service : snapshot.volumeNodes().keys().stream().sorted().toList()) {
+      putVolumeNodes(service, snapshot.volumeNodes().getOrDefault(service, Table.empty()));
+    }
+  }
+
+  private void putVolumeNodes(ServiceId service, Table<Slot, NodeId> nodes) throws IOException {
+    for (var entry : nodes.entries().stream().sorted(Map.Entry.comparingByKey()).toList()) {
+      put(
+          VolumeNodeRecord.newBuilder()
+              .setServiceId(service.value())
+              .setReplica(StoredTasks.replica(entry.getKey()))
+              .setNodeId(entry.getValue().value())
+              .build());
     }
   }
 

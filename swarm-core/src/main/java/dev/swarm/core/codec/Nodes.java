@@ -17,6 +17,7 @@ final class Nodes {
         NodeRecord.newBuilder()
             .setNode(ToWire.node(node))
             .setStateSinceEpochMillis(node.status().since().toEpochMilli())
+            .setHoldUntilEpochMillis(node.status().holdUntil().toEpochMilli())
             .setCertificatesUntilEpochMillis(node.issued().until().toEpochMilli());
     for (IssuedCertificates.ManagerCertificate one : node.issued().asManager()) {
       record.addManagerCertificates(
@@ -29,7 +30,10 @@ final class Nodes {
   }
 
   static Node decode(NodeRecord record) {
-    return FromWire.node(record.getNode(), Instant.ofEpochMilli(record.getStateSinceEpochMillis()))
+    Node node =
+        FromWire.node(record.getNode(), Instant.ofEpochMilli(record.getStateSinceEpochMillis()));
+    Instant holdUntil = Instant.ofEpochMilli(record.getHoldUntilEpochMillis());
+    return node.withStatus(node.status().withHoldUntil(holdUntil))
         .withIssued(
             new IssuedCertificates(
                 Instant.ofEpochMilli(record.getCertificatesUntilEpochMillis()),

@@ -76,7 +76,8 @@ final class StoredTasks {
             .setRestart(attempt.restart())
             .setFailures(attempt.failures())
             .setRunningEpochMillis(attempt.runningAtMillis())
-            .setEndedEpochMillis(attempt.endedAtMillis());
+            .setEndedEpochMillis(attempt.endedAtMillis())
+            .setVolumeLeftOn(attempt.volumeLeftOn().value());
     Causes.encode(attempt.cause()).ifPresent(wire::setCause);
     return wire.build();
   }
@@ -105,7 +106,8 @@ final class StoredTasks {
           wire.getFailures(),
           wire.getRunningEpochMillis(),
           wire.getEndedEpochMillis(),
-          Causes.decode(wire.getCause()));
+          Causes.decode(wire.getCause()),
+          new NodeId(wire.getVolumeLeftOn()));
     }
   }
 
@@ -132,7 +134,10 @@ final class StoredTasks {
   /** Most tasks have neither networks nor claims, and there may be a million of them. */
   static AssignTask encode(Change.AssignTask assign) {
     AssignTask.Builder wire =
-        AssignTask.newBuilder().setId(assign.id().value()).setNodeId(assign.node().value());
+        AssignTask.newBuilder()
+            .setId(assign.id().value())
+            .setNodeId(assign.node().value())
+            .setVolumeLeftOn(assign.volumeLeftOn().value());
     if (!assign.networks().isEmpty()) {
       wire.addAllNetworks(Attachments.encode(assign.networks()));
     }
@@ -147,7 +152,8 @@ final class StoredTasks {
         new TaskId(wire.getId()),
         new NodeId(wire.getNodeId()),
         Attachments.decode(wire.getNetworksList()),
-        Claims.decode(wire.getClaimsList()));
+        Claims.decode(wire.getClaimsList()),
+        new NodeId(wire.getVolumeLeftOn()));
   }
 
   static AttachTask encode(Change.AttachTask attach) {

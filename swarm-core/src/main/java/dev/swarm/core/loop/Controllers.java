@@ -4,6 +4,7 @@ import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.orchestrator.NodeController;
+import dev.swarm.core.orchestrator.RescheduleController;
 import dev.swarm.core.orchestrator.ServiceController;
 import dev.swarm.core.orchestrator.SlotController;
 import dev.swarm.core.plan.Controller;
@@ -30,6 +31,7 @@ public final class Controllers implements Rules {
               new ServiceController(),
               new SlotController(),
               new WaitingController(),
+              new RescheduleController(),
               new AttachmentController()));
 
   private final List<Controller<?>> list;

@@ -1,8 +1,6 @@
 package dev.swarm.core.loop;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Key;
@@ -58,21 +56,12 @@ public final class PlanSummary {
   }
 
   private String words(Cause cause) {
-    return cause.words(this::nodeName);
-  }
-
-  private String nodeName(NodeId id) {
-    return before
-        .nodes()
-        .find(id)
-        .map(Node::hostname)
-        .filter(name -> !name.isEmpty())
-        .orElse(id.value());
+    return cause.words(before::nodeName);
   }
 
   private static String verb(Command command) {
     return switch (command) {
-      case Command.Create _ -> "made";
+      case Command.Create _, Command.Draw(Command.Placed _, Cause _) -> "made";
       case Command.Make(Change.AdvanceTask advance, Cause _) -> verb(advance);
       case Command.Make(Change.AssignTask _, Cause _) -> "given a node";
       case Command.Make(Change.RemoveTask _, Cause _) -> "forgotten";

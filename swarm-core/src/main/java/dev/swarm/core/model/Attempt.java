@@ -12,11 +12,24 @@ import java.time.Duration;
  * @param runningAtMillis when it was first known to run, in milliseconds of the epoch; 0 for never
  * @param endedAtMillis when it was known to have ended, likewise
  * @param cause why it was made; of one that is not wanted to run any more, why not
+ * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
+ *     assigned to another; otherwise {@link NodeId#NONE}. Like the cause, it is only shown to users
  */
 public record Attempt(
-    boolean restart, int failures, long runningAtMillis, long endedAtMillis, Cause cause) {
+    boolean restart,
+    int failures,
+    long runningAtMillis,
+    long endedAtMillis,
+    Cause cause,
+    NodeId volumeLeftOn) {
   /** The first in its slot, or one that takes the place of a task that did not end by itself. */
   public static final Attempt FIRST = first(Cause.Plain.NONE);
+
+  /** An attempt that left no volume behind. */
+  public Attempt(
+      boolean restart, int failures, long runningAtMillis, long endedAtMillis, Cause cause) {
+    this(restart, failures, runningAtMillis, endedAtMillis, cause, NodeId.NONE);
+  }
 
   public static Attempt first(Cause cause) {
     return after(false, 0, cause);
@@ -39,14 +52,18 @@ public record Attempt(
   }
 
   public Attempt runningAt(long epochMillis) {
-    return new Attempt(restart, failures, epochMillis, endedAtMillis, cause);
+    return new Attempt(restart, failures, epochMillis, endedAtMillis, cause, volumeLeftOn);
   }
 
   public Attempt endedAt(long epochMillis) {
-    return new Attempt(restart, failures, runningAtMillis, epochMillis, cause);
+    return new Attempt(restart, failures, runningAtMillis, epochMillis, cause, volumeLeftOn);
   }
 
   public Attempt because(Cause why) {
-    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, why);
+    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, why, volumeLeftOn);
+  }
+
+  public Attempt withVolumeLeftOn(NodeId node) {
+    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, cause, node);
   }
 }

@@ -12,7 +12,10 @@ public final class FeatureLevel {
   /** From here on there are join tokens with limits. */
   public static final int INVITATIONS = 5;
 
-  private static final int KNOWN = INVITATIONS;
+  /** From here on the state records mass-failure holds and the nodes of node-local volumes. */
+  public static final int SAFE_FAILOVER = 6;
+
+  private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}
 

@@ -2,9 +2,13 @@ package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
@@ -13,13 +17,15 @@ import java.util.Optional;
 /** Decides whether a task may stay on its node, and why not. */
 sealed interface Fitness {
   Fitness FIT = new Fit();
-  Fitness HELD = new Held();
 
   /** All is well. */
   record Fit() implements Fitness {}
 
-  /** Its node is down, and too many went with it: wait whether they come back. */
-  record Held() implements Fitness {}
+  /** Its node is Down, and its reschedule delay or a mass-failure hold has not ended. */
+  record Held(Instant until) implements Fitness {}
+
+  /** Its node is Down and the wait is over. It stays until a replacement has a node. */
+  record Stranded(Cause why) implements Fitness {}
 
   /** It ended by itself. */
   record Ended(Cause how) implements Fitness {}
@@ -27,7 +33,7 @@ sealed interface Fitness {
   /** It has to be replaced: its node is lost, is being emptied, or not meant for it. */
   record Leaves(Cause why) implements Fitness {}
 
-  static Fitness of(Snapshot snapshot, Task task, TaskPolicy current, Instant now) {
+  static Fitness of(Snapshot snapshot, Task task, Service service, Instant now) {
     if (task.state() == TaskState.COMPLETE && task.desired() == TaskState.COMPLETE) {
       return FIT; // it did what was wanted of it
     }
@@ -45,29 +51,36 @@ sealed interface Fitness {
     if (node == null) {
       return new Leaves(new Cause.NodeRemoved(task.node()));
     }
-    if (node.isDown()) {
-      return down(snapshot, node, now);
-    }
     if (node.isDrained()) {
       return new Leaves(new Cause.Drained(node.id()));
     }
-    if (Filters.select(node, current)) {
-      return FIT;
+    TaskPolicy current = service.template().policy();
+    if (!Filters.select(node, current)) {
+      Optional<String> unmet = Filters.unmet(node, current);
+      return new Leaves(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
     }
-    Optional<String> unmet = Filters.unmet(node, current);
-    return new Leaves(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
+    return node.isDown() ? down(snapshot, task, service, node, now) : FIT;
   }
 
-  private static Fitness down(Snapshot snapshot, Node node, Instant now) {
-    Instant heldUntil = MassFailure.heldUntil(snapshot);
-    if (now.isBefore(heldUntil)) {
-      return HELD;
-    }
+  private static Fitness down(
+      Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Instant since = node.status().since();
-    return new Leaves(
-        MassFailure.wentTogether(heldUntil, since)
+    Instant until = MassFailure.heldUntil(snapshot, node);
+    if (task.slot() instanceof Slot.Replica) { // a global task is never rescheduled elsewhere
+      Instant delayed =
+          RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec()).endsAt(since);
+      until = delayed.isAfter(until) ? delayed : until;
+    }
+    // Without a delay the task is due even if this manager's clock is behind its predecessor's.
+    if (until.isAfter(since) && now.isBefore(until)) {
+      return new Held(until);
+    }
+    Cause why =
+        MassFailure.includes(snapshot, node)
             ? new Cause.MassFailure(node.id(), since)
-            : new Cause.NodeDown(node.id(), since));
+            : new Cause.NodeDown(node.id(), since);
+    boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
+    return fenced || !task.occupiesNode() ? new Leaves(why) : new Stranded(why);
   }
 
   /** How a task ended. */

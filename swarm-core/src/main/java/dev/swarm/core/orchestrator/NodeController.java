@@ -2,12 +2,14 @@ package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeController.NodeKey;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -43,6 +45,19 @@ public final class NodeController implements Controller<NodeKey> {
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         wake.accept(new NodeKey(changed.latest().id()));
+      }
+    }
+    if (now.down().isEmpty()) {
+      return;
+    }
+    if (MassFailure.derivedHold(now).isAfter(now.at())
+        && delta.nodes().stream().anyMatch(MassDown::dependsOn)) {
+      now.down().keys().stream().sorted().map(NodeKey::new).forEach(wake);
+    }
+    for (Changed<Task> changed : delta.tasks()) {
+      Task task = changed.latest();
+      if (!task.isRunnable() && now.down().contains(task.node())) {
+        wake.accept(new NodeKey(task.node())); // it may be due to be orphaned
       }
     }
   }

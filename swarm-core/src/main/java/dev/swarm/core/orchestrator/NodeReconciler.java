@@ -8,6 +8,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeLoad;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Resources;
@@ -20,7 +21,7 @@ import java.util.List;
  * Reconciles the tasks of one node: gives up those of a node long gone, evicts what no longer fits.
  */
 public final class NodeReconciler {
-  /** After this long down, a node's tasks are given up. */
+  /** After this long down, a node's tasks are given up, except those that still wait for it. */
   static final Duration ORPHANED_AFTER = Duration.ofHours(24);
 
   private NodeReconciler() {}
@@ -31,6 +32,13 @@ public final class NodeReconciler {
     if (node == null) {
       orphan(snapshot, id, new Cause.NodeRemoved(id), now, plan);
     } else if (node.isDown()) {
+      MassFailure.withStoredHold(snapshot, node, now)
+          .ifPresent(
+              held ->
+                  plan.add(
+                      new Command.Make(
+                          new Change.PutNode(held),
+                          new Cause.NodeDown(id, node.status().since()))));
       Instant at = node.status().since().plus(ORPHANED_AFTER);
       if (at.isAfter(now)) {
         plan.wakeAt(at);
@@ -45,9 +53,11 @@ public final class NodeReconciler {
 
   private static void orphan(
       Snapshot snapshot, NodeId id, Cause cause, Instant now, Plan.Builder plan) {
+    boolean removed = !snapshot.nodes().contains(id);
     snapshot
         .tasksOnInOrder(id)
         .filter(task -> !task.state().isTerminal())
+        .filter(task -> removed || !task.isRunnable() || task.serviceId().isNone())
         .limit(Plan.COMMANDS_MAX)
         .forEach(
             task ->

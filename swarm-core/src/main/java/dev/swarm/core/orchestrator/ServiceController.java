@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -51,6 +52,22 @@ public final class ServiceController implements Controller<ServiceKey> {
   public void wake(Snapshot now, Delta delta, Consumer<? super ServiceKey> wake) {
     for (Changed<Service> changed : delta.services()) {
       wake.accept(new ServiceKey(changed.latest().id()));
+    }
+    if (delta.massReceded()) {
+      now.globals().keys().stream()
+          .filter(service -> isUpdating(now, service))
+          .sorted()
+          .forEach(service -> wake.accept(new ServiceKey(service)));
+    }
+    for (Changed<Node> changed : delta.nodes()) {
+      if (changed.before().filter(Node::isDown).isPresent()
+          != changed.after().filter(Node::isDown).isPresent()) {
+        // An update treats slots on Down nodes differently.
+        now.tasksOn(changed.latest().id()).load().perService().keys().stream()
+            .filter(service -> isUpdating(now, service))
+            .sorted()
+            .forEach(service -> wake.accept(new ServiceKey(service)));
+      }
     }
     for (Changed<Task> changed : delta.tasks()) {
       ServiceId service = changed.latest().serviceId();

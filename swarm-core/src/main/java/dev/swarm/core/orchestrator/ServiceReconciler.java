@@ -164,8 +164,8 @@ public final class ServiceReconciler {
   }
 
   /**
-   * Slots in the order in which to give them up: those not running yet, then those on nodes that
-   * have most of the service's tasks, then the highest numbers.
+   * Slots in the order in which to give them up: those not running or on a Down node, then those on
+   * nodes that have most of the service's tasks, then the highest numbers.
    */
   private static List<Slot> surplusFirst(
       Snapshot snapshot, Service service, Collection<Slot> slots) {
@@ -176,7 +176,11 @@ public final class ServiceReconciler {
     for (Slot slot : ordered) {
       List<Task> tasks =
           snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).toList();
-      boolean running = tasks.stream().anyMatch(task -> task.state() == TaskState.RUNNING);
+      boolean running =
+          tasks.stream()
+              .anyMatch(
+                  task ->
+                      task.state() == TaskState.RUNNING && !snapshot.down().contains(task.node()));
       NodeId node = tasks.isEmpty() ? NodeId.NONE : tasks.getLast().node();
       ranked.add(new Ranked(slot, running, seen.merge(node, 1, Integer::sum)));
     }

@@ -14,12 +14,12 @@ import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -70,7 +70,7 @@ public final class SlotController implements Controller<SlotKey> {
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
-      if (!wasOnlyScheduled(changed)) {
+      if (!wasOnlyScheduled(changed) || now.onDownNodes().contains(changed.latest().serviceId())) {
         wake.accept(new SlotKey(changed.latest().serviceId(), changed.latest().slot()));
       }
     }
@@ -130,11 +130,17 @@ public final class SlotController implements Controller<SlotKey> {
 
   private static boolean movesTasks(Changed<Service> changed) {
     return changed.before().isPresent()
-        && !constraints(changed.before()).equals(constraints(changed.after()));
+        && !changed.before().map(StayRules::of).equals(changed.after().map(StayRules::of));
   }
 
-  private static Optional<List<Constraint>> constraints(Optional<Service> service) {
-    return service.map(found -> found.template().policy().constraints());
+  /** The parts of a service that decide whether a task may stay on its node. */
+  private record StayRules(List<Constraint> constraints, String runtime, String rescheduleAfter) {
+    static StayRules of(Service service) {
+      return new StayRules(
+          service.template().policy().constraints(),
+          service.template().policy().runtime(),
+          service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""));
+    }
   }
 
   private static boolean wasOnlyScheduled(Changed<Task> changed) {

@@ -15,10 +15,11 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Defaults;
-import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.store.VolumeNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import java.util.Optional;
  * held task start when its time has come, and removes old history.
  */
 public final class SlotReconciler {
-  /** How long a replacement waits for its predecessor to be reported stopped. */
+  /** How long a replacement waits, at least, for its predecessor to stop on another node. */
   static final Duration OLD_TASK_TIMEOUT = Duration.ofMinutes(1);
 
   private final Snapshot snapshot;
@@ -68,7 +69,7 @@ public final class SlotReconciler {
     }
     superviseRunnable(service.get(), tasks);
     if (plan.isEmpty()) {
-      startHeld(tasks);
+      startHeld(service.get(), tasks);
     }
     forgetHistory(service.get(), tasks);
     return plan.build();
@@ -78,7 +79,7 @@ public final class SlotReconciler {
     return task.isRunnable()
         && task.desired() != TaskState.READY
         && !JobReconciler.isOfEarlierRun(service, task)
-        && Fitness.of(snapshot, task, service.template().policy(), now) instanceof Fitness.Fit;
+        && Fitness.of(snapshot, task, service, now) instanceof Fitness.Fit;
   }
 
   /**
@@ -106,11 +107,11 @@ public final class SlotReconciler {
     Optional<Task> left = Optional.empty();
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
-      switch (Fitness.of(snapshot, task, service.template().policy(), now)) {
-        case Fitness.Fit _ -> staying.add(task);
-        case Fitness.Held _ -> {
+      switch (fitness(service, task, runnable)) {
+        case Fitness.Fit _, Fitness.Stranded _ -> staying.add(task);
+        case Fitness.Held(Instant until) -> {
           staying.add(task);
-          plan.wakeAt(MassFailure.heldUntil(snapshot));
+          plan.wakeAt(until);
         }
         case Fitness.Ended(Cause how) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, how));
@@ -136,6 +137,16 @@ public final class SlotReconciler {
       }
       case Slot.OnNode onNode -> superviseNode(service, onNode.node(), tasks, ended);
     }
+  }
+
+  /** {@link Rescheduler} replaces a stranded task, unless an update has already placed another. */
+  private Fitness fitness(Service service, Task task, List<Task> runnable) {
+    Fitness fitness = Fitness.of(snapshot, task, service, now);
+    return fitness instanceof Fitness.Stranded(Cause why)
+            && runnable.stream()
+                .anyMatch(other -> other.occupiesNode() && !snapshot.down().contains(other.node()))
+        ? new Fitness.Leaves(why)
+        : fitness;
   }
 
   /**
@@ -176,7 +187,7 @@ public final class SlotReconciler {
   }
 
   private void restart(Service service, Task ended, NodeId node) {
-    if (!ended.template().runsLike(service.template())) {
+    if (!service.template().isCurrent(ended)) {
       replace(
           service,
           ended,
@@ -192,7 +203,7 @@ public final class SlotReconciler {
     }
     int failures = RestartDelay.failuresAfter(ended, now);
     boolean delayed = !RestartDelay.isNone(policy, failures);
-    boolean waits = delayed || isWaitedFor(snapshot, serviceId, slot);
+    boolean waits = delayed || Handover.isPending(snapshot, serviceId, slot);
     boolean failedEarly = ended.state() == TaskState.REJECTED || ended.desired() == TaskState.READY;
     plan.add(
         new Command.Create(
@@ -204,26 +215,25 @@ public final class SlotReconciler {
             delayed && failedEarly));
   }
 
-  /** Whether one of before may still run somewhere that no other may run beside. */
-  static boolean isWaitedFor(Snapshot snapshot, ServiceId service, Slot slot) {
-    return snapshot.tasksIn(service, slot).stream()
-        .filter(task -> !task.isRunnable() && task.occupiesNode())
-        .anyMatch(task -> OnDisconnect.of(task.template().service()).isPresent());
+  private void replace(Service service, Task old, NodeId node, Cause cause) {
+    plan.add(replacement(snapshot, service, old, node, cause, now));
   }
 
-  /** Another one at once, in place of one that did not end by itself or runs an old spec. */
-  private void replace(Service service, Task old, NodeId node, Cause cause) {
-    boolean alike = old.template().runsLike(service.template());
+  /** The replacement for a task that did not end by itself or that runs an old spec. */
+  static Command.Create replacement(
+      Snapshot snapshot, Service service, Task old, NodeId node, Cause cause, Instant now) {
+    boolean alike = service.template().isCurrent(old);
     int failures = alike ? RestartDelay.failuresAfter(old, now) : 0;
-    boolean alone = OnDisconnect.of(old.template().service()).isPresent();
-    plan.add(
-        new Command.Create(
-            serviceId,
-            slot,
-            node,
-            alone ? TaskState.READY : service.template().goal(), // it starts when the old one ended
-            Attempt.after(false, failures, cause),
-            false));
+    boolean held =
+        Handover.mustStopFirst(snapshot, old)
+            || Handover.isPending(snapshot, service.id(), old.slot());
+    return new Command.Create(
+        service.id(),
+        old.slot(),
+        node,
+        held ? TaskState.READY : service.template().goal(),
+        Attempt.after(false, failures, cause),
+        false);
   }
 
   private List<Instant> restarts(Service service) {
@@ -231,20 +241,16 @@ public final class SlotReconciler {
   }
 
   /** A task held at READY starts once its predecessors have stopped and its delay is over. */
-  private void startHeld(List<Task> tasks) {
+  private void startHeld(Service service, List<Task> tasks) {
     for (int i = 0; i < tasks.size(); i++) {
       Task held = tasks.get(i);
       if (!held.isHeld()) {
         continue;
       }
-      Instant startAt = now;
-      for (Task earlier : tasks.subList(0, i)) {
-        if (earlier.isRunnable()) {
-          return; // an update in progress stops it first, see Updater
-        }
-        startAt = later(startAt, freeAt(earlier));
+      if (tasks.subList(0, i).stream().anyMatch(Task::isRunnable)) {
+        return; // an update in progress stops it first, see Updater
       }
-      startAt = later(startAt, RestartDelay.dueAt(held));
+      Instant startAt = Handover.startAt(snapshot, service, held);
       if (startAt.isAfter(now)) {
         plan.wakeAt(startAt);
       } else {
@@ -260,27 +266,6 @@ public final class SlotReconciler {
         : Command.start(held.id(), goal);
   }
 
-  private Instant freeAt(Task stopping) {
-    Node node = snapshot.nodes().get(stopping.node());
-    if (!stopping.occupiesNode() || node == null) {
-      return now;
-    }
-    Optional<OnDisconnect> limit = OnDisconnect.of(stopping.template().service());
-    if (limit.isPresent()) {
-      return node.isDown()
-          ? limit.get().endedBy(node.status().since(), stopping.template().spec())
-          : Instant.MAX; // it is waited for, as no other may run beside it
-    }
-    if (node.isDown()) {
-      return now;
-    }
-    return stopping.meta().updatedAt().plus(OLD_TASK_TIMEOUT);
-  }
-
-  private static Instant later(Instant a, Instant b) {
-    return a.isAfter(b) ? a : b;
-  }
-
   private void forgetHistory(Service service, List<Task> tasks) {
     tasks.stream()
         .filter(SlotReconciler::isNothing)
@@ -294,13 +279,17 @@ public final class SlotReconciler {
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);
     Optional<Task> evidence = evidence(service, tasks);
     Optional<Task> word = lastWord(service, tasks);
+    Optional<Task> volume =
+        surplus > 0 ? VolumeNodes.onlyEvidence(snapshot, serviceId, slot) : Optional.empty();
     // The newest task stays whatever the limit: if it ended for good, it is what says so.
     for (Task task : tasks.subList(0, Math.max(0, tasks.size() - 1))) {
       if (surplus <= 0) {
         return;
       }
       if (evidence.filter(kept -> kept == task).isPresent()
-          || word.filter(kept -> kept == task).isPresent()) {
+          || word.filter(kept -> kept == task).isPresent()
+          || volume.filter(kept -> kept == task).isPresent()
+          || StoppingTasks.failedToStop(task, tasks.getLast())) {
         continue;
       }
       if (task.isDead() && !isNothing(task)) {
@@ -340,7 +329,7 @@ public final class SlotReconciler {
   private static Optional<Task> lastWord(Service service, List<Task> tasks) {
     for (Task task : tasks.reversed()) {
       boolean newest = task == tasks.getLast();
-      if (task.template().runsLike(service.template())
+      if (service.template().isCurrent(task)
           && (newest || task.meta().version() >= service.specVersion())) {
         return Optional.of(task);
       }

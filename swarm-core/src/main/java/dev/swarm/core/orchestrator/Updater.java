@@ -3,6 +3,7 @@ package dev.swarm.core.orchestrator;
 import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -97,6 +98,7 @@ final class Updater {
   private void proceed(ServiceTasks tasks) {
     List<Slot> waiting = new ArrayList<>();
     List<Slot> again = new ArrayList<>();
+    List<Task> absent = new ArrayList<>();
     int busy = 0;
     int failed = 0;
     boolean settled = true;
@@ -104,14 +106,23 @@ final class Updater {
     for (Slot slot : tasks.slots().keys().stream().sorted().toList()) {
       Progress progress = progressOf(slot);
       plan.wakeAt(progress.wakeAt());
-      stopOld(progress);
+      boolean unreachable = progress.old().stream().anyMatch(this::isOnDownNode);
+      if (!unreachable) {
+        stopOld(progress);
+      }
       if (progress.failure().isPresent()) {
         failed++;
         lastFailure = progress.failure();
       }
+      if (slot instanceof Slot.OnNode(NodeId node) && snapshot.down().contains(node)) {
+        absent.addAll(progress.old());
+        continue;
+      }
       settled &= progress.settled();
       if (progress.busy()) {
         busy++;
+      } else if (unreachable) {
+        settled = false; // an update must not cut short a task's wait for its node
       } else if (progress.outdated()) {
         (progress.failure().isPresent() ? again : waiting).add(slot);
       }
@@ -126,6 +137,10 @@ final class Updater {
       return;
     }
     if (waiting.isEmpty() && busy == 0 && settled) {
+      if (!absent.isEmpty()) {
+        giveUp(absent);
+        return;
+      }
       boolean rollback = isRollback(service);
       put(
           rollback ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
@@ -141,6 +156,26 @@ final class Updater {
       }
       replace(slot);
     }
+  }
+
+  /**
+   * Shuts down a global service's old tasks on Down nodes, which are all that is left of the
+   * update. Those nodes get the new task when they return.
+   */
+  private void giveUp(List<Task> absent) {
+    for (Task old : absent) {
+      if (plan.isFull()) {
+        plan.more();
+      } else if (Fitness.of(snapshot, old, service, now) instanceof Fitness.Held(Instant until)) {
+        plan.wakeAt(until);
+      } else {
+        plan.add(Command.callOff(old.id(), TaskState.SHUTDOWN, cause));
+      }
+    }
+  }
+
+  private boolean isOnDownNode(Task task) {
+    return snapshot.down().contains(task.node());
   }
 
   private void fail(String cause) {
@@ -211,7 +246,7 @@ final class Updater {
     Instant failedAt = Instant.MIN;
     boolean isFresh = false;
     for (Task task : snapshot.tasksIn(service.id(), slot)) {
-      boolean current = service.template().runsLike(task.template());
+      boolean current = service.template().isCurrent(task);
       if (current && failedUnderWatch(task)) {
         failure = Optional.of(task.id().value());
         failedAt = task.endedAt();
@@ -281,7 +316,7 @@ final class Updater {
    * should not end at all; where the policy asks for no other after a success, that was the end.
    */
   static boolean failed(Service service, Task task) {
-    if (task.attempt().restart() || !service.template().runsLike(task.template())) {
+    if (task.attempt().restart() || !service.template().isCurrent(task)) {
       return false;
     }
     return switch (task.state()) {
@@ -296,24 +331,21 @@ final class Updater {
   private void replace(Slot slot) {
     List<Task> tasks = snapshot.tasksIn(service.id(), slot);
     Task last = tasks.getLast();
-    boolean failedBefore =
-        last.state().isTerminal() && service.template().runsLike(last.template());
+    boolean failedBefore = last.state().isTerminal() && service.template().isCurrent(last);
     Instant again = failedBefore ? RestartDelay.againAt(last, now) : now;
     if (again.isAfter(now)) {
       plan.wakeAt(again);
       return; // a new task that fails at once is not tried again at once
     }
     List<Task> old = tasks.stream().filter(Task::isRunnable).toList();
-    var node =
-        slot instanceof Slot.OnNode onNode ? onNode.node() : dev.swarm.core.model.NodeId.NONE;
+    var node = slot instanceof Slot.OnNode onNode ? onNode.node() : NodeId.NONE;
     boolean nothingToStop =
         old.stream().allMatch(task -> task.state().isBefore(TaskState.ASSIGNED));
     if (nothingToStop) {
       plan.add(Command.callOff(serving(old).id(), TaskState.SHUTDOWN, cause));
     }
     boolean startsAtOnce =
-        policy.startFirst()
-            || (nothingToStop && !SlotReconciler.isWaitedFor(snapshot, service.id(), slot));
+        policy.startFirst() || (nothingToStop && !Handover.isPending(snapshot, service.id(), slot));
     plan.add(
         new Command.Create(
             service.id(),

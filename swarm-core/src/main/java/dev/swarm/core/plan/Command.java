@@ -59,6 +59,22 @@ public sealed interface Command {
     List<Change> draw(Snapshot snapshot, Instant now, IdSource ids);
   }
 
+  /**
+   * Creates a task and assigns it to a node in one step.
+   *
+   * @param assign its task id is replaced by the one that is drawn
+   */
+  record Placed(Create create, Change.AssignTask assign) implements Drawing {
+    @Override
+    public List<Change> draw(Snapshot snapshot, Instant now, IdSource ids) {
+      TaskId id = new TaskId(ids.next());
+      return List.of(
+          create.as(id),
+          new Change.AssignTask(
+              id, assign.node(), assign.networks(), assign.claims(), assign.volumeLeftOn()));
+    }
+  }
+
   /** What this comes to in {@code snapshot}, with ids for what it creates. */
   default void materialize(Snapshot snapshot, Instant now, IdSource ids, Consumer<Change> into) {
     switch (this) {

@@ -1,7 +1,6 @@
 package dev.swarm.core.scheduler;
 
 import dev.swarm.core.allocator.AddressBook;
-import dev.swarm.core.allocator.NetworkReach;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Claim;
@@ -9,7 +8,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
@@ -22,29 +20,26 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns nodes to the waiting tasks of one service. The nodes are filtered once a pass, then each
- * task costs one step of a priority queue.
+ * Assigns nodes to the waiting tasks of one service. {@link BatchPlacement} chooses the node for
+ * tasks that have none preset.
  */
 public final class Scheduler {
-  private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
-
   /** Tasks placed in one pass. Assignments are small, and every pass filters all nodes. */
   static final int TASKS_A_PASS = 10_000;
 
@@ -87,6 +82,22 @@ public final class Scheduler {
     return plan.build();
   }
 
+  /**
+   * The plan for tasks that do not exist yet, as if they were the only ones waiting.
+   *
+   * @param proposed at least one task, all with the same template and without a node
+   */
+  public static Plan dryRun(Snapshot snapshot, Service service, List<Task> proposed, Instant now) {
+    Plan.Builder plan = Plan.builder();
+    BatchPlacement.place(snapshot, service, proposed, now, plan);
+    return plan.build();
+  }
+
+  /** The stopping task that {@code task} would overlap with if it were assigned to {@code node}. */
+  static Optional<Task> blocker(Snapshot snapshot, Task task, Node node) {
+    return task.isHeld() ? Optional.empty() : StoppingTasks.on(snapshot, task, node.id());
+  }
+
   /** Old before new: the lower slot first, and within a slot the task that waited longer. */
   private static int inOrder(Task a, Task b) {
     int bySlot = a.slot().compareTo(b.slot());
@@ -108,9 +119,10 @@ public final class Scheduler {
       return;
     }
     String why = told.getFirst().status().err();
+    Set<TaskId> toldIds = told.stream().map(Task::id).collect(Collectors.toSet());
     for (TaskId id : waiting.keys()) {
       Task task = snapshot.tasks().get(id);
-      if (task != null && task.template() == told.getFirst().template()) {
+      if (task != null && task.template() == told.getFirst().template() && !toldIds.contains(id)) {
         explain(task, why, now, plan);
       }
     }
@@ -120,7 +132,7 @@ public final class Scheduler {
    * What counts for a waiting task: it takes what its own spec says, of which nothing is changed
    * any more; where it may go is what the service says today.
    */
-  private static TaskPolicy policyOf(Service service, Task task) {
+  static TaskPolicy policyOf(Service service, Task task) {
     TaskPolicy today = service.template().policy();
     return task.template() == service.template()
         ? today
@@ -152,13 +164,18 @@ public final class Scheduler {
         explain(task, filters.explain(List.of(node)), now, plan);
         continue;
       }
+      Optional<Task> stopping = blocker(snapshot, task, node);
+      if (stopping.isPresent()) {
+        explain(task, StoppingTasks.explain(snapshot, stopping.get()), now, plan);
+        continue;
+      }
       Optional<TaskNetworks.Places> places = networks.attach(node);
       if (places.isEmpty()) {
         explain(task, TaskStatus.NO_ADDRESS, now, plan);
         continue;
       }
       given.add(node.id());
-      assign(task, node, places.get(), room.take(policy), plan);
+      assign(task, node, places.get(), room.take(policy), NodeId.NONE, plan);
       if (networks.isOpen() && !node.tellsStock()) {
         plan.more();
         return;
@@ -171,8 +188,13 @@ public final class Scheduler {
   }
 
   /** First the node's own place on the task's networks: no task is without one for a moment. */
-  private static void assign(
-      Task task, Node node, TaskNetworks.Places places, List<Claim> claims, Plan.Builder plan) {
+  static void assign(
+      Task task,
+      Node node,
+      TaskNetworks.Places places,
+      List<Claim> claims,
+      NodeId volumeLeftOn,
+      Plan.Builder plan) {
     places
         .node()
         .ifPresent(
@@ -181,7 +203,7 @@ public final class Scheduler {
                     new Command.Make(new Change.PutNode(reached), Cause.Plain.NETWORKS_CHANGED)));
     plan.add(
         new Command.Make(
-            new Change.AssignTask(task.id(), node.id(), places.ofTask(), claims),
+            new Change.AssignTask(task.id(), node.id(), places.ofTask(), claims, volumeLeftOn),
             Cause.Plain.FITS));
   }
 
@@ -207,97 +229,11 @@ public final class Scheduler {
         plan.more();
         return;
       }
-      placed = placeAlike(snapshot, service, alike, now, plan);
+      placed = BatchPlacement.place(snapshot, service, alike, now, plan);
     }
   }
 
-  private static boolean placeAlike(
-      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
-    TaskNetworks networks =
-        TaskNetworks.of(snapshot, tasks.getFirst().template(), new AddressBook(snapshot));
-    TaskPolicy policy = policyOf(service, tasks.getFirst());
-    Filters filters = new Filters(new Needs(service.id(), policy, networks));
-    boolean exhausted = false;
-    List<Candidate> fit = candidates(snapshot, service, filters, now);
-    List<Candidate> ours = fit.stream().filter(candidate -> isOurs(candidate.node())).toList();
-    boolean apart = ours.stream().anyMatch(candidate -> NetworkReach.isAlone(candidate.node()));
-    SpreadTree nodes =
-        SpreadTree.of(networks.isOpen() && apart ? ours : fit, policy.spreadLabels());
-    int next = 0;
-    while (next < tasks.size()) {
-      Optional<SpreadTree.Choice> choice = nodes.choose();
-      if (choice.isEmpty()) {
-        break;
-      }
-      Candidate candidate = choice.get().candidate();
-      Optional<TaskNetworks.Places> places = networks.attach(candidate.node());
-      if (places.isEmpty()) {
-        exhausted = true;
-        if (networks.isFull()) {
-          break;
-        }
-        choice.get().passOver(); // a node that is on the networks already needs fewer addresses
-        continue;
-      }
-      assign(tasks.get(next), candidate.node(), places.get(), candidate.take(policy), plan);
-      choice.get().giveBack(filters.admit(candidate.room()));
-      next++;
-    }
-    if (next == tasks.size()) {
-      return next > 0;
-    }
-    if (next > 0 && networks.isOpen()) {
-      plan.more(); // why the rest waits is seen now that the networks are in use
-      return true;
-    }
-    String why = exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values());
-    // What could place them wakes them; this only keeps the reason told to people true.
-    plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
-    for (Task task : tasks.subList(next, tasks.size())) {
-      explain(task, why, now, plan);
-    }
-    return next > 0;
-  }
-
-  private static List<Candidate> candidates(
-      Snapshot snapshot, Service service, Filters filters, Instant now) {
-    Map<NodeId, Integer> leaving = leaving(snapshot, service.id());
-    long specVersion = service.template().specVersion();
-    List<Candidate> fit = new ArrayList<>();
-    for (NodeTasks tasks : snapshot.tasksOn().values()) {
-      Node node = tasks.node();
-      if (node == null || !filters.admit(node)) {
-        continue;
-      }
-      Room room = new Room(node, tasks.load(), service.id());
-      if (filters.admit(room)) {
-        int fewer = leaving.isEmpty() ? 0 : leaving.getOrDefault(node.id(), 0);
-        boolean failing = tasks.isFailing(service.id(), specVersion, now);
-        fit.add(new Candidate(room, tasks.load().active(), fewer, failing));
-      }
-    }
-    return fit;
-  }
-
-  /**
-   * How many tasks of an old spec each node has; without this, new ones would pile up elsewhere.
-   */
-  private static Map<NodeId, Integer> leaving(Snapshot snapshot, ServiceId service) {
-    Map<NodeId, Integer> counts = new HashMap<>();
-    for (Slot slot : snapshot.tasksOf(service).outdated().keys()) {
-      for (Task task : snapshot.tasksIn(service, slot)) {
-        if (task.isRunnable()
-            && task.occupiesNode()
-            && !task.template()
-                .runsLike(snapshot.services().find(service).orElseThrow().template())) {
-          counts.merge(task.node(), 1, Integer::sum);
-        }
-      }
-    }
-    return counts;
-  }
-
-  private static void explain(Task task, String why, Instant now, Plan.Builder plan) {
+  static void explain(Task task, String why, Instant now, Plan.Builder plan) {
     if (task.status().err().equals(why)) {
       return;
     }

@@ -105,9 +105,15 @@ public sealed interface Change {
    *
    * @param networks its places on networks
    * @param claims what it gets of the node's generic resources
+   * @param volumeLeftOn see {@link Attempt#volumeLeftOn}
    */
-  record AssignTask(TaskId id, NodeId node, List<Attachment> networks, List<Claim> claims)
+  record AssignTask(
+      TaskId id, NodeId node, List<Attachment> networks, List<Claim> claims, NodeId volumeLeftOn)
       implements Change {
+    public AssignTask(TaskId id, NodeId node, List<Attachment> networks, List<Claim> claims) {
+      this(id, node, networks, claims, NodeId.NONE);
+    }
+
     public AssignTask(TaskId id, NodeId node) {
       this(id, node, List.of(), List.of());
     }

@@ -6,8 +6,10 @@ import dev.swarm.core.store.Delta.Changed;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds out when more than a third of all nodes went down together. The snapshot keeps the answer,
@@ -43,7 +45,21 @@ public final class MassDown {
     return Instant.MIN;
   }
 
-  static boolean dependsOn(Changed<Node> changed) {
+  /** Whether it would be a mass failure if all of {@code failing} were declared Down now. */
+  public static boolean wouldForm(Snapshot snapshot, Collection<NodeId> failing, Instant now) {
+    Instant from = now.minus(WINDOW);
+    long together =
+        Stream.concat(failing.stream(), snapshot.down().stream())
+            .distinct()
+            .flatMap(id -> snapshot.nodes().find(id).stream())
+            .filter(node -> node.role() != NodeRole.MANAGER)
+            .filter(node -> !node.isDown() || !node.status().since().isBefore(from))
+            .count();
+    return isMass(Math.toIntExact(together), snapshot.nodes().size());
+  }
+
+  /** Whether the change can alter {@link Snapshot#massDownAt}. */
+  public static boolean dependsOn(Changed<Node> changed) {
     return changed.before().isEmpty()
         || changed.after().isEmpty()
         || !since(changed.before()).equals(since(changed.after()));

@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  * @param rotation what was given away last of that which the cluster chooses itself
  * @param massDownAt when many of the nodes that are down went together ({@link MassDown}); {@link
  *     Instant#MIN} if they did not
+ * @param onDownNodes replicas that are assigned to a Down node and still wanted to run
+ * @param volumeNodes the node that last held each slot's node-local volume; see {@link VolumeNodes}
  */
 public record Snapshot(
     long index,
@@ -57,7 +59,9 @@ public record Snapshot(
     Table<String, Addresses> addresses,
     Table<String, Invitation> invitations,
     Rotation rotation,
-    Instant massDownAt) {
+    Instant massDownAt,
+    Table<ServiceId, Table<TaskId, TaskId>> onDownNodes,
+    Table<ServiceId, Table<Slot, NodeId>> volumeNodes) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -82,6 +86,55 @@ public record Snapshot(
           Table.empty(),
           Rotation.START,
           Instant.MIN);
+
+  /** A snapshot without replicas on Down nodes and without volume nodes. */
+  public Snapshot(
+      long index,
+      Instant at,
+      Optional<Cluster> cluster,
+      Table<NodeId, Node> nodes,
+      Table<ServiceId, Service> services,
+      Table<TaskId, Task> tasks,
+      Table<String, Network> networks,
+      Table<String, Secret> secrets,
+      Table<String, Config> configs,
+      TakenNames secretNames,
+      TakenNames configNames,
+      Table<String, ServiceId> servicesByName,
+      Table<ServiceId, ServiceTasks> tasksOf,
+      Table<NodeId, NodeTasks> tasksOn,
+      Table<ServiceId, ServiceId> waiting,
+      Table<NodeId, NodeId> down,
+      Table<ServiceId, ServiceId> globals,
+      Table<String, Addresses> addresses,
+      Table<String, Invitation> invitations,
+      Rotation rotation,
+      Instant massDownAt) {
+    this(
+        index,
+        at,
+        cluster,
+        nodes,
+        services,
+        tasks,
+        networks,
+        secrets,
+        configs,
+        secretNames,
+        configNames,
+        servicesByName,
+        tasksOf,
+        tasksOn,
+        waiting,
+        down,
+        globals,
+        addresses,
+        invitations,
+        rotation,
+        massDownAt,
+        Table.empty(),
+        Table.empty());
+  }
 
   /** A snapshot and what led to it. */
   public record Step(Snapshot snapshot, Delta delta) {}
@@ -120,6 +173,11 @@ public record Snapshot(
       }
     }
     return found;
+  }
+
+  /** A node's name for messages; its id if the node has been removed. */
+  public String nodeName(NodeId node) {
+    return nodes.find(node).map(Node::name).orElse(node.value());
   }
 
   public NodeTasks tasksOn(NodeId node) {

@@ -2,6 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Meta;
@@ -11,6 +12,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Delta.Changed;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Instant;
@@ -34,6 +37,7 @@ final class SnapshotEdit {
   private final Table.Builder<ServiceId, ServiceId> globals;
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
+  private final GroupedEdit<Slot, NodeId> volumeNodes;
   private final TaskIndex tasks;
   private final TaskEdit edit;
   private final Instant massDownBefore;
@@ -57,10 +61,11 @@ final class SnapshotEdit {
     down = base.down().edit();
     globals = base.globals().edit();
     invitations = base.invitations().edit();
+    volumeNodes = new GroupedEdit<>(base.volumeNodes());
     rotation = base.rotation();
     massDownBefore = base.massDownAt();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
-    tasks = new TaskIndex(base, at, services, addresses);
+    tasks = new TaskIndex(base, at, services, down, addresses);
     edit = new TaskEdit(at, this::touch, services, nodes, tasks);
   }
 
@@ -113,6 +118,7 @@ final class SnapshotEdit {
     image.cursors().forEach(cursor -> addresses.restore(cursor.network(), cursor.last()));
     image.removed().forEach(addresses::networkRemoved);
     image.invitations().forEach(invitation -> invitations.put(invitation.id(), invitation));
+    image.volumeNodes().forEach(held -> volumeNodes.put(held.service(), held.slot(), held.node()));
     rotation = image.rotation();
     return build(/* recount= */ true);
   }
@@ -141,7 +147,9 @@ final class SnapshotEdit {
         addresses.build(),
         invitations.build(),
         rotation,
-        recount ? MassDown.at(allNodes, allDown) : massDownBefore);
+        recount ? MassDown.at(allNodes, allDown) : massDownBefore,
+        tasks.onDownNodes(),
+        volumeNodes.build());
   }
 
   private void apply(Change change) {
@@ -173,7 +181,7 @@ final class SnapshotEdit {
       case Change.PutConfig put -> configs.put(put.config());
       case Change.RemoveConfig remove -> configs.remove(remove.id());
       case Change.CreateTask create -> edit.create(create);
-      case Change.AdvanceTask advance -> edit.advance(advance);
+      case Change.AdvanceTask advance -> advance(advance);
       case Change.AssignTask assign -> edit.assign(assign);
       case Change.AttachTask attach -> edit.attach(attach);
       case Change.RemoveTask remove -> edit.remove(remove.id());
@@ -184,6 +192,32 @@ final class SnapshotEdit {
         invitations.put(put.invitation().id(), put.invitation().withMeta(meta));
       }
       case Change.RemoveInvitation remove -> invitations.remove(remove.id());
+    }
+  }
+
+  private void advance(Change.AdvanceTask advance) {
+    Task before = tasks.get(advance.id());
+    edit.advance(advance);
+    Task after = tasks.get(advance.id());
+    if (before != null && after != null && VolumeNodes.hasHeldVolume(after)) {
+      recordVolumeNode(before, after);
+    }
+  }
+
+  /**
+   * A task that starts running moves the record to its node. Any other change only fills a missing
+   * record, such as that of a task that started before the feature level was raised.
+   */
+  private void recordVolumeNode(Task before, Task after) {
+    int level = cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
+    if (level < FeatureLevel.SAFE_FAILOVER
+        || !before.isRunnable()
+        || !services.contains(after.serviceId())) {
+      return;
+    }
+    boolean started = after.attempt().hasRun() && !before.attempt().hasRun();
+    if (started || !volumeNodes.contains(after.serviceId(), after.slot())) {
+      volumeNodes.put(after.serviceId(), after.slot(), after.node());
     }
   }
 
@@ -213,6 +247,9 @@ final class SnapshotEdit {
     } else if (old != null && old.isDown()) {
       down.remove(made.id());
     }
+    if (made.isDown() != (old != null && old.isDown())) {
+      tasks.downChanged(made.id());
+    }
     changedNodes.add(changed(old, made));
   }
 
@@ -231,6 +268,7 @@ final class SnapshotEdit {
     if (old != null) {
       if (old.isDown()) {
         down.remove(id);
+        tasks.downChanged(id);
       }
       tasks.tasksOn(id).put(null);
       addresses.node(old, null);
@@ -269,6 +307,7 @@ final class SnapshotEdit {
     if (old != null) {
       servicesByName.remove(old.name());
       globals.remove(id);
+      volumeNodes.removeAll(id);
       addresses.service(old, null);
       tasks.forgetOutdated(id);
       changedServices.add(changed(old, null));

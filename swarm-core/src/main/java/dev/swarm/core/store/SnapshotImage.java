@@ -33,7 +33,47 @@ public record SnapshotImage(
     List<Cursor> cursors,
     List<Network> removed,
     List<Invitation> invitations,
-    Rotation rotation) {
+    Rotation rotation,
+    List<VolumeNode> volumeNodes) {
+
+  /** An image without volume nodes. */
+  public SnapshotImage(
+      long index,
+      Instant at,
+      Optional<Cluster> cluster,
+      List<Node> nodes,
+      List<Service> services,
+      List<Task> tasks,
+      List<SlotHistory> slots,
+      List<Network> networks,
+      List<Secret> secrets,
+      List<Config> configs,
+      List<NodeHistory> failures,
+      List<Cursor> cursors,
+      List<Network> removed,
+      List<Invitation> invitations,
+      Rotation rotation) {
+    this(
+        index,
+        at,
+        cluster,
+        nodes,
+        services,
+        tasks,
+        slots,
+        networks,
+        secrets,
+        configs,
+        failures,
+        cursors,
+        removed,
+        invitations,
+        rotation,
+        List.of());
+  }
+
+  /** The node that last held a slot's node-local volume. */
+  public record VolumeNode(ServiceId service, Slot slot, NodeId node) {}
 
   /** The order of a slot's tasks, and its restarts. */
   public record SlotHistory(ServiceId service, Slot slot, SlotTasks tasks) {}

@@ -144,7 +144,9 @@ final class TaskEdit {
             assigned,
             assign.networks(),
             assign.claims(),
-            old.attempt()));
+            assign.volumeLeftOn().isNone()
+                ? old.attempt()
+                : old.attempt().withVolumeLeftOn(assign.volumeLeftOn())));
   }
 
   void attach(Change.AttachTask attach) {

@@ -30,16 +30,21 @@ final class TaskIndex {
   private final Map<ServiceId, ServiceTasksEdit> openServices = new LinkedHashMap<>();
   private final Map<NodeId, NodeTasksEdit> openNodes = new LinkedHashMap<>();
   private final Table.Builder<ServiceId, ServiceId> waiting;
+  private final Table.Builder<NodeId, NodeId> down;
+  private final GroupedEdit<TaskId, TaskId> onDownNodes;
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
    * @param services as they are while the tasks are edited
+   * @param down likewise
    */
   TaskIndex(
       Snapshot base,
       Instant at,
       Table.Builder<ServiceId, Service> services,
+      Table.Builder<NodeId, NodeId> down,
       AddressIndex addresses) {
+    this.down = down;
     this.at = at;
     this.services = services;
     this.addresses = addresses;
@@ -47,6 +52,7 @@ final class TaskIndex {
     tasksOf = base.tasksOf().edit();
     tasksOn = base.tasksOn().edit();
     waiting = base.waiting().edit();
+    onDownNodes = new GroupedEdit<>(base.onDownNodes());
   }
 
   @Nullable Task get(TaskId id) {
@@ -74,6 +80,31 @@ final class TaskIndex {
 
   Table<ServiceId, ServiceId> waiting() {
     return waiting.build();
+  }
+
+  Table<ServiceId, Table<TaskId, TaskId>> onDownNodes() {
+    return onDownNodes.build();
+  }
+
+  /** Updates the index of replicas on Down nodes after the node became Down or ceased to be. */
+  void downChanged(NodeId node) {
+    for (TaskId id : tasksOn(node).tasks.build().keys()) {
+      Task task = tasks.get(id);
+      if (task != null) {
+        indexOnDownNode(task, down.contains(node));
+      }
+    }
+  }
+
+  private void indexOnDownNode(Task task, boolean onDownNode) {
+    if (onDownNode
+        && task.isRunnable()
+        && task.occupiesNode()
+        && task.slot() instanceof Slot.Replica) {
+      onDownNodes.put(task.serviceId(), task.id(), task.id());
+    } else {
+      onDownNodes.remove(task.serviceId(), task.id());
+    }
   }
 
   private void close(ServiceId id, ServiceTasksEdit edit) {
@@ -125,7 +156,8 @@ final class TaskIndex {
         Task task = tasks.get(id);
         if (task != null
             && task.isRunnable()
-            && !current.computeIfAbsent(task.template(), service.template()::runsLike)) {
+            && (!current.computeIfAbsent(task.template(), service.template()::runsLike)
+                || service.template().hasNewCredentialsFor(task))) {
           outdated.put(slot.getKey(), slot.getKey());
         }
       }
@@ -163,6 +195,10 @@ final class TaskIndex {
     }
     indexByService(before, after);
     indexByNode(before, after);
+    Task either = after != null ? after : Objects.requireNonNull(before);
+    if (down.contains(either.node())) {
+      indexOnDownNode(either, after != null);
+    }
     addresses.task(before, after);
     changed.add(new Changed<>(Optional.ofNullable(before), Optional.ofNullable(after)));
   }
@@ -193,6 +229,11 @@ final class TaskIndex {
       if (!isRunnable || isOutdated(either)) {
         ServiceTasksEdit.mark(index.outdated, either.slot(), anyOutdated(slot));
       }
+    } else if (before != null
+        && isRunnable
+        && TaskTemplate.lacksImage(before) != TaskTemplate.lacksImage(either)
+        && isOutdated(before) != isOutdated(either)) {
+      ServiceTasksEdit.mark(index.outdated, either.slot(), anyOutdated(index.slot(either.slot())));
     }
   }
 
@@ -222,7 +263,7 @@ final class TaskIndex {
 
   private boolean isOutdated(Task task) {
     Service service = services.get(task.serviceId());
-    return service != null && !service.template().runsLike(task.template());
+    return service != null && !service.template().isCurrent(task);
   }
 
   private void indexByNode(@Nullable Task before, @Nullable Task after) {

@@ -273,12 +273,14 @@ class NodesTest {
     stage.node("b");
     stage.node("c");
     ServiceId id = running(Specs.global("agent"));
+    List<Task> before = stage.tasks(id);
     stage.state(a, Node.State.DOWN);
     stage.settle();
-    assertEquals(2, stage.wanted(id).size());
+    assertEquals(before, stage.tasks(id));
     stage.state(a, Node.State.READY);
     stage.run();
     assertEquals(3, stage.wanted(id).size());
+    assertEquals(before, stage.tasks(id), "the same task continues");
   }
 
   @Test

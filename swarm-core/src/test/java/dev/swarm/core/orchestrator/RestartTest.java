@@ -220,10 +220,12 @@ class RestartTest {
     stage.settle();
     assertEquals(TaskState.SHUTDOWN, stage.task(old.id()).desired());
     assertEquals(TaskState.READY, stage.task(made.id()).desired());
-    stage.pass(SlotReconciler.OLD_TASK_TIMEOUT.minusMillis(1));
+    assertEquals(old.node(), made.node());
+    stage.pass(SlotReconciler.OLD_TASK_TIMEOUT.multipliedBy(60));
     assertEquals(TaskState.READY, stage.task(made.id()).desired());
-    stage.pass(Duration.ofMillis(1));
-    assertEquals(TaskState.RUNNING, stage.task(made.id()).desired(), "it is waited for a minute");
+    stage.report(old.id(), TaskState.SHUTDOWN);
+    stage.settle();
+    assertEquals(TaskState.RUNNING, stage.task(made.id()).desired());
   }
 
   @Test

@@ -6,6 +6,7 @@ import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.GlobalJob;
 import docker.swarmkit.v1.GlobalService;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ReplicatedJob;
 import docker.swarmkit.v1.ReplicatedService;
@@ -122,5 +123,37 @@ public final class Specs {
 
   public static ServiceSpec update(ServiceSpec spec, Consumer<UpdateConfig.Builder> change) {
     return with(spec, s -> change.accept(s.getUpdateBuilder()));
+  }
+
+  public static ServiceSpec label(ServiceSpec spec, String key, String value) {
+    return with(spec, s -> s.getAnnotationsBuilder().putLabels(key, value));
+  }
+
+  /** With a writable node-local named volume. */
+  public static ServiceSpec volume(ServiceSpec spec, String name) {
+    return mount(spec, Mount.Type.VOLUME, name);
+  }
+
+  /** With a writable bind mount. */
+  public static ServiceSpec bind(ServiceSpec spec, String path) {
+    return mount(spec, Mount.Type.BIND, path);
+  }
+
+  private static ServiceSpec mount(ServiceSpec spec, Mount.Type type, String source) {
+    return with(
+        spec,
+        s ->
+            s.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(type)
+                .setSource(source)
+                .setTarget("/data"));
+  }
+
+  public static ServiceSpec stopGrace(ServiceSpec spec, Duration grace) {
+    return with(
+        spec,
+        s -> s.getTaskBuilder().getContainerBuilder().setStopGracePeriod(Durations.toWire(grace)));
   }
 }

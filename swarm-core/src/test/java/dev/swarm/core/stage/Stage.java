@@ -5,6 +5,7 @@ import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyEvents;
@@ -12,6 +13,7 @@ import dev.swarm.core.loop.KeyQueue;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -35,6 +37,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.GetTaskRequest;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.NodeDescription;
@@ -168,6 +171,10 @@ public final class Stage {
   }
 
   public void historyLimit(long limit) {
+    cluster(FeatureLevel.known(), limit);
+  }
+
+  public void cluster(int featureLevel, long limit) {
     ClusterSpec spec =
         ClusterSpec.newBuilder()
             .setOrchestration(OrchestrationConfig.newBuilder().setTaskHistoryRetentionLimit(limit))
@@ -177,12 +184,22 @@ public final class Stage {
             new Cluster(
                 "cluster",
                 Meta.NONE,
-                docker.swarmkit.v1.Cluster.newBuilder().setSpec(spec).build())));
+                docker.swarmkit.v1.Cluster.newBuilder()
+                    .setSpec(spec)
+                    .setFeatureLevel(featureLevel)
+                    .build())));
   }
 
   public ServiceId service(ServiceSpec spec) {
     ServiceId id = new ServiceId(nextId("s"));
     apply(new Change.PutService(Service.create(id, spec, endpoint(spec), snapshot.index() + 1)));
+    return id;
+  }
+
+  /** Creates a service and lets the agents start its tasks. */
+  public ServiceId running(ServiceSpec spec) {
+    ServiceId id = service(spec);
+    run();
     return id;
   }
 
@@ -474,6 +491,12 @@ public final class Stage {
       throw new AssertionError("one task is expected, there are " + tasks);
     }
     return tasks.getFirst();
+  }
+
+  /** The task as the API returns it. */
+  public docker.swarmkit.v1.Task shown(TaskId id) {
+    GetTaskRequest request = GetTaskRequest.newBuilder().setTaskId(id.value()).build();
+    return accept((state, _) -> TaskControl.get(state, request)).getTask();
   }
 
   public Task task(TaskId id) {

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.node;
 
 import dev.swarm.core.control.cluster.RootRotations;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.Ipv4;
@@ -9,12 +10,16 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -22,6 +27,9 @@ import java.util.Optional;
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
       "the engine of this node does not answer: the node gets no new tasks until it does";
+
+  /** Time for the dispatcher to notice a suspect's timeout and commit it. */
+  private static final Duration VERDICT_MARGIN = Duration.ofSeconds(1);
 
   private NodeDecisions() {}
 
@@ -110,7 +118,21 @@ public final class NodeDecisions {
 
   /** Nodes that were not heard of in time. Those that are gone, or down already, are left. */
   public static Decision<Integer> down(List<NodeId> ids, String why) {
+    return down(ids, why, Map.of());
+  }
+
+  /**
+   * As {@link #down(List, String)}. Nodes that fail together time out at slightly different
+   * moments. If this may be the start of a mass failure, the nodes' tasks are therefore held until
+   * the verdict on the suspects is due.
+   *
+   * @param suspects other nodes whose heartbeats are overdue, with the time left until they are
+   *     Down
+   */
+  public static Decision<Integer> down(
+      List<NodeId> ids, String why, Map<NodeId, Duration> suspects) {
     return (draft, context) -> {
+      Instant holdUntil = holdForSuspects(draft, ids, suspects, context.now());
       List<Change> changes = new ArrayList<>();
       for (NodeId id : ids) {
         Node node = draft.nodes().get(id);
@@ -118,12 +140,27 @@ public final class NodeDecisions {
           changes.add(
               new Change.PutNode(
                   node.withStatus(
-                      new Node.Status(Node.State.DOWN, why, node.status().addr(), context.now()))));
+                      new Node.Status(
+                          Node.State.DOWN, why, node.status().addr(), context.now(), holdUntil))));
         }
       }
       int count = changes.size();
       return Verdict.accept(changes, snapshot -> count);
     };
+  }
+
+  private static Instant holdForSuspects(
+      Snapshot snapshot, List<NodeId> ids, Map<NodeId, Duration> suspects, Instant now) {
+    List<NodeId> failing = new ArrayList<>(ids);
+    failing.addAll(suspects.keySet());
+    if (suspects.isEmpty()
+        || snapshot.featureLevel() < FeatureLevel.SAFE_FAILOVER
+        || !MassDown.wouldForm(snapshot, failing, now)) {
+      return Instant.EPOCH;
+    }
+    Duration verdict = Collections.max(suspects.values()).plus(VERDICT_MARGIN);
+    return now.plusMillis(
+        Math.clamp(verdict.toMillis(), VERDICT_MARGIN.toMillis(), MassDown.WINDOW.toMillis()));
   }
 
   /**

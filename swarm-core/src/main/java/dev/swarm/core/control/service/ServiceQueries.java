@@ -85,7 +85,12 @@ public final class ServiceQueries {
 
   private static ServiceStatus status(Snapshot snapshot, ServiceId id) {
     Optional<Service> service = snapshot.services().find(id);
-    List<Task> wanted = TaskViews.of(snapshot, id).filter(Task::isRunnable).toList();
+    // A task that waits for its Down node is not known to run.
+    List<Task> wanted =
+        TaskViews.of(snapshot, id)
+            .filter(Task::isRunnable)
+            .filter(task -> task.state().isTerminal() || !snapshot.down().contains(task.node()))
+            .toList();
     if (service.isEmpty()) {
       return status(id, 0, wanted);
     }

@@ -4,16 +4,21 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.wire.ToWire;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds tasks, names them, and converts them to what users see. */
@@ -36,7 +41,10 @@ public final class TaskViews {
     docker.swarmkit.v1.Task.Builder told =
         ToWire.task(task, snapshot.networks()::find).toBuilder().setReason(reason(task, snapshot));
     if (told.getStatus().getErr().isEmpty()) {
-      if (task.isHeld() && task.attempt().restart()) {
+      Optional<String> wait = nodeWait(task, snapshot).or(() -> failedStop(task, snapshot));
+      if (wait.isPresent()) {
+        told.getStatusBuilder().setErr(wait.get());
+      } else if (task.isHeld() && task.attempt().restart()) {
         told.getStatusBuilder().setErr(nextTry(task));
       } else if (!task.isRunnable() && task.attempt().cause().isTrouble()) {
         told.getStatusBuilder().setErr(told.getReason());
@@ -47,28 +55,61 @@ public final class TaskViews {
 
   private static String reason(Task task, Snapshot snapshot) {
     Cause cause = task.attempt().cause();
-    String words = cause.words(node -> nodeName(node, snapshot));
+    String words = cause.words(snapshot::nodeName);
     boolean ofPredecessor =
         task.isRunnable() && cause != Cause.Plain.NONE && cause != Cause.Plain.ASKED_FOR;
-    return ofPredecessor ? "in place of another: " + words : words;
+    String reason = ofPredecessor ? "in place of another: " + words : words;
+    NodeId left = task.attempt().volumeLeftOn();
+    return left.isNone()
+        ? reason
+        : "%s; %s stayed behind on node %s"
+            .formatted(
+                reason, Storage.describeLocal(task.template().spec()), snapshot.nodeName(left));
   }
 
-  private static String nodeName(NodeId id, Snapshot snapshot) {
-    return snapshot
-        .nodes()
-        .find(id)
-        .map(Node::hostname)
-        .filter(name -> !name.isEmpty())
-        .orElse(id.value());
+  /** Why a task on a Down node has not been replaced. */
+  private static Optional<String> nodeWait(Task task, Snapshot snapshot) {
+    Node node = snapshot.nodes().get(task.node());
+    Service service = snapshot.services().get(task.serviceId());
+    if (node == null
+        || !node.isDown()
+        || service == null
+        || !task.isRunnable()
+        || !task.occupiesNode()) {
+      return Optional.empty();
+    }
+    String waiting = "node down: waiting for " + node.name();
+    Instant until =
+        RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec())
+            .endsAt(node.status().since());
+    if (service.mode().isGlobal() || !until.isAfter(snapshot.at())) {
+      return Optional.of(waiting);
+    }
+    return Optional.of(
+        until.equals(Instant.MAX)
+            ? waiting + " (--reschedule-after never)"
+            : waiting + " (not rescheduled before " + time(until, snapshot.at()) + ")");
+  }
+
+  /** Why a held task cannot start without the operator's help. */
+  private static Optional<String> failedStop(Task task, Snapshot snapshot) {
+    return task.isHeld()
+        ? StoppingTasks.on(snapshot, task, task.node())
+            .filter(previous -> previous.state().isTerminal())
+            .map(previous -> StoppingTasks.explain(snapshot, previous))
+        : Optional.empty();
+  }
+
+  private static String time(Instant due, Instant from) {
+    boolean soon = due.isBefore(from.plus(Duration.ofHours(12)));
+    return DateTimeFormatter.ofPattern(
+            soon ? "HH:mm:ss 'UTC'" : "yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT)
+        .format(due.plusMillis(999).atOffset(ZoneOffset.UTC));
   }
 
   /** Short before long: clients cut what they list after 30 characters. */
   private static String nextTry(Task task) {
-    Instant due = RestartDelay.dueAt(task);
-    boolean soon = due.isBefore(task.meta().createdAt().plus(Duration.ofHours(12)));
-    String when =
-        DateTimeFormatter.ofPattern(soon ? "HH:mm:ss 'UTC'" : "yyyy-MM-dd HH:mm 'UTC'", Locale.ROOT)
-            .format(due.plusMillis(999).atOffset(ZoneOffset.UTC));
+    String when = time(RestartDelay.dueAt(task), task.meta().createdAt());
     int failures = task.attempt().failures();
     return "next try at "
         + when

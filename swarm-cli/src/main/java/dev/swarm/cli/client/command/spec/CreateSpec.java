@@ -52,6 +52,7 @@ public final class CreateSpec {
     Tree.setText(spec, "Name", flags.text("name"));
     Tree.setMap(spec, "Labels", Words.map(flags.values("label", Syntax::label)));
     Policies.onDisconnect(flags, spec);
+    Policies.rescheduleAfter(flags, spec);
     ObjectNode template = spec.putObject("TaskTemplate");
     switch (flags.text("runtime")) {
       case "", "container" -> container(template.putObject("ContainerSpec"));

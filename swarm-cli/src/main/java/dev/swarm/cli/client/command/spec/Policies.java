@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Durations;
 import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.Numbers;
+import dev.swarm.cli.client.command.flag.Unexpected;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.RescheduleDelay;
 import java.util.List;
 import java.util.Map;
 
@@ -145,5 +147,21 @@ final class Policies {
       case "run" -> Tree.editMap(spec, "Labels", List.of(OnDisconnect.LABEL), Map.of());
       case String stop -> Tree.setMap(spec, "Labels", Map.of(OnDisconnect.LABEL, stop));
     }
+  }
+
+  /** {@code --reschedule-after}, which is a label so that Docker's client can set it, too. */
+  static void rescheduleAfter(Flags flags, ObjectNode spec) {
+    switch (flags.value("reschedule-after", Policies::rescheduleDelay).orElse("")) {
+      case "" -> {}
+      case "default" -> Tree.editMap(spec, "Labels", List.of(RescheduleDelay.LABEL), Map.of());
+      case String delay -> Tree.setMap(spec, "Labels", Map.of(RescheduleDelay.LABEL, delay));
+    }
+  }
+
+  private static String rescheduleDelay(String text) {
+    if (!text.equals("default") && RescheduleDelay.parse(text).isEmpty()) {
+      throw new Unexpected("never, default, or a duration up to 8760h such as 30s or 10m", text);
+    }
+    return text;
   }
 }

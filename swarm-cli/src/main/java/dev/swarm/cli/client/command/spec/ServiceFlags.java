@@ -193,6 +193,11 @@ public final class ServiceFlags {
                 "replicas-max-per-node",
                 "number",
                 "Most tasks on one node, 0 for any number (default 0)"),
+            value(
+                "reschedule-after",
+                "duration",
+                "How long a task waits for its Down node (\"10m\", \"never\", \"default\") (default"
+                    + " 5m with a local volume, 30s with other writable storage, else 0s)"),
             value("reserve-cpu", "cpus", "CPUs to reserve for a task (\"0.5\")"),
             value("reserve-memory", "bytes", "Memory to reserve for a task (\"256m\")"),
             value(

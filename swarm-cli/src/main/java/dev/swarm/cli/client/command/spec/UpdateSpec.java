@@ -58,6 +58,7 @@ public final class UpdateSpec {
     Tree.editMap(
         spec, "Labels", flags.all("label-rm"), Words.map(flags.values("label-add", Syntax::label)));
     Policies.onDisconnect(flags, spec);
+    Policies.rescheduleAfter(flags, spec);
     if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
       // A task keeps the labels that it was made with.
       replaceTasks();

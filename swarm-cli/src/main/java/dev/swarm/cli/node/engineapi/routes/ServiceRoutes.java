@@ -8,10 +8,14 @@ import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.ServiceShapes;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.core.control.service.LocalVolumeWarning;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.wire.FromWire;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus;
 import docker.swarmkit.v1.ListServicesRequest;
@@ -21,7 +25,9 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.Version;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,8 +132,7 @@ final class ServiceRoutes {
             .getService();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getId());
-    out.putNull("Warnings");
-    exchange.reply(201, out);
+    exchange.reply(201, withWarnings(out, created));
   }
 
   void update(Exchange exchange) throws IOException {
@@ -144,16 +149,40 @@ final class ServiceRoutes {
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
     resolveNetworks(spec);
-    swarm
-        .control()
-        .updateService(
-            UpdateServiceRequest.newBuilder()
-                .setServiceId(current.getId())
-                .setServiceVersion(Version.newBuilder().setIndex(version))
-                .setSpec(spec)
-                .setRollback(rollback)
-                .build());
-    exchange.reply(200, JsonNodeFactory.instance.objectNode().putNull("Warnings"));
+    Service updated =
+        swarm
+            .control()
+            .updateService(
+                UpdateServiceRequest.newBuilder()
+                    .setServiceId(current.getId())
+                    .setServiceVersion(Version.newBuilder().setIndex(version))
+                    .setSpec(spec)
+                    .setRollback(rollback)
+                    .build())
+            .getService();
+    exchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated));
+  }
+
+  private ObjectNode withWarnings(ObjectNode reply, Service service) {
+    reply.putNull("Warnings");
+    LocalVolumeWarning.of(service.getSpec(), this::nodes)
+        .ifPresent(warning -> reply.putArray("Warnings").add(warning));
+    return reply;
+  }
+
+  /** Empty if the leader does not answer: the change is committed, so the request must succeed. */
+  private List<Node> nodes() {
+    try {
+      return swarm
+          .control()
+          .listNodes(ListNodesRequest.getDefaultInstance())
+          .getNodesList()
+          .stream()
+          .map(node -> FromWire.node(node, Instant.EPOCH))
+          .toList();
+    } catch (StatusRuntimeException | ApiRejection e) {
+      return List.of();
+    }
   }
 
   void remove(Exchange exchange) throws IOException {

@@ -120,6 +120,7 @@ class ServiceFlagsTest {
             "-l a=b --on-disconnect stop=30s",
             "/Labels",
             "{'a':'b','dev.swarm.on-disconnect':'stop=30s'}"),
+        c("--reschedule-after never", "/Labels", "{'dev.swarm.reschedule-after':'never'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
             "--limit-cpu .5 --limit-memory 64m --limit-pids 9",
@@ -323,6 +324,17 @@ class ServiceFlagsTest {
             "{'a':'1','dev.swarm.on-disconnect':'stop=30s'}"),
         c("--on-disconnect stop=30s", "/TaskTemplate/ForceUpdate", "4", "3"),
         c("--on-disconnect run", "/TaskTemplate/ForceUpdate", "3", "3"),
+        c(
+            "--reschedule-after 1h30m",
+            "/Labels",
+            "{'a':'1','dev.swarm.reschedule-after':'1h30m'}",
+            "{'a':'1'}"),
+        c(
+            "--reschedule-after default",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.reschedule-after':'never'}"),
+        c("--reschedule-after 10m", "/TaskTemplate/ForceUpdate", "3", "3"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
             "--limit-cpu 1 --limit-memory 1k",

@@ -1,0 +1,69 @@
+package dev.swarm.cli.node.engineapi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.host.SystemClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The warning about a node-local volume in the replies to service create and update. */
+class ServiceWarningsTest {
+  @TempDir Path directory;
+  private RealLeader leader;
+  private EngineApiServer server;
+  private RawClient client;
+
+  @BeforeEach
+  void start() throws IOException {
+    leader = new RealLeader(directory.toString());
+    client = new RawClient(directory.resolve("api.sock"));
+    server =
+        EngineApiServer.start(
+            new EngineApiServer.Listen(List.of(client.socket()), List.of()),
+            new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new FakeNode(),
+            leader::channel,
+            () -> "abcdefghijklmnopqrstuvwxy",
+            new SystemClock(),
+            Optional.empty());
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    server.close();
+    leader.close();
+  }
+
+  private static String database(String constraints) {
+    return """
+    {"Name":"db","TaskTemplate":{"Placement":{"Constraints":[%s]},"ContainerSpec":
+      {"Image":"b","Mounts":[{"Type":"volume","Source":"pgdata","Target":"/data"}]}}}
+    """
+        .formatted(constraints);
+  }
+
+  @Test
+  void createAndUpdateWarnAboutAnUnpinnedVolume() throws IOException {
+    JsonNode created = client.post("/services/create", database("")).json();
+    assertTrue(created.at("/Warnings/0").asText().contains("volume pgdata"), created::toString);
+    long version = client.get("/services/db").json().at("/Version/Index").asLong();
+    JsonNode updated = client.post("/services/db/update?version=" + version, database("")).json();
+    assertEquals(created.path("Warnings"), updated.path("Warnings"));
+  }
+
+  @Test
+  void pinnedServiceGetsNoWarning() throws IOException {
+    String pinned = database("\"node.id==" + leader.nodeId() + "\"");
+    JsonNode created = client.post("/services/create", pinned).json();
+    assertTrue(created.path("Warnings").isNull(), created::toString);
+  }
+}

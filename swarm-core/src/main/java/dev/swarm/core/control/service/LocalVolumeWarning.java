@@ -1,0 +1,51 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.TaskPolicy;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Warns about a one-replica service that could be rescheduled away from its node-local volume. */
+public final class LocalVolumeWarning {
+  private LocalVolumeWarning() {}
+
+  /**
+   * The warning for a valid spec, if it needs one.
+   *
+   * @param nodes the cluster's nodes; only called if the result depends on them
+   */
+  public static Optional<String> of(ServiceSpec spec, Supplier<List<Node>> nodes) {
+    if (Storage.of(spec.getTask()) != Storage.LOCAL
+        || !ServiceMode.parse(spec).equals(new ServiceMode.Replicated(1))
+        || RescheduleDelay.of(spec.getAnnotations(), spec.getTask()).equals(RescheduleDelay.NEVER)
+        || isPinned(TaskPolicy.parse(spec.getTask(), Endpoint.getDefaultInstance()), nodes)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("service %s has one replica and writes node-local %s. If its node stays down, the task"
+                + " starts on another node without that data. Pin it with --constraint"
+                + " node.hostname==NODE, or set --reschedule-after never (in a Compose file, the"
+                + " deploy label %s=never).")
+            .formatted(
+                spec.getAnnotations().getName(),
+                Storage.describeLocal(spec.getTask()),
+                RescheduleDelay.LABEL));
+  }
+
+  /** Whether the service has constraints that leave it at most one node. */
+  private static boolean isPinned(TaskPolicy policy, Supplier<List<Node>> nodes) {
+    List<Constraint> constraints = policy.constraints();
+    return !constraints.isEmpty()
+        && nodes.get().stream()
+                .filter(node -> constraints.stream().allMatch(one -> one.matches(node)))
+                .count()
+            <= 1;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Reports which replicas wait for which Down node, and until when. */
+public final class NodeWaits {
+  private static final Comparator<Wait> ORDER =
+      Comparator.comparing(Wait::serviceName)
+          .thenComparing(Wait::nodeName)
+          .thenComparing(Wait::node)
+          .thenComparing(Wait::kind);
+
+  private NodeWaits() {}
+
+  /** Why tasks are not replaced. */
+  public enum Kind {
+    /** The reschedule delay or the hold after a mass failure has not ended. */
+    DELAY,
+    /** The service has {@code --reschedule-after never}. */
+    NEVER,
+    /** The delay has ended, but a replacement fits on no other node. */
+    NO_OTHER_NODE
+  }
+
+  /**
+   * The tasks of one service that wait for one node for the same reason.
+   *
+   * @param until when the last of them may be replaced; {@link Instant#MAX} unless the kind is
+   *     {@link Kind#DELAY}
+   */
+  public record Wait(
+      ServiceId service,
+      String serviceName,
+      NodeId node,
+      String nodeName,
+      int tasks,
+      Kind kind,
+      Instant until) {
+    private Wait plus(Wait other) {
+      Instant last = until.isAfter(other.until) ? until : other.until;
+      return new Wait(service, serviceName, node, nodeName, tasks + other.tasks, kind, last);
+    }
+  }
+
+  /** All waits, by service and node. The cost follows the number of waiting tasks. */
+  public static List<Wait> of(Snapshot snapshot, Instant now) {
+    Map<Wait, Wait> waits = new TreeMap<>(ORDER);
+    snapshot.onDownNodes().stream()
+        .flatMap(tasks -> tasks.stream())
+        .flatMap(id -> snapshot.tasks().find(id).stream())
+        .flatMap(task -> of(snapshot, task, now).stream())
+        .forEach(wait -> waits.merge(wait, wait, Wait::plus));
+    return List.copyOf(waits.values());
+  }
+
+  private static Optional<Wait> of(Snapshot snapshot, Task task, Instant now) {
+    Service service = snapshot.services().get(task.serviceId());
+    if (service == null) {
+      return Optional.empty();
+    }
+    return switch (Fitness.of(snapshot, task, service, now)) {
+      case Fitness.Held(Instant until) -> {
+        Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
+        yield Optional.of(one(snapshot, service, task, kind, until));
+      }
+      case Fitness.Stranded _ ->
+          Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
+      case Fitness.Fit _, Fitness.Ended _, Fitness.Leaves _ -> Optional.empty();
+    };
+  }
+
+  private static Wait one(Snapshot snapshot, Service service, Task task, Kind kind, Instant until) {
+    String nodeName = snapshot.nodeName(task.node());
+    return new Wait(service.id(), service.name(), task.node(), nodeName, 1, kind, until);
+  }
+}

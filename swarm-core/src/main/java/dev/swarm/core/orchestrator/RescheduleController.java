@@ -1,0 +1,72 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.orchestrator.RescheduleController.RescheduleKey;
+import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
+import dev.swarm.core.plan.Controller;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.PlacementChanges;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Moves replicas off Down nodes, one service at a time; the decision is {@link Rescheduler}. */
+public final class RescheduleController implements Controller<RescheduleKey> {
+  /** The replicas of a service that are on Down nodes. */
+  public record RescheduleKey(ServiceId service) implements Key {
+    @Override
+    public String describe(Snapshot snapshot) {
+      return "tasks on down nodes of " + ServiceKey.describe(snapshot, service);
+    }
+  }
+
+  @Override
+  public Class<RescheduleKey> keys() {
+    return RescheduleKey.class;
+  }
+
+  @Override
+  public Stream<RescheduleKey> all(Snapshot snapshot) {
+    return snapshot.onDownNodes().keys().stream().sorted().map(RescheduleKey::new);
+  }
+
+  @Override
+  public void wake(Snapshot now, Delta delta, Consumer<? super RescheduleKey> wake) {
+    if (now.onDownNodes().isEmpty()) {
+      return;
+    }
+    Consumer<ServiceId> ifAffected =
+        service -> {
+          if (now.onDownNodes().contains(service)) {
+            wake.accept(new RescheduleKey(service));
+          }
+        };
+    if (delta.massReceded()) {
+      all(now).forEach(wake);
+    }
+    for (Changed<Node> changed : delta.nodes()) {
+      if (Delta.concernsTasks(changed)) {
+        now.tasksOn(changed.latest().id()).load().perService().keys().stream()
+            .sorted()
+            .forEach(ifAffected);
+      }
+    }
+    for (Changed<Task> changed : delta.tasks()) {
+      if (now.down().contains(changed.latest().node())) {
+        ifAffected.accept(changed.latest().serviceId());
+      }
+    }
+    PlacementChanges.wake(now, delta, now.onDownNodes(), ifAffected);
+  }
+
+  @Override
+  public Plan reconcile(Snapshot snapshot, RescheduleKey key, Instant now) {
+    return Rescheduler.reconcile(snapshot, key.service(), now);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Replaces the replicas of one service whose wait for a Down node is over. One plan shuts a task
+ * down, creates its replacement and assigns that to a node. A task whose replacement fits nowhere
+ * is left alone, even if several tasks compete for the last free resources.
+ */
+final class Rescheduler {
+  /** Each replacement takes up to four commands. */
+  private static final int SLOTS_MAX = Plan.COMMANDS_MAX / 4;
+
+  private final Snapshot snapshot;
+  private final Service service;
+  private final Instant now;
+  private final Plan.Builder plan = Plan.builder();
+
+  /** By the id of the slot's newest task, which stands in for the id of its replacement. */
+  private final Map<TaskId, Move> moves = new HashMap<>();
+
+  private record Move(List<Command> shutdowns, Command.Create create) {}
+
+  private Rescheduler(Snapshot snapshot, Service service, Instant now) {
+    this.snapshot = snapshot;
+    this.service = service;
+    this.now = now;
+  }
+
+  static Plan reconcile(Snapshot snapshot, ServiceId id, Instant now) {
+    return snapshot
+        .services()
+        .find(id)
+        .map(service -> new Rescheduler(snapshot, service, now).reconcile())
+        .orElse(Plan.NOTHING);
+  }
+
+  private Plan reconcile() {
+    List<Task> proposed = new ArrayList<>();
+    // Past the limit the order is that of the ids' hashes, which Java fixes for strings.
+    for (TaskId id : snapshot.onDownNodes().getOrDefault(service.id(), Table.empty()).keys()) {
+      if (proposed.size() == SLOTS_MAX) {
+        break;
+      }
+      snapshot.tasks().find(id).flatMap(this::propose).ifPresent(proposed::add);
+    }
+    if (proposed.isEmpty()) {
+      return plan.build();
+    }
+    proposed.sort(Comparator.comparing(Task::slot));
+    Plan placement = Scheduler.dryRun(snapshot, service, proposed, now);
+    placement.commands().forEach(this::adopt);
+    if (!plan.isEmpty()) {
+      plan.more();
+    }
+    return plan.wakeAt(placement.wakeAt()).build();
+  }
+
+  /** The replacement for the slot of {@code task}, if all tasks of the slot are done waiting. */
+  private Optional<Task> propose(Task task) {
+    Slot slot = task.slot();
+    List<Task> runnable =
+        snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).toList();
+    if (!runnable.getLast().id().equals(task.id())) {
+      return Optional.empty();
+    }
+    List<Command> shutdowns = new ArrayList<>();
+    for (Task old : runnable) {
+      Fitness fitness = Fitness.of(snapshot, old, service, now);
+      if (fitness instanceof Fitness.Held(Instant until)) {
+        plan.wakeAt(until);
+      }
+      if (!(fitness instanceof Fitness.Stranded(Cause why))
+          || JobReconciler.isOfEarlierRun(service, old)) {
+        return Optional.empty();
+      }
+      shutdowns.add(Command.callOff(old.id(), TaskState.SHUTDOWN, why));
+    }
+    Command.Create create =
+        SlotReconciler.replacement(
+            snapshot, service, task, NodeId.NONE, shutdowns.getLast().cause(), now);
+    moves.put(task.id(), new Move(shutdowns, create));
+    return Optional.of(
+        new Task(
+            task.id(),
+            Meta.NONE.touched(snapshot.index(), now.toEpochMilli()),
+            service.template(),
+            slot,
+            NodeId.NONE,
+            create.desired(),
+            TaskStatus.of(TaskState.PENDING, now, "")));
+  }
+
+  /** Turns a command of the dry run into real ones. Explanations have no task to go to. */
+  private void adopt(Command command) {
+    if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
+      Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));
+    } else if (command instanceof Command.Make(Change.PutNode _, Cause _)) {
+      plan.add(command);
+    }
+  }
+
+  private void carryOut(Move move, Change.AssignTask assign) {
+    move.shutdowns().forEach(plan::add);
+    plan.add(new Command.Draw(new Command.Placed(move.create(), assign), move.create().cause()));
+  }
+}

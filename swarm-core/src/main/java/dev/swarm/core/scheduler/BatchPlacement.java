@@ -1,0 +1,214 @@
+package dev.swarm.core.scheduler;
+
+import dev.swarm.core.allocator.AddressBook;
+import dev.swarm.core.allocator.NetworkReach;
+import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Needs;
+import dev.swarm.core.placement.Room;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.NodeTasks;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Places tasks of one template that may run on any node. Tasks return to their volumes first. For
+ * the others the nodes are filtered once, then each task costs one step of a priority queue.
+ */
+final class BatchPlacement {
+  private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
+
+  private final Snapshot snapshot;
+  private final Service service;
+  private final Instant now;
+  private final Plan.Builder plan;
+  private final TaskNetworks networks;
+  private final TaskPolicy policy;
+  private final Needs needs;
+
+  /** For each task that was refused a node, the task of its slot that is still stopping there. */
+  private final Map<TaskId, Task> blocked = new HashMap<>();
+
+  private boolean placed;
+
+  private BatchPlacement(
+      Snapshot snapshot, Service service, Task first, Instant now, Plan.Builder plan) {
+    this.snapshot = snapshot;
+    this.service = service;
+    this.now = now;
+    this.plan = plan;
+    networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
+    policy = Scheduler.policyOf(service, first);
+    needs = new Needs(service.id(), policy, networks);
+  }
+
+  /** Adds an assignment or an explanation for each task; returns whether any task was placed. */
+  static boolean place(
+      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
+    BatchPlacement batch = new BatchPlacement(snapshot, service, tasks.getFirst(), now, plan);
+    boolean local = Storage.of(tasks.getFirst().template().spec()) == Storage.LOCAL;
+    List<Task> rest = local ? batch.returnToVolumes(tasks) : tasks;
+    if (batch.placed) {
+      plan.more(); // the next pass sees what these tasks took
+    } else if (!rest.isEmpty()) {
+      batch.spread(new ArrayDeque<>(rest));
+    }
+    return batch.placed;
+  }
+
+  /** Returns the tasks that may go to any node. */
+  private List<Task> returnToVolumes(List<Task> tasks) {
+    VolumeAffinity affinity = new VolumeAffinity(snapshot, service, needs, now);
+    List<Task> rest = new ArrayList<>();
+    for (Task task : tasks) {
+      if (placed && networks.isOpen()) {
+        break; // the first task on a network decides which nodes can reach it
+      }
+      switch (affinity.choose(task)) {
+        case VolumeAffinity.Choice.Return(Room room) ->
+            networks
+                .attach(room.node())
+                .ifPresentOrElse(
+                    places -> {
+                      Scheduler.assign(
+                          task, room.node(), places, room.take(policy), NodeId.NONE, plan);
+                      placed = true;
+                    },
+                    () -> Scheduler.explain(task, TaskStatus.NO_ADDRESS, now, plan));
+        case VolumeAffinity.Choice.Wait(String reason, Instant until) -> {
+          plan.wakeAt(until);
+          Scheduler.explain(task, reason, now, plan);
+        }
+        case VolumeAffinity.Choice.Anywhere() -> rest.add(task);
+      }
+    }
+    return rest;
+  }
+
+  private void spread(Deque<Task> tasks) {
+    Filters filters = new Filters(needs);
+    SpreadTree nodes = SpreadTree.of(candidates(filters), policy.spreadLabels());
+    boolean exhausted = false;
+    while (!tasks.isEmpty()) {
+      Optional<SpreadTree.Choice> choice = nodes.choose();
+      if (choice.isEmpty()) {
+        break;
+      }
+      Candidate candidate = choice.get().candidate();
+      if (!advanceToAllowed(tasks, candidate.node())) {
+        choice.get().passOver();
+        continue;
+      }
+      Optional<TaskNetworks.Places> places = networks.attach(candidate.node());
+      if (places.isEmpty()) {
+        exhausted = true;
+        if (networks.isFull()) {
+          break;
+        }
+        choice.get().passOver(); // a node that is on the networks already needs fewer addresses
+        continue;
+      }
+      assign(tasks.removeFirst(), candidate, places.get());
+      choice.get().giveBack(filters.admit(candidate.room()));
+    }
+    if (tasks.isEmpty()) {
+      return;
+    }
+    if (placed && networks.isOpen()) {
+      plan.more(); // why the rest waits is known once the networks are in use
+      return;
+    }
+    explain(tasks, exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values()));
+  }
+
+  /** Rotates the queue until its first task may start on {@code node}; false if none may. */
+  private boolean advanceToAllowed(Deque<Task> tasks, Node node) {
+    for (int i = tasks.size(); i > 0; i--) {
+      Task task = tasks.getFirst();
+      Optional<Task> stopping = Scheduler.blocker(snapshot, task, node);
+      if (stopping.isEmpty()) {
+        return true;
+      }
+      blocked.put(task.id(), stopping.get());
+      tasks.addLast(tasks.removeFirst());
+    }
+    return false;
+  }
+
+  private void assign(Task task, Candidate candidate, TaskNetworks.Places places) {
+    NodeId volumeLeftOn =
+        VolumeAffinity.volumeNode(snapshot, task)
+            .filter(node -> !node.equals(candidate.node().id()))
+            .orElse(NodeId.NONE);
+    Scheduler.assign(task, candidate.node(), places, candidate.take(policy), volumeLeftOn, plan);
+    placed = true;
+  }
+
+  private void explain(Deque<Task> tasks, String why) {
+    // A change that makes room wakes the service; this timer only keeps the reason current.
+    plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
+    for (Task task : tasks) {
+      Task stopping = blocked.get(task.id());
+      Scheduler.explain(
+          task, stopping == null ? why : StoppingTasks.explain(snapshot, stopping), now, plan);
+    }
+  }
+
+  private List<Candidate> candidates(Filters filters) {
+    Map<NodeId, Integer> leaving = leaving();
+    long specVersion = service.template().specVersion();
+    List<Candidate> fit = new ArrayList<>();
+    for (NodeTasks tasks : snapshot.tasksOn().values()) {
+      Node node = tasks.node();
+      if (node == null || !filters.admit(node)) {
+        continue;
+      }
+      Room room = new Room(node, tasks.load(), service.id());
+      if (filters.admit(room)) {
+        int fewer = leaving.isEmpty() ? 0 : leaving.getOrDefault(node.id(), 0);
+        boolean failing = tasks.isFailing(service.id(), specVersion, now);
+        fit.add(new Candidate(room, tasks.load().active(), fewer, failing));
+      }
+    }
+    if (!networks.isOpen()) {
+      return fit;
+    }
+    List<Candidate> nativeNodes =
+        fit.stream().filter(candidate -> candidate.node().carriesOverlaysAsTold()).toList();
+    boolean apart = nativeNodes.stream().anyMatch(one -> NetworkReach.isAlone(one.node()));
+    return apart ? nativeNodes : fit;
+  }
+
+  /** Counts each node's tasks of an old spec; without this, new tasks would pile up elsewhere. */
+  private Map<NodeId, Integer> leaving() {
+    Map<NodeId, Integer> counts = new HashMap<>();
+    for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {
+      for (Task task : snapshot.tasksIn(service.id(), slot)) {
+        if (task.isRunnable()
+            && task.occupiesNode()
+            && !task.template().runsLike(service.template())) {
+          counts.merge(task.node(), 1, Integer::sum);
+        }
+      }
+    }
+    return counts;
+  }
+}

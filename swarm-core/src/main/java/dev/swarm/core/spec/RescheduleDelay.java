@@ -1,0 +1,99 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.TaskSpec;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How long a task waits for its Down node before it may be replaced on another node.
+ *
+ * @param limit absent if the task waits until the node is removed
+ */
+public record RescheduleDelay(Optional<Duration> limit) {
+  /** The service label that overrides the default: a duration, or {@code never}. */
+  public static final String LABEL = "dev.swarm.reschedule-after";
+
+  public static final String REFUSAL =
+      "--reschedule-after (the label "
+          + LABEL
+          + ") must be never, or a duration from 0s to 8760h such as 30s, 10m or 1h30m";
+
+  public static final RescheduleDelay NEVER = new RescheduleDelay(Optional.empty());
+
+  /** The default with a writable node-local volume; it covers a reboot. */
+  public static final Duration LOCAL_VOLUME = Duration.ofMinutes(5);
+
+  /** The default with a writable shared volume or bind mount. */
+  public static final Duration SHARED_STORAGE = Duration.ofSeconds(30);
+
+  private static final Duration MAX = Duration.ofDays(365);
+  private static final String PART = "(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h)";
+  private static final Pattern ONE_PART = Pattern.compile(PART);
+  private static final Pattern DURATION = Pattern.compile("0|(?:" + PART + "){1,4}");
+
+  /**
+   * The delay of one task.
+   *
+   * @param service the service's current labels, so that a change applies to existing tasks
+   * @param task the spec that the task runs
+   */
+  public static RescheduleDelay of(Annotations service, TaskSpec task) {
+    return configured(service).orElseGet(() -> after(defaultFor(Storage.of(task))));
+  }
+
+  /** Whether the label is absent or well-formed. */
+  public static boolean isValid(Annotations service) {
+    return !service.containsLabels(LABEL) || configured(service).isPresent();
+  }
+
+  /** Parses a value of the label; empty if it is malformed or out of range. */
+  public static Optional<RescheduleDelay> parse(String text) {
+    if (text.equals("never")) {
+      return Optional.of(NEVER);
+    }
+    if (!DURATION.matcher(text).matches()) {
+      return Optional.empty();
+    }
+    Duration total = Duration.ZERO;
+    for (Matcher part = ONE_PART.matcher(text); part.find(); ) {
+      BigDecimal unit = BigDecimal.valueOf(millisOf(part.group(2)));
+      total = total.plusMillis(new BigDecimal(part.group(1)).multiply(unit).longValue());
+    }
+    return total.compareTo(MAX) > 0 ? Optional.empty() : Optional.of(after(total));
+  }
+
+  /** When a wait that began at {@code start} ends; {@link Instant#MAX} for {@link #NEVER}. */
+  public Instant endsAt(Instant start) {
+    return limit.map(start::plus).orElse(Instant.MAX);
+  }
+
+  private static Optional<RescheduleDelay> configured(Annotations service) {
+    return Optional.ofNullable(service.getLabelsMap().get(LABEL)).flatMap(RescheduleDelay::parse);
+  }
+
+  private static RescheduleDelay after(Duration limit) {
+    return new RescheduleDelay(Optional.of(limit));
+  }
+
+  private static Duration defaultFor(Storage storage) {
+    return switch (storage) {
+      case NONE -> Duration.ZERO;
+      case SHARED -> SHARED_STORAGE;
+      case LOCAL -> LOCAL_VOLUME;
+    };
+  }
+
+  private static long millisOf(String unit) {
+    return switch (unit) {
+      case "ms" -> 1;
+      case "s" -> 1_000;
+      case "m" -> 60_000;
+      default -> 3_600_000;
+    };
+  }
+}

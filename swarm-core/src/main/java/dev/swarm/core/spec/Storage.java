@@ -1,0 +1,84 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
+import java.util.Set;
+
+/** The kind of persistent storage that a task writes, in ascending order of its tie to one node. */
+public enum Storage {
+  /** Nothing that outlives the task: no mounts, or read-only, anonymous or in-memory ones. */
+  NONE,
+  /** A bind mount, or a volume that other nodes may reach as well. */
+  SHARED,
+  /** A named volume on the node's own disk. */
+  LOCAL;
+
+  private static final Set<String> ENGINE_SOCKETS = Set.of("docker.sock", "podman.sock");
+
+  private static final Set<String> NETWORK_FILE_SYSTEMS =
+      Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "ceph", "glusterfs", "lustre", "9p");
+
+  /** The highest kind among the task's mounts. */
+  public static Storage of(TaskSpec spec) {
+    Storage highest = NONE;
+    for (Mount mount : spec.getContainer().getMountsList()) {
+      Storage kind = of(mount);
+      if (kind.compareTo(highest) > 0) {
+        highest = kind;
+      }
+    }
+    return highest;
+  }
+
+  /** The kind of one mount. */
+  public static Storage of(Mount mount) {
+    if (mount.getReadonly()) {
+      return NONE;
+    }
+    return switch (mount.getType()) {
+      case BIND -> isEngineSocket(mount.getSource()) ? NONE : SHARED;
+      case VOLUME -> ofVolume(mount);
+      case CLUSTER -> SHARED;
+      case TMPFS, NPIPE, IMAGE, UNRECOGNIZED -> NONE;
+    };
+  }
+
+  /** Names the task's writable node-local volumes for a message: {@code volume pgdata}. */
+  public static String describeLocal(TaskSpec spec) {
+    List<String> names =
+        spec.getContainer().getMountsList().stream()
+            .filter(mount -> of(mount) == LOCAL)
+            .map(Mount::getSource)
+            .distinct()
+            .toList();
+    return (names.size() == 1 ? "volume " : "volumes ") + String.join(", ", names);
+  }
+
+  private static boolean isEngineSocket(String path) {
+    return ENGINE_SOCKETS.contains(path.substring(path.lastIndexOf('/') + 1));
+  }
+
+  private static Storage ofVolume(Mount mount) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    String type = driver.getOptionsOrDefault("type", "");
+    boolean localDriver = driver.getName().isEmpty() || driver.getName().equals("local");
+    boolean remote =
+        NETWORK_FILE_SYSTEMS.contains(type)
+            || ("," + driver.getOptionsOrDefault("o", "")).contains(",addr=");
+    if (localDriver && remote) {
+      return SHARED; // the options select the data, whatever the volume's name
+    }
+    if (isPerTask(mount.getSource()) || (localDriver && type.equals("tmpfs"))) {
+      return NONE;
+    }
+    return localDriver ? LOCAL : SHARED;
+  }
+
+  /** Whether every task gets a new volume: it is anonymous, or named after the task. */
+  private static boolean isPerTask(String name) {
+    return name.isEmpty()
+        || (name.contains("{{") && (name.contains(".Task.ID") || name.contains(".Task.Name")));
+  }
+}

@@ -1,0 +1,53 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.Storage;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the node that last held the node-local volume of a replica slot. From feature level 6 on,
+ * {@link Snapshot#volumeNodes} records it until the service is removed. For a slot without a
+ * record, the task history is the source.
+ */
+public final class VolumeNodes {
+  private VolumeNodes() {}
+
+  /** The node that last held the slot's volume; it may have been removed since. */
+  public static Optional<NodeId> of(Snapshot snapshot, ServiceId service, Slot slot) {
+    return recorded(snapshot, service, slot)
+        .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
+  }
+
+  /** The task that must stay in the slot's history because no record names the volume's node. */
+  public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
+    return recorded(snapshot, service, slot).isPresent()
+        ? Optional.empty()
+        : lastHolder(snapshot.tasksIn(service, slot));
+  }
+
+  /** Whether the task is a replica that was started with a writable node-local volume. */
+  static boolean hasHeldVolume(Task task) {
+    boolean started =
+        task.attempt().hasRun()
+            || task.state() == TaskState.STARTING
+            || task.state() == TaskState.COMPLETE
+            || task.state() == TaskState.FAILED;
+    return started
+        && task.slot() instanceof Slot.Replica
+        && !task.node().isNone()
+        && Storage.of(task.template().spec()) == Storage.LOCAL;
+  }
+
+  private static Optional<NodeId> recorded(Snapshot snapshot, ServiceId service, Slot slot) {
+    return snapshot.volumeNodes().find(service).flatMap(slots -> slots.find(slot));
+  }
+
+  private static Optional<Task> lastHolder(List<Task> oldestFirst) {
+    return oldestFirst.reversed().stream().filter(VolumeNodes::hasHeldVolume).findFirst();
+  }
+}

@@ -1,0 +1,52 @@
+package dev.swarm.core.control.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.stage.Specs;
+import dev.swarm.core.stage.Stage;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a service is warned about moving away from its node-local volume. */
+class LocalVolumeWarningTest {
+  private static final ServiceSpec DB = Specs.volume(Specs.replicated("db", 1), "pgdata");
+
+  private final Stage stage = new Stage();
+  private final List<Node> nodes =
+      Stream.of("a", "b").map(id -> stage.node(stage.node(id))).toList();
+
+  private Optional<String> warning(ServiceSpec spec) {
+    return LocalVolumeWarning.of(spec, () -> nodes);
+  }
+
+  @Test
+  void unpinnedSingleReplicaIsWarnedAboutWithTheRemedies() {
+    String warning = warning(DB).orElseThrow();
+    for (String part :
+        List.of("service db", "volume pgdata", "--constraint", "--reschedule-after never")) {
+      assertTrue(warning.contains(part), warning);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node.hostname==a,false", "node.labels.db==true,false", "node.role==worker,true"})
+  void constraintSilencesTheWarningIfAtMostOneNodeMeetsIt(String constraint, boolean warns) {
+    assertEquals(warns, warning(Specs.constraint(DB, constraint)).isPresent());
+  }
+
+  @Test
+  void otherServicesGetNoWarning() {
+    assertEquals(Optional.empty(), warning(Specs.label(DB, RescheduleDelay.LABEL, "never")));
+    assertEquals(Optional.empty(), warning(Specs.replicas(DB, 3)));
+    assertEquals(Optional.empty(), warning(Specs.volume(Specs.global("agent"), "state")));
+    assertEquals(Optional.empty(), warning(Specs.bind(Specs.replicated("db", 1), "/srv")));
+  }
+}

@@ -1,0 +1,211 @@
+package dev.swarm.core.orchestrator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.service.ServiceQueries;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkStates;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.stage.Specs;
+import dev.swarm.core.stage.Stage;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.ListServiceStatusesRequest;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A task that writes storage waits for its Down node before it is replaced. */
+class RescheduleDelayTest {
+  private static final ServiceSpec STATELESS = Specs.replicated("db", 1);
+  private static final ServiceSpec DB = Specs.volume(STATELESS, "pgdata");
+
+  private final Stage stage = new Stage();
+
+  @BeforeEach
+  void threeNodes() {
+    Stream.of("a", "b", "c").forEach(id -> stage.ours(stage.node(id)));
+  }
+
+  private static ServiceSpec after(ServiceSpec spec, String delay) {
+    return Specs.label(spec, RescheduleDelay.LABEL, delay);
+  }
+
+  /** Runs the service and marks the node of its task Down. */
+  private Task lose(ServiceSpec spec) {
+    Task task = stage.only(stage.wanted(stage.running(spec)));
+    stage.state(task.node(), Node.State.DOWN);
+    stage.settle();
+    return task;
+  }
+
+  private void assertWaits(Task task) {
+    assertEquals(List.of(task), stage.tasks(task.serviceId()));
+  }
+
+  private Task assertReplaced(Task task) {
+    Task next = stage.only(stage.wanted(task.serviceId()));
+    assertTrue(next.isDispatched());
+    assertNotEquals(task.node(), next.node());
+    return next;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"volume,,300", "bind,,30", "volume,20s,20", "bind,1h,3600", "none,1m30s,90"})
+  void taskIsReplacedWhenItsDelayEndsDespiteALeaderChange(
+      String mount, @Nullable String label, int seconds) {
+    ServiceSpec spec =
+        switch (mount) {
+          case "volume" -> DB;
+          case "bind" -> Specs.bind(STATELESS, "/srv/db");
+          default -> STATELESS;
+        };
+    Task task = lose(label == null ? spec : after(spec, label));
+    stage.pass(Duration.ofSeconds(seconds).minusMillis(1));
+    stage.failOver();
+    stage.settle();
+    assertWaits(task);
+    stage.pass(Duration.ofMillis(1));
+    assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
+  }
+
+  @Test
+  void taskThatOnlyMountsTheEngineSocketIsReplacedImmediately() {
+    assertReplaced(lose(Specs.bind(STATELESS, "/var/run/docker.sock")));
+  }
+
+  @Test
+  void sameTaskContinuesIfItsNodeReturnsInTime() {
+    Task task = lose(DB);
+    stage.pass(Duration.ofMinutes(4));
+    stage.state(task.node(), Node.State.READY);
+    stage.pass(Duration.ofHours(1));
+    assertWaits(task);
+  }
+
+  @Test
+  void waitingTaskLeavesLoadBalancingUntilItsNodeReturns() {
+    NetworkSpec.Builder overlay = NetworkSpec.newBuilder();
+    overlay.getAnnotationsBuilder().setName("back");
+    String network = stage.network(overlay.build()).orElseThrow().id();
+    Task task = lose(Specs.network(DB, network));
+    assertWaits(task);
+    assertEquals(List.of(), serving(network));
+    stage.state(task.node(), Node.State.READY);
+    assertEquals(List.of(task.id()), serving(network));
+  }
+
+  private List<TaskId> serving(String network) {
+    return NetworkStates.of(stage.snapshot())
+        .networks()
+        .find(network)
+        .orElseThrow()
+        .endpoints()
+        .stream()
+        .filter(NetworkEndpoint::serves)
+        .map(NetworkEndpoint::task)
+        .toList();
+  }
+
+  @Test
+  void waitIsReportedAndTheTaskDoesNotCountAsRunning() {
+    Task task = lose(DB);
+    Instant until = stage.now().plus(Duration.ofMinutes(5));
+    String node = task.node().value();
+    assertEquals(
+        List.of(
+            new NodeWaits.Wait(
+                task.serviceId(), "db", task.node(), node, 1, NodeWaits.Kind.DELAY, until)),
+        NodeWaits.of(stage.snapshot(), stage.now()));
+    assertEquals(
+        "node down: waiting for " + node + " (not rescheduled before 00:05:00 UTC)",
+        stage.shown(task.id()).getStatus().getErr());
+    var request =
+        ListServiceStatusesRequest.newBuilder().addServices(task.serviceId().value()).build();
+    var status = stage.accept((state, _) -> ServiceQueries.statuses(state, request)).getStatuses(0);
+    assertEquals(1, status.getDesiredTasks());
+    assertEquals(0, status.getRunningTasks());
+  }
+
+  @Test
+  void neverLastsUntilTheNodeIsRemoved() {
+    Task task = lose(after(DB, "never"));
+    stage.pass(Duration.ofDays(30));
+    assertWaits(task);
+    assertEquals(
+        NodeWaits.Kind.NEVER, NodeWaits.of(stage.snapshot(), stage.now()).getFirst().kind());
+    stage.apply(new Change.RemoveNode(task.node()));
+    stage.settle();
+    assertReplaced(task);
+    assertEquals(List.of(), NodeWaits.of(stage.snapshot(), stage.now()));
+  }
+
+  @Test
+  void changedLabelAppliesToATaskThatIsAlreadyWaiting() {
+    Task task = lose(after(DB, "never"));
+    stage.update(task.serviceId(), after(DB, "0s"));
+    stage.settle();
+    assertReplaced(task);
+  }
+
+  @Test
+  void drainEndsTheWait() {
+    Task task = lose(after(DB, "never"));
+    stage.availability(task.node(), Availability.DRAIN);
+    stage.settle();
+    assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
+  }
+
+  @Test
+  void shortDelayDoesNotShortenTheOnDisconnectFence() {
+    Task task = lose(Specs.label(after(DB, "5s"), OnDisconnect.LABEL, "stop=30s"));
+    stage.pass(Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN).minusMillis(1));
+    assertEquals(TaskState.READY, assertReplaced(task).desired());
+    stage.pass(Duration.ofMillis(1));
+    assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
+  }
+
+  @Test
+  void updateWaitsWithTheTaskAndResumesOnItsNode() {
+    Task task = lose(DB);
+    ServiceId id = task.serviceId();
+    stage.update(id, Specs.image(DB, "two"));
+    stage.pass(Duration.ofMinutes(4));
+    assertWaits(task);
+    assertTrue(stage.service(id).isUpdating());
+    stage.state(task.node(), Node.State.READY);
+    stage.run();
+    stage.pass(Duration.ofMinutes(1));
+    Task next = stage.only(stage.wanted(id));
+    assertEquals(task.node(), next.node());
+    assertEquals("two", next.template().spec().getContainer().getImage());
+    assertFalse(stage.service(id).isUpdating());
+  }
+
+  @Test
+  void scalingDownRemovesTheWaitingTaskFirst() {
+    ServiceId id = stage.running(Specs.replicas(DB, 2));
+    Task healthy = stage.only(stage.wanted(id, 2));
+    stage.state(stage.only(stage.wanted(id, 1)).node(), Node.State.DOWN);
+    stage.update(id, DB);
+    stage.settle();
+    assertEquals(List.of(healthy), stage.wanted(id));
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests of parsed service specs. */
+@NullMarked
+package dev.swarm.core.spec;
+
+import org.jspecify.annotations.NullMarked;
