@@ -5,6 +5,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.manager.ca.Founding;
 import dev.swarm.manager.raft.storage.UnlockKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -65,6 +66,24 @@ public record ManagerOptions(
         Optional.empty());
   }
 
+  /**
+   * @param advertise {@code host:port}
+   * @deprecated pass a {@link HostPort}
+   */
+  @Deprecated
+  public static ManagerOptions onDisk(
+      IdentityHolder identity, Path directory, InetSocketAddress listen, String advertise) {
+    return onDisk(identity, directory, listen, HostPort.manager(advertise));
+  }
+
+  /**
+   * @deprecated pass a {@link ClusterBootstrap}
+   */
+  @Deprecated
+  public static ManagerOptions inMemory(IdentityHolder identity, Founding founding) {
+    return inMemory(identity, founding.toBootstrap());
+  }
+
   /** A manager without disk or network, for workers in the same JVM. */
   public static ManagerOptions inMemory(IdentityHolder identity, ClusterBootstrap founding) {
     return new ManagerOptions(
@@ -84,6 +103,14 @@ public record ManagerOptions(
 
   public ManagerOptions withFounding(ClusterBootstrap cluster) {
     return with(parts -> parts.founding = Optional.of(cluster));
+  }
+
+  /**
+   * @deprecated pass a {@link ClusterBootstrap}
+   */
+  @Deprecated
+  public ManagerOptions withFounding(Founding cluster) {
+    return withFounding(cluster.toBootstrap());
   }
 
   /** To go on from a state that was kept, in a log that begins with it. */
@@ -113,10 +140,10 @@ public record ManagerOptions(
    *
    * @param opening the key that opens what is sealed on disk now
    */
-  public ManagerOptions withLock(Optional<UnlockKey> opening, Sealing told) {
+  public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing told) {
     return with(
         parts -> {
-          parts.unlock = opening;
+          parts.unlock = opening.map(UnlockKey.class::cast);
           parts.sealing = told;
         });
   }

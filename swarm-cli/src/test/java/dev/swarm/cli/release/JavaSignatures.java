@@ -84,6 +84,11 @@ final class JavaSignatures {
     String signature =
         method.getName() + parameters(method) + ": " + name(method.getGenericReturnType());
     add(type, modifiers(method) + signature);
+    if (!extensible) {
+      // A parameter of type List<? extends T> also accepts the List<T> of an earlier release.
+      String accepted = parameters(method).replace("? extends ", "");
+      add(type, modifiers(method) + signature.replace(parameters(method), accepted));
+    }
     if (extensible && Modifier.isAbstract(method.getModifiers())) {
       lines.add(type.getName() + REQUIRES + signature);
     }

@@ -6,8 +6,12 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The key an operator keeps to unlock a manager: it seals the file of data keys. */
-public final class UnlockKey {
+/**
+ * The key that an operator keeps to unlock a manager. It encrypts the file of data keys.
+ *
+ * <p>The class is not final only because a deprecated subclass keeps its former name.
+ */
+public class UnlockKey {
   /** There is only one unlock key at a time, so its name says nothing. */
   private static final long ID = 0;
 
@@ -21,17 +25,17 @@ public final class UnlockKey {
   }
 
   /** The key itself: secret. */
-  public byte[] bytes() {
+  public final byte[] bytes() {
     return key.bytes();
   }
 
   @Override
-  public boolean equals(@Nullable Object other) {
+  public final boolean equals(@Nullable Object other) {
     return other instanceof UnlockKey that && MessageDigest.isEqual(bytes(), that.bytes());
   }
 
   @Override
-  public int hashCode() {
+  public final int hashCode() {
     return Arrays.hashCode(bytes());
   }
 
@@ -49,7 +53,7 @@ public final class UnlockKey {
   }
 
   @Override
-  public String toString() {
+  public final String toString() {
     return "unlock key";
   }
 }

@@ -1,0 +1,24 @@
+package dev.swarm.manager.loop;
+
+import dev.swarm.core.port.Clock;
+import java.time.Instant;
+
+/**
+ * The system clock under its former name.
+ *
+ * @deprecated use {@link dev.swarm.host.SystemClock}
+ */
+@Deprecated
+public final class SystemClock implements Clock {
+  private final Clock clock = new dev.swarm.host.SystemClock();
+
+  @Override
+  public Instant now() {
+    return clock.now();
+  }
+
+  @Override
+  public long nanoTime() {
+    return clock.nanoTime();
+  }
+}
