@@ -36,7 +36,7 @@ public final class LoopbackNode implements AutoCloseable {
 
   /** Starts it and waits until it answers. */
   public LoopbackNode(String name, Path directory, Journal journal) {
-    this(name, directory, journal, freePort());
+    this(name, directory, journal, freePort(), Map.of());
   }
 
   /**
@@ -45,15 +45,17 @@ public final class LoopbackNode implements AutoCloseable {
    * @param name no earlier machine's
    */
   public static LoopbackNode inPlaceOf(LoopbackNode lost, String name) {
-    return new LoopbackNode(name, lost.directory, lost.journal, lost.port);
+    return new LoopbackNode(name, lost.directory, lost.journal, lost.port, Map.of());
   }
 
-  private LoopbackNode(String name, Path directory, Journal journal, int port) {
+  /** Starts a daemon that listens on {@code port} as a manager, with more environment variables. */
+  public LoopbackNode(
+      String name, Path directory, Journal journal, int port, Map<String, String> environment) {
     this.name = name;
     this.port = port;
     this.directory = directory;
     this.journal = journal;
-    process = start(Map.of());
+    process = start(environment);
   }
 
   private Process start(Map<String, String> environment) {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.torture;
 
+import dev.swarm.cli.e2e.lab.Faketime;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Until;
 import java.io.IOException;
@@ -29,13 +30,8 @@ final class Machine {
     this.smallDisk = smallDisk;
     setClock(Duration.ZERO);
     // Namespaces share the time of day: libfaketime gives the daemon its own.
-    host.daemon()
-        .with("LD_PRELOAD", host.run("faketime", "-m", "now", "printenv", "LD_PRELOAD").line())
-        .with("FAKETIME_TIMESTAMP_FILE", clock().toString())
-        .with("FAKETIME_CACHE_DURATION", "1")
-        .with("FAKETIME_DONT_FAKE_MONOTONIC", "1")
-        .with("FAKETIME_FORCE_MONOTONIC_FIX", "0")
-        .with("NO_FAKE_STAT", "1");
+    Faketime.environment("FAKETIME_TIMESTAMP_FILE", clock().toString())
+        .forEach(host.daemon()::with);
     if (smallDisk) {
       String data = host.daemon().data().toString();
       host.run("mkdir", "-p", data).ok();

@@ -1,0 +1,21 @@
+package dev.swarm.cli.e2e.lab;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Skips a test class on a machine without libfaketime, and fails it there in CI. */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@ExtendWith(NeedsFaketime.Condition.class)
+public @interface NeedsFaketime {
+  /** Looks for the program. */
+  final class Condition extends HostsCondition {
+    Condition() {
+      super(List.of("faketime"));
+    }
+  }
+}
