@@ -4,6 +4,7 @@ import { readFileSync, readdirSync, rmSync, writeFileSync, mkdirSync } from "nod
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { bundledLicenses } from "./licenses.mjs";
 import { pages } from "./pages.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -17,6 +18,7 @@ const bundle = await build({
   ],
   outdir: "out",
   write: false,
+  metafile: true,
   bundle: true,
   minify: true,
   format: "esm",
@@ -28,6 +30,7 @@ const bundle = await build({
 
 const files = new Map(bundle.outputFiles.map((file) => [file.path.split("/").pop(), file.text]));
 files.set("icon.svg", readFileSync(join(here, "src/icon.svg"), "utf8"));
+files.set("LICENSES.txt", bundledLicenses(here, bundle.metafile));
 for (const [name, text] of Object.entries(pages)) files.set(name, text);
 
 if (process.argv.includes("--check")) {
