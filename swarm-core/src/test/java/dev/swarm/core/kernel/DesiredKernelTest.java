@@ -212,7 +212,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void networksThatDoNotChangeCostNothing() {
+  void theStateOfAnUnchangedNetworkIsReused() {
     DesiredKernel desired = new DesiredKernel();
     NetworkState back = network(1, LOCAL);
     KernelState first = desired.of(view(back, network(2)), facts());

@@ -50,7 +50,7 @@ final class FloodIT {
   private int written;
 
   @Test
-  void strangersCostTheManagersLittle() throws Exception {
+  void managersKeepServingAndLimitTheirLogsUnderAFlood() throws Exception {
     try (Lab lab = Lab.open("flood")) {
       List<Host> managers =
           List.of(lab.host("manager0"), lab.host("manager1"), lab.host("manager2"));

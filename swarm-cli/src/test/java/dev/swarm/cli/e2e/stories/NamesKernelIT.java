@@ -259,7 +259,10 @@ final class NamesKernelIT {
   }
 
   @Test
-  void aLookupTakesLittle() {
-    lab.journal().step("median and p99 in µs by UDP: " + ask("one", "time A web"));
+  void thousandsOfConsecutiveLookupsAreAllAnswered() {
+    String latencies = ask("one", "time A web");
+
+    assertTrue(latencies.matches("\\d+ \\d+"), latencies);
+    lab.journal().step("median and p99 in µs by UDP: " + latencies);
   }
 }

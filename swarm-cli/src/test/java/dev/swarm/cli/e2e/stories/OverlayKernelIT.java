@@ -370,7 +370,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void aThousandServicesAreOneStepAndOneChangeIsSmall() {
+  void theKernelMatchesAThousandServicesAfterEachChange() {
     OverlayNode gamma = node("gamma");
     NetworkView base = view(everybody(), Map.of("one", 5, "two", 6));
     gamma.apply(base);

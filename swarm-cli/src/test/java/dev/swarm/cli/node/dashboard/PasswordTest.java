@@ -22,7 +22,7 @@ class PasswordTest {
   private final Password password = new Password(RIGHT, time);
 
   @Test
-  void guessingIsSlow() {
+  void anAddressIsBlockedForAWhileAfterTooManyWrongPasswords() {
     for (int i = 0; i < Password.WRONG_MAX; i++) {
       assertEquals(Password.Outcome.WRONG, password.attempt("guess " + i, "10.0.0.9"));
     }

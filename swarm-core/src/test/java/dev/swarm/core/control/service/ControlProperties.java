@@ -162,7 +162,7 @@ class ControlProperties {
   }
 
   @Property(tries = 2000)
-  void checkingANameIsQuickAndTotal(@ForAll("nameLike") String name) {
+  void checkingAnyNameDoesNotThrow(@ForAll("nameLike") String name) {
     NameRules.dnsLabel("service", name);
     NameRules.fileName("secret", name);
     ImageReference.flaw(name);
