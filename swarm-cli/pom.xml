@@ -14,6 +14,9 @@
   <properties>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->
     <package.architecture>${os.arch}</package.architecture>
+    <!-- "full" or "quick": see src/dist/Assemble.java. -->
+    <distribution.mode>full</distribution.mode>
+    <packages.phase>package</packages.phase>
   </properties>
 
   <dependencies>
@@ -199,6 +202,10 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -279,6 +286,7 @@
                 <argument>${project.build.directory}/swarm</argument>
                 <argument>${project.build.outputTimestamp}</argument>
                 <argument>${project.version}</argument>
+                <argument>${distribution.mode}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -290,7 +298,7 @@
         <executions>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -312,7 +320,7 @@
         <executions>
           <execution>
             <id>debian-package</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
@@ -412,12 +420,15 @@
               <argLine>-Xmx256m -XX:+UseSerialGC</argLine>
               <!-- Each story has hosts of its own, and waits for them half of its time. -->
               <forkCount>2</forkCount>
-              <!-- Real engines on a busy machine: a story that passes the second time is reported as a flake. -->
-              <rerunFailingTestsCount>1</rerunFailingTestsCount>
+              <skipITs>${skipTests}</skipITs>
+              <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
               <trimStackTrace>true</trimStackTrace>
               <properties>
-                <!-- Only for stories that say so: those that mostly wait. -->
+                <!-- A test that hangs fails with a thread dump. Only classes that opt in run in parallel. -->
                 <configurationParameters>
+                  junit.jupiter.execution.timeout.default = 10 m
+                  junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+                  junit.jupiter.execution.timeout.threaddump.enabled = true
                   junit.jupiter.execution.parallel.enabled = true
                   junit.jupiter.execution.parallel.config.strategy = fixed
                   junit.jupiter.execution.parallel.config.fixed.parallelism = 3
@@ -435,6 +446,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <distribution.mode>quick</distribution.mode>
+        <packages.phase>none</packages.phase>
+      </properties>
+    </profile>
     <profile>
       <id>arm64</id>
       <activation>

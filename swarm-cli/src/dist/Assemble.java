@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 /**
  * Completes the distribution around the jars Maven has put into {@code lib}: a Java runtime of the
  * modules we need, the launcher, and the client's start-up cache. Runs on the tool chain's JDK:
- * {@code java Assemble.java <source folder> <distribution> <time of its files> <version>}.
+ * {@code java Assemble.java <source folder> <distribution> <time of its files> <version> <mode>}.
+ *
+ * <p>The mode is {@code full} or {@code quick}. A quick distribution has only the launcher and a
+ * link to this JDK: it runs on this machine only, and starts more slowly without the AOT caches.
  */
 final class Assemble {
   /** What the client and the daemon with all its libraries reach, reflection included. */
@@ -123,6 +126,12 @@ final class Assemble {
   public static void main(String[] arguments) throws Exception {
     Path source = Path.of(arguments[0]);
     Path home = Path.of(arguments[1]);
+    if (arguments[4].equals("quick")) {
+      Files.deleteIfExists(home.resolve("runtime"));
+      Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
+      launcher(source.resolve("swarm"), home);
+      return;
+    }
     Instant time = Instant.parse(arguments[2]);
     link(home.resolve("runtime"));
     shorten(home.resolve("runtime/conf/security/java.security"));
@@ -133,6 +142,7 @@ final class Assemble {
     Documents.write(manual(home), home.resolve("bin/swarm"), home.resolve("share"));
     Documents.changelog(
         source.resolve("deb/changelog"), arguments[3], time, home.resolve("share/doc/swarm"));
+    Notices.write(source.resolve("licenses"), home);
     // A cache fits files of the time it was made with, and a package gives all of them this one.
     setTimes(home, time);
     train(home);

@@ -23,5 +23,9 @@
       <source>${project.basedir}/src/dist/daemon.yaml</source>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/../LICENSE</source>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
 </assembly>

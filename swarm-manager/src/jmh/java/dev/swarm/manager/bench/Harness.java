@@ -30,14 +30,12 @@ final class Harness implements AutoCloseable {
             reached.countDown();
           });
   private final MemoryLog log = new MemoryLog(new Peer("bench", "localhost:2377"), Runnable::run);
-  private final Predicate<Snapshot> goal;
   final ControlLoop control;
 
   /**
    * @param image the state to begin with
    */
   Harness(byte[] image, Predicate<Snapshot> goal) {
-    this.goal = goal;
     control =
         new ControlLoop(
             log, events, new SystemClock(), new RandomIds(new SecureRandom()), Controllers.ALL);

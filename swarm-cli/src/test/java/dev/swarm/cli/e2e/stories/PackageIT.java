@@ -166,6 +166,29 @@ final class PackageIT {
   }
 
   @Test
+  void thePackageCarriesTheNoticesOfWhatItBundles() throws IOException {
+    String extract =
+        "dpkg-deb --fsys-tarfile \"$1\" | tar -xO ./usr/share/doc/swarm/THIRD-PARTY-NOTICES";
+    String notices =
+        Programs.run(List.of("sh", "-ec", extract, "extract", DebianPackage.file().toString()))
+            .ok();
+
+    for (String expected :
+        List.of(
+            "preact",
+            "Jason Miller",
+            "Copyright 2008 Google Inc.",
+            "Eclipse Public License - v 2.0")) {
+      assertTrue(notices.contains(expected), expected);
+    }
+    try (Stream<Path> jars =
+        Files.list(Path.of(System.getProperty("swarm.e2e.home"), "lib/daemon"))) {
+      jars.map(jar -> jar.getFileName().toString())
+          .forEach(jar -> assertTrue(notices.contains(jar), jar));
+    }
+  }
+
+  @Test
   void lintianFindsNoError(@TempDir Path folder) throws Exception {
     Output checked =
         Programs.run(

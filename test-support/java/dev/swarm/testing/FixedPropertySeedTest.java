@@ -1,0 +1,22 @@
+package dev.swarm.testing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import net.jqwik.api.Example;
+import net.jqwik.api.lifecycle.PerProperty;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+
+/** Runs in every module, so a module that loses the hook's registration fails. */
+class FixedPropertySeedTest {
+  @Example
+  @PerProperty(CheckSeed.class)
+  void aPropertyWithoutASeedRunsWithTheConfiguredOne() {}
+
+  static final class CheckSeed implements PerProperty.Lifecycle {
+    @Override
+    public void after(PropertyExecutionResult result) {
+      assertEquals(Optional.of(System.getProperty("property.seed", "1")), result.seed());
+    }
+  }
+}
