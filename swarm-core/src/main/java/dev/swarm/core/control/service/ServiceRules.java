@@ -4,6 +4,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.RescheduleDelay;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
@@ -61,8 +62,14 @@ final class ServiceRules {
         .check(Annotations::getName, name -> NameRules.dnsLabel("service", name))
         .or(
             () ->
+                label(annotations, OnDisconnect.LABEL, OnDisconnect::isValid, OnDisconnect.REFUSAL))
+        .or(
+            () ->
                 label(
-                    annotations, OnDisconnect.LABEL, OnDisconnect::isValid, OnDisconnect.REFUSAL));
+                    annotations,
+                    RescheduleDelay.LABEL,
+                    RescheduleDelay::isValid,
+                    RescheduleDelay.REFUSAL));
   }
 
   private static Optional<Rejection> label(

@@ -71,6 +71,9 @@ class BadServiceSpecTest {
 
   private static Stream<Arguments> names() {
     return Stream.of(
+        bad(
+            "--reschedule-after",
+            s -> s.getAnnotationsBuilder().putLabels("dev.swarm.reschedule-after", "soon")),
         bad("needs a name", s -> s.getAnnotationsBuilder().setName("")),
         bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("-web")),
         bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("web\nserver")),
