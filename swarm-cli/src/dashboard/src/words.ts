@@ -1,4 +1,4 @@
-import { serviceName } from "./swarm";
+import { serviceName, swarm } from "./swarm";
 import type { Port, Service, ServiceSpec, Task } from "./types";
 
 /** How the page says things, and what it makes of states. */
@@ -15,11 +15,15 @@ export const isOver = (task: Task): boolean =>
 export const isWanted = (task: Task): boolean =>
   !["shutdown", "remove"].includes(task.desired) && !(isOver(task) && task.state !== "complete");
 
+/** A task that waits for its Down node keeps the state that it last reported. */
+const isRunning = (task: Task): boolean =>
+  task.state === "running" && swarm.nodes.get(task.node)?.Status.State !== "down";
+
 export function look(task: Task): Look {
   if (task.state === "failed" || task.state === "rejected") return "failed";
   if (task.state === "complete") return "complete";
   if (isOver(task) || ["shutdown", "remove"].includes(task.desired)) return "leaving";
-  if (task.state === "running") return "running";
+  if (task.state === "running") return isRunning(task) ? "running" : "waiting";
   return WAITING.has(task.state) ? "waiting" : STARTING.has(task.state) ? "starting" : "waiting";
 }
 
@@ -92,7 +96,7 @@ export const replicas = (spec: ServiceSpec): number | undefined =>
 export function tally(service: Service, tasks: Task[]): { running: number; wanted: number } {
   const wanted = tasks.filter(isWanted);
   return {
-    running: wanted.filter((task) => task.state === "running" || task.state === "complete").length,
+    running: wanted.filter((task) => isRunning(task) || task.state === "complete").length,
     wanted: replicas(service.Spec) ?? wanted.length,
   };
 }
