@@ -32,6 +32,12 @@ import java.util.stream.Stream;
  * link to this JDK: it runs on this machine only, and starts more slowly without the AOT caches.
  */
 final class Assemble {
+  /**
+   * Keeps machine code out of the AOT caches. It would be generated for the build machine's CPU and
+   * crash the JVM on a CPU with fewer features, such as one without AVX.
+   */
+  private static final String PORTABLE_CACHE = "-XX:-AOTAdapterCaching";
+
   /** What the client and the daemon with all its libraries reach, reflection included. */
   private static final String MODULES =
       String.join(
@@ -70,6 +76,7 @@ final class Assemble {
               "-XX:-UsePerfData",
               "-XX:+UnlockDiagnosticVMOptions",
               "-XX:ArchiveRelocationMode=0",
+              PORTABLE_CACHE,
               "-Djdk.reflect.useNativeAccessorOnly=true",
               System.getProperty("os.name").equals("Linux")
                   ? "-Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
@@ -97,6 +104,7 @@ final class Assemble {
           "-XX:+UseCompactObjectHeaders",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
+          PORTABLE_CACHE,
           // Profiles in the cache are for the thorough compiler.
           "-XX:-AOTRecordTraining",
           "-XX:-AOTReplayTraining",

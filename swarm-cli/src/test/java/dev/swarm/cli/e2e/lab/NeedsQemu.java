@@ -1,0 +1,21 @@
+package dev.swarm.cli.e2e.lab;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.List;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Skips a test class on a machine without QEMU user-mode emulation, and fails it there in CI. */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@ExtendWith(NeedsQemu.Condition.class)
+public @interface NeedsQemu {
+  /** Looks for the program. */
+  final class Condition extends HostsCondition {
+    Condition() {
+      super(List.of("qemu-x86_64"));
+    }
+  }
+}
