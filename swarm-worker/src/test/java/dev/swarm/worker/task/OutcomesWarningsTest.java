@@ -1,0 +1,29 @@
+package dev.swarm.worker.task;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.Unit;
+import docker.swarmkit.v1.ContainerStatus;
+import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.TaskStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OutcomesWarningsTest {
+  @Test
+  void anEnginesWarningsStayInTheStatusMessageOnceEach() {
+    Unit unit = new Unit(ContainerStatus.getDefaultInstance(), List.of(), List.of("a", "b"));
+    TaskStatus ready =
+        Outcomes.reached(TaskStatus.getDefaultInstance(), TaskState.READY, "prepared", unit)
+            .build();
+    TaskStatus running = Outcomes.reached(ready, TaskState.RUNNING, "started", unit).build();
+    assertEquals("started; warning: a; warning: b", running.getMessage());
+    assertEquals("", running.getErr());
+    assertEquals(
+        "finished; warning: a; warning: b",
+        Outcomes.exited(running, new Exit(Unit.NONE, "")).getMessage());
+    assertEquals(
+        running.getMessage(), Outcomes.exited(running, new Exit(Unit.NONE, "failed")).getMessage());
+  }
+}
