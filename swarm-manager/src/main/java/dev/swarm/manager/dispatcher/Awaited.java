@@ -87,6 +87,13 @@ final class Awaited {
     return true;
   }
 
+  /** The time left for {@code node} to register; see {@link #silent} and {@link #ends}. */
+  Duration left(NodeId node, Duration timeout, Duration registerWithin) {
+    Duration before = told.get(node);
+    return Liveness.less(
+        before == null ? registerWithin : timeout.plus(RETURN_WITHIN).minus(before), time);
+  }
+
   /** How long the awaited agents have been unresponsive, not counting {@code extension}. */
   Map<NodeId, Duration> silences(Duration extension) {
     Map<NodeId, Duration> silences = new HashMap<>(told);

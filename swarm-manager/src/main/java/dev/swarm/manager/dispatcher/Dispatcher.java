@@ -233,6 +233,9 @@ public final class Dispatcher implements CommitListener {
     boolean goesOn = now != null && now.isOpen() && now.id.equals(request.getSessionId());
     NodeDescription description = request.getDescription();
     if (!registrations.permits(node, goesOn, clock.nanoTime())) {
+      if (now != null) {
+        now.beat(now.plan()); // the node is alive, and this limit keeps it from sending heartbeats
+      }
       receiver.closed("node " + node + " exceeded rate limit count of registrations");
       return;
     }

@@ -80,9 +80,32 @@ final class Liveness {
                 session -> less(session.silence(), extension.apply(session.node))));
   }
 
-  /** The part of {@code silence} that exceeds {@code extension}. */
-  static Duration less(Duration silence, Duration extension) {
-    return silence.compareTo(extension) > 0 ? silence.minus(extension) : Duration.ZERO;
+  /** The agents that have missed two heartbeats, each with the time left until it is Down. */
+  static Map<NodeId, Duration> suspects(
+      Collection<AgentSession> sessions, Function<NodeId, Duration> extension) {
+    return sessions.stream()
+        .filter(session -> session.silence().compareTo(session.plan().period().multipliedBy(2)) > 0)
+        .collect(
+            Collectors.toMap(
+                session -> session.node,
+                session ->
+                    less(limit(session).plus(extension.apply(session.node)), session.silence())));
+  }
+
+  private static Duration limit(AgentSession session) {
+    Duration timeout =
+        session.isOurAgent
+            ? session.plan().timeout()
+            : session
+                .plan()
+                .stockTimeout()
+                .multipliedBy(session.hostAnswers() ? HeartbeatPlan.STOCK_PATIENCE : 1);
+    return session.isStranded() ? timeout.plus(REGISTER_WITHIN) : timeout;
+  }
+
+  /** The difference of two durations, or zero if it would be negative. */
+  static Duration less(Duration whole, Duration part) {
+    return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }
 
   /** A manager's own agent is lost with it. */

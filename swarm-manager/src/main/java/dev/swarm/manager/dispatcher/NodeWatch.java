@@ -12,6 +12,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.ControlLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -146,7 +147,7 @@ final class NodeWatch {
       awaited.beginAnew();
     }
     awaited.pass(passed.counted());
-    Duration extension = timeouts.extension().plus(formerPeriod);
+    Duration extension = awaitedExtension();
     miss(
         awaited.silent(plan.get().timeout().plus(extension)),
         "it was lost with the manager that led before");
@@ -154,7 +155,7 @@ final class NodeWatch {
     if (awaited.ends(plan.get().registerWithin().plus(extension))) {
       List<NodeId> missing =
           control.snapshot().nodes().stream()
-              .filter(node -> !node.description().getHostname().isEmpty())
+              .filter(NodeWatch::hasRegisteredBefore)
               .map(Node::id)
               .sorted()
               .toList();
@@ -247,7 +248,7 @@ final class NodeWatch {
     if (!watching || patience.compareTo(REGISTER_WITHIN) > 0) {
       return Map.of();
     }
-    Map<NodeId, Duration> silences = awaited.silences(timeouts.extension().plus(formerPeriod));
+    Map<NodeId, Duration> silences = awaited.silences(awaitedExtension());
     silences.putAll(Liveness.toPassOn(sessions.all(), plan.get(), timeouts::extension));
     return silences;
   }
@@ -308,12 +309,43 @@ final class NodeWatch {
       timeouts.down(id);
       sessions.drop(id, "node must disconnect");
     }
-    NodeDecisions.lots(control.snapshot(), nodes).forEach(some -> recordDown(some, why));
+    Map<NodeId, Duration> suspects = suspects();
+    List<List<NodeId>> lots = NodeDecisions.lots(control.snapshot(), nodes);
+    lots.stream()
+        .skip(1)
+        .flatMap(List::stream)
+        .forEach(later -> suspects.put(later, Duration.ZERO));
+    lots.forEach(some -> recordDown(some, why, suspects));
   }
 
-  private void recordDown(List<NodeId> nodes, String why) {
+  /** The nodes that may be about to fail, each with the time left until it is marked Down. */
+  private Map<NodeId, Duration> suspects() {
+    Map<NodeId, Duration> suspects =
+        new HashMap<>(Liveness.suspects(sessions.all(), timeouts::extension));
+    if (!awaited.isOver()) {
+      Duration timeout = plan.get().timeout().plus(awaitedExtension());
+      Duration registerWithin = plan.get().registerWithin().plus(awaitedExtension());
+      control.snapshot().nodes().stream()
+          .filter(node -> node.status().state() == Node.State.UNKNOWN && hasRegisteredBefore(node))
+          .map(Node::id)
+          .filter(id -> !sessions.contains(id))
+          .forEach(id -> suspects.put(id, awaited.left(id, timeout, registerWithin)));
+    }
+    return suspects;
+  }
+
+  private static boolean hasRegisteredBefore(Node node) {
+    return !node.description().getHostname().isEmpty();
+  }
+
+  /** The time added for nodes that have not yet registered with this leader. */
+  private Duration awaitedExtension() {
+    return timeouts.extension().plus(formerPeriod);
+  }
+
+  private void recordDown(List<NodeId> nodes, String why, Map<NodeId, Duration> suspects) {
     control
-        .submit(NodeDecisions.down(nodes, why))
+        .submit(NodeDecisions.down(nodes, why, suspects))
         .whenComplete(
             (count, failure) ->
                 events.execute(

@@ -12,6 +12,7 @@ import dev.swarm.core.control.cluster.ClusterControl;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -272,6 +273,18 @@ class DispatcherTest {
   }
 
   @Test
+  void aNodeThatIsOnlyHeldBackByTheRateLimitIsNotMarkedDown() {
+    for (int i = 0; i < 3; i++) {
+      register(NODE);
+    }
+    for (int i = 0; i < 14; i++) {
+      assertTrue(register(NODE).closed.contains("exceeded rate limit"));
+      time.pass(Duration.ofMillis(450));
+    }
+    assertTrue(isReady(NODE));
+  }
+
+  @Test
   void aNodeSpeaksOfItsOwnTasksOnly() {
     String session = sessionId(register(NODE));
     result(report(NODE, session, "mine", TaskState.RUNNING));
@@ -444,12 +457,41 @@ class DispatcherTest {
         register(node, SessionRequest.newBuilder().setDescription(description).build()));
   }
 
+  private void createCluster() {
+    docker.swarmkit.v1.Cluster cluster =
+        docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build();
+    commit(List.of(new Change.PutCluster(new Cluster("c", Meta.NONE, cluster))));
+  }
+
+  private Instant holdUntil(NodeId node) {
+    return control.snapshot().nodes().find(node).orElseThrow().status().holdUntil();
+  }
+
+  @Test
+  void theFirstNodeOfAMassFailureIsHeldUntilTheNextIsDown() {
+    createCluster();
+    registerNative(NODE);
+    String other = registerNative(OTHER);
+    sendHeartbeats(OTHER, other, Duration.ofMillis(1500));
+    time.pass(Duration.ofMillis(1500));
+    assertTrue(isDown(NODE));
+    assertFalse(isDown(OTHER));
+    time.pass(Duration.between(time.now(), holdUntil(NODE)));
+    assertTrue(isDown(OTHER));
+  }
+
+  @Test
+  void aNodeThatFailsAloneIsNotHeld() {
+    createCluster();
+    registerNative(NODE);
+    sendHeartbeats(OTHER, registerNative(OTHER), Duration.ofSeconds(3));
+    assertTrue(isDown(NODE));
+    assertTrue(holdUntil(NODE).isBefore(time.now()));
+  }
+
   private void setPeriod(Duration period) {
     if (control.snapshot().cluster().isEmpty()) {
-      commit(
-          List.of(
-              new Change.PutCluster(
-                  new Cluster("c", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance()))));
+      createCluster();
     }
     UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setClusterId("c");
     request
