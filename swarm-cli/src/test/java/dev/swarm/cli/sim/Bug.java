@@ -5,6 +5,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.RescheduleController.RescheduleKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Decision;
@@ -42,10 +43,55 @@ enum Bug {
   /** What is to wait until its predecessor has ended starts at once. */
   HASTY_SUCCESSOR,
   /** An agent does not hear that a program ended. */
-  UNHEARD_END;
+  UNHEARD_END,
+  /** The engine reports a container as stopped while it is still shutting down. */
+  EARLY_STOP_REPLY(OverlapLaw.SAME_VOLUME),
+  /** A held task starts before the previous task of its slot has stopped. */
+  OVERLAPPING_REPLACEMENT(OverlapLaw.SAME_SLOT),
+  /** A task with a volume does not wait for its Down node. */
+  NO_RESCHEDULE_DELAY(RescheduleLaw.TOO_EARLY),
+  /** A task of a Down node is shut down although it fits nowhere else. */
+  SHUTDOWN_WITHOUT_ROOM(RescheduleLaw.NO_REPLACEMENT),
+  /** The hold after a mass failure ends for the last node when the others return. */
+  HOLD_ENDS_EARLY(RescheduleLaw.DURING_HOLD),
+  /** Tasks of a Down node are never replaced. */
+  NO_FAILOVER(Drill.LATE_REPLACEMENT),
+  /** The scheduler ignores which node has a slot's volume. */
+  NO_VOLUME_AFFINITY(AffinityLaw.LEFT_VOLUME),
+  /** A task that leaves its volume behind does not say so. */
+  UNEXPLAINED_MOVE(AffinityLaw.UNEXPLAINED),
+  /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
+  JUDGED_BY_NEW_PERIOD(Drill.FALSE_DOWN + " (" + Drill.Kind.PERIOD_CHANGE),
+  /** Heartbeat timeouts never widen. */
+  FIXED_TIMEOUTS(Drill.FALSE_DOWN + " (" + Drill.Kind.STARVATION),
+  /** Widened heartbeat timeouts never return to normal. */
+  TIMEOUTS_STAY_WIDE(Drill.LATE_DOWN);
+
+  private final String violation;
+
+  Bug() {
+    this("");
+  }
+
+  Bug(String violation) {
+    this.violation = violation;
+  }
+
+  /** Part of the message of the invariant that must find this bug; empty if any may find it. */
+  String violation() {
+    return violation;
+  }
+
+  /** A simulation run of the kind in which this bug can show. */
+  World world(long seed) {
+    if (!violation.isEmpty()) {
+      return World.stateful(seed, this);
+    }
+    return needsClients() ? World.withClients(seed, this) : new World(seed, this);
+  }
 
   /** Whether it shows only where clients compare, or tasks are to run alone. */
-  boolean needsClients() {
+  private boolean needsClients() {
     return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
   }
 
@@ -64,8 +110,24 @@ enum Bug {
       case LOST_ALARM ->
           changed(
               sound, (snapshot, key, plan) -> new Plan(plan.commands(), Instant.MAX, plan.more()));
-      case HASTY_SUCCESSOR -> changed(sound, Bug::hurrying);
-      case SKIPPED_ASSIGNMENT,
+      case HASTY_SUCCESSOR, OVERLAPPING_REPLACEMENT -> changed(sound, Bug::hurrying);
+      case NO_RESCHEDULE_DELAY -> changed(sound, FailoverBug.shuttingDown(FailoverBug::hasVolume));
+      case SHUTDOWN_WITHOUT_ROOM ->
+          changed(
+              sound,
+              FailoverBug.shuttingDown((now, task) -> !FailoverBug.fitsElsewhere(now, task)));
+      case HOLD_ENDS_EARLY -> changed(sound, FailoverBug.shuttingDown(FailoverBug::isLastOfMass));
+      case NO_FAILOVER ->
+          changed(sound, (_, key, plan) -> key instanceof RescheduleKey ? Plan.NOTHING : plan);
+      case NO_VOLUME_AFFINITY ->
+          changed(sound, (now, _, plan) -> FailoverBug.avoidingVolumes(now, plan));
+      case UNEXPLAINED_MOVE ->
+          changed(sound, (now, _, plan) -> FailoverBug.hidingLeftVolumes(now, plan));
+      case EARLY_STOP_REPLY,
+          JUDGED_BY_NEW_PERIOD,
+          FIXED_TIMEOUTS,
+          TIMEOUTS_STAY_WIDE,
+          SKIPPED_ASSIGNMENT,
           LOST_WRITE,
           UNCONFIRMED_READ,
           DEAD_MANAGER,
@@ -100,7 +162,7 @@ enum Bug {
   }
 
   @FunctionalInterface
-  private interface Mistake {
+  interface Mistake {
     Plan in(Snapshot snapshot, Key key, Plan sound);
   }
 

@@ -18,7 +18,10 @@ record Faults(
     boolean clocksJump,
     boolean managersPart,
     boolean rootsRotate,
-    boolean nodesLeave) {
+    boolean nodesLeave,
+    boolean slowShutdowns,
+    boolean starvation,
+    boolean periodChanges) {
 
   /** Whether there are none of workers, of their machines, or of the way to whoever leads. */
   boolean spareWorkers() {
@@ -31,17 +34,19 @@ record Faults(
         || slowDisks
         || rolesChange
         || managersPart
-        || nodesLeave);
+        || nodesLeave
+        || starvation);
   }
 
-  static Faults draw(Chance chance) {
-    return draw(chance, chance.of(java.util.List.of(0, 15, 35, 60)));
+  static Faults draw(Chance chance, boolean stateful) {
+    return draw(chance, chance.of(java.util.List.of(0, 15, 35, 60)), stateful);
   }
 
   /**
    * @param percent of all faults there are
+   * @param stateful whether to include the faults that endanger the data of stateful services
    */
-  static Faults draw(Chance chance, int percent) {
+  static Faults draw(Chance chance, int percent, boolean stateful) {
     return new Faults(
         chance.percent(percent),
         chance.percent(percent),
@@ -59,7 +64,10 @@ record Faults(
         chance.percent(percent),
         chance.percent(percent),
         chance.percent(percent),
-        chance.percent(percent));
+        chance.percent(percent),
+        stateful && chance.percent(60),
+        stateful && chance.percent(30),
+        stateful && chance.percent(30));
   }
 
   /** Not where managers are nodes: they have no agents here that would renew a certificate. */

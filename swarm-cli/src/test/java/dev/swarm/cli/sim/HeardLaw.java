@@ -13,7 +13,7 @@ final class HeardLaw implements Laws.Law {
 
   @Override
   public void check(Snapshot before, Snapshot after) {
-    if (!world.workersAreWell()) {
+    if (!world.workersAreWell() || world.hasBegunDrill()) {
       return;
     }
     for (var id : after.down().keys()) {

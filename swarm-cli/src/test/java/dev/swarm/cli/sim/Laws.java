@@ -11,6 +11,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +33,7 @@ final class Laws {
 
   private final World world;
   private final List<Law> laws;
+  private final OverlapLaw overlaps;
   private final Map<Integer, Integer> images = new HashMap<>();
   private final Map<Long, Snapshot> history = new HashMap<>();
   private Snapshot newest = Snapshot.EMPTY;
@@ -40,15 +42,31 @@ final class Laws {
 
   Laws(World world) {
     this.world = world;
+    overlaps = new OverlapLaw(world);
     laws =
-        List.of(
-            new TaskLaw(world),
-            new SlotLaw(world),
-            new RoomLaw(world),
-            new PlacementLaw(world),
-            new AddressLaw(world),
-            new HeardLaw(world),
-            new RootLaw(world));
+        new ArrayList<>(
+            List.of(
+                new TaskLaw(world),
+                new SlotLaw(world),
+                new RoomLaw(world),
+                new PlacementLaw(world),
+                new AddressLaw(world),
+                new HeardLaw(world),
+                new RootLaw(world),
+                overlaps,
+                new RescheduleLaw(world),
+                new AffinityLaw(world)));
+  }
+
+  OverlapLaw overlaps() {
+    return overlaps;
+  }
+
+  /** Checks an additional invariant during {@code action}. */
+  void whileChecking(Law law, Runnable action) {
+    laws.add(law);
+    action.run();
+    laws.removeLast();
   }
 
   /** The newest state that any manager came to. */

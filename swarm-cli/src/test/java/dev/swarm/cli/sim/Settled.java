@@ -238,7 +238,7 @@ final class Settled {
   }
 
   /** Whether what the task itself takes is free; how many may be there is the service's word. */
-  private static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
+  static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
     long nanoCpus = 0;
     long memoryBytes = 0;
     long ofService = 0;

@@ -57,6 +57,7 @@ final class SimEngine implements Engine {
     private int exitCode;
     private final boolean unheard;
     private int operation;
+    private boolean stopping;
 
     private Container(Task task, boolean unheard) {
       this.task = task;
@@ -100,6 +101,11 @@ final class SimEngine implements Engine {
 
   Resources resources() {
     return resources;
+  }
+
+  /** Whether managers treat the node as a native one and not as a Docker Engine. */
+  boolean isNative() {
+    return namesRuntime;
   }
 
   /** The ids of the tasks whose programs run. */
@@ -223,6 +229,7 @@ final class SimEngine implements Engine {
     if (container.phase == Phase.RUNNING || container.phase == Phase.EXITED) {
       return CompletableFuture.completedStage(container.unit());
     }
+    world.laws().overlaps().starting(task, host, stopping());
     container.phase = Phase.STARTING;
     int operation = ++container.operation;
     boolean fails = world.tasksFail() && chance.oneIn(25);
@@ -242,6 +249,13 @@ final class SimEngine implements Engine {
           liveOn(container);
           return container.unit();
         });
+  }
+
+  private List<Task> stopping() {
+    return containers.values().stream()
+        .filter(container -> container.phase == Phase.RUNNING && container.stopping)
+        .map(container -> container.task)
+        .toList();
   }
 
   private void liveOn(Container container) {
@@ -314,6 +328,7 @@ final class SimEngine implements Engine {
       return later(chance.millis(0, 5), () -> Unit.NONE);
     }
     container.operation++;
+    container.stopping = true;
     if (world.faults().enginesFail() && world.faultsAreOn() && chance.oneIn(20)) {
       return later(
           chance.millis(1, 500),
@@ -321,13 +336,24 @@ final class SimEngine implements Engine {
             throw new EngineException("the engine does not answer");
           });
     }
-    Duration grace = chance.percent(80) ? chance.millis(2, 100) : chance.millis(100, 5000);
+    Duration grace = shutdownTime(container);
+    if (world.plants(Bug.EARLY_STOP_REPLY)) {
+      world.time().after(grace, () -> container.exit(143));
+      return CompletableFuture.completedStage(container.unit());
+    }
     return later(
         grace,
         () -> {
           container.exit(143);
           return container.unit();
         });
+  }
+
+  private Duration shutdownTime(Container container) {
+    if (world.faults().slowShutdowns() && container.phase == Phase.RUNNING && chance.oneIn(3)) {
+      return chance.oneIn(3) ? StatefulSpecs.STOP_GRACE : chance.millis(5000, 20_000);
+    }
+    return chance.percent(80) ? chance.millis(2, 100) : chance.millis(100, 5000);
   }
 
   @Override

@@ -64,6 +64,7 @@ final class SimLink implements AgentLink {
   private final Set<CompletableFuture<?>> calls = new LinkedHashSet<>();
   private final Runnable onDeath = this::managerDied;
   private Optional<SimManager.Process> peer = Optional.empty();
+  private Optional<HeartbeatResponse> lastReply = Optional.empty();
   private boolean broken;
   private boolean closed;
 
@@ -322,7 +323,19 @@ final class SimLink implements AgentLink {
 
   @Override
   public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
-    return call(process -> process.dispatcher().heartbeat(node, request));
+    CompletionStage<HeartbeatResponse> reply =
+        call(
+            process -> {
+              FailoverBug.tamperWithTimeouts(world, process.dispatcher());
+              return process.dispatcher().heartbeat(node, request);
+            });
+    return world.plants(Bug.JUDGED_BY_NEW_PERIOD) ? reply.thenApply(this::previousReply) : reply;
+  }
+
+  private HeartbeatResponse previousReply(HeartbeatResponse reply) {
+    HeartbeatResponse previous = lastReply.orElse(reply);
+    lastReply = Optional.of(reply);
+    return previous;
   }
 
   @Override

@@ -163,9 +163,14 @@ final class SimManager {
 
   /** Its threads stand still for so long. */
   void stall(Duration length) {
-    process.ifPresent(running -> running.loops.forEach(loop -> loop.stall(length)));
+    starve(length);
     log.standStill(length);
     cutOff(length, false, false);
+  }
+
+  /** Its event loops get no CPU time for {@code length}, while its Raft log keeps working. */
+  void starve(Duration length) {
+    process.ifPresent(running -> running.loops.forEach(loop -> loop.stall(length)));
   }
 
   /** Other managers do not hear it, or it does not hear them, for so long. */

@@ -51,6 +51,12 @@ final class SimNetwork {
     world.time().after(length, () -> heal(pair));
   }
 
+  /** Partitions {@code host} from all managers. */
+  void isolate(SimHost host, Duration length) {
+    world.note(host + " is partitioned for " + length);
+    world.managers().forEach(manager -> cut(new Pair(host.index(), manager.index()), length));
+  }
+
   boolean isCut(Way way) {
     return silent.containsKey(way);
   }

@@ -29,6 +29,8 @@ class SimulationTest {
   /** So many more worlds have no clients that compare. */
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
+  private static final int STATEFUL_SEEDS = 100;
+
   /** A planted bug must be found by one of so many worlds. */
   private static final int SEEDS_A_BUG = 80;
 
@@ -64,6 +66,16 @@ class SimulationTest {
       return;
     }
     live(Integer.getInteger("sim.seeds", SEEDS) / WITH_CLIENTS_ONE_IN, World::withClients);
+  }
+
+  @Test
+  void failoverDoesNotEndangerStatefulServices() {
+    Long only = Long.getLong("sim.seed");
+    if (only != null) {
+      World.stateful(only).live();
+      return;
+    }
+    live(Integer.getInteger("sim.seeds", STATEFUL_SEEDS), World::stateful);
   }
 
   private static void live(int seeds, LongFunction<World> worlds) {
@@ -122,9 +134,9 @@ class SimulationTest {
     boolean found = false;
     for (long seed = 1; seed <= SEEDS_A_BUG && !found; seed++) {
       try {
-        (bug.needsClients() ? World.withClients(seed, bug) : new World(seed, bug)).live();
+        bug.world(seed).live();
       } catch (AssertionError caught) {
-        found = true;
+        found = headOf(caught).contains(bug.violation());
       }
     }
     assertTrue(found, bug + " was not found");

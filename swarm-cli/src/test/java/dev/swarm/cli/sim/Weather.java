@@ -32,6 +32,10 @@ final class Weather {
     nowAndThen(faults.managersPart() || world.hasClients(), 12, this::part);
     nowAndThen(faults.rootsRotate(), 20, world.workload()::rotateRoot);
     nowAndThen(faults.nodesLeave(), 25, this::replaceMachine);
+    nowAndThen(faults.starvation(), 25, this::starve);
+    nowAndThen(faults.periodChanges(), 12, this::changePeriod);
+    // Failover needs outages that outlast the shorter reschedule delays.
+    nowAndThen(faults.networkCuts() && world.statefulSpecs().isPresent(), 20, this::cutForLong);
   }
 
   private void nowAndThen(boolean exists, int everySeconds, Runnable fault) {
@@ -99,6 +103,26 @@ final class Weather {
         }
       }
     }
+  }
+
+  private void cutForLong() {
+    world.network().isolate(chance.of(world.hosts()), chance.millis(20_000, 60_000));
+  }
+
+  private void starve() {
+    if (chance.oneIn(2)) {
+      SimManager manager = chance.of(world.managers());
+      world.note("m" + manager.index() + " is starved of CPU time");
+      Starvation.begin(world, chance, manager::starve);
+    } else {
+      SimHost host = chance.of(world.hosts());
+      world.note(host + " is starved of CPU time");
+      Starvation.begin(world, chance, host::stall);
+    }
+  }
+
+  private void changePeriod() {
+    world.workload().setHeartbeatPeriod(Duration.ofSeconds(chance.of(List.of(1, 3, 5, 5, 20, 20))));
   }
 
   private void crashManager() {

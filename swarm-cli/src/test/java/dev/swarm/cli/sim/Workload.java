@@ -6,6 +6,7 @@ import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -15,6 +16,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Certificate;
@@ -159,6 +161,7 @@ final class Workload {
                 docker.swarmkit.v1.Cluster.newBuilder()
                     .setSpec(spec)
                     .setRootCa(Roots.first())
+                    .setFeatureLevel(world.statefulSpecs().isPresent() ? FeatureLevel.known() : 0)
                     .build())));
     for (SimHost host : world.hosts()) {
       changes.add(
@@ -255,13 +258,29 @@ final class Workload {
     world.note("wants another root");
     ClusterSpec.Builder spec = cluster.get().object().getSpec().toBuilder();
     spec.getCaConfigBuilder().setForceRotate(spec.getCaConfig().getForceRotate() + 1);
+    update(leader.get(), cluster.get(), spec);
+  }
+
+  /** As {@code update --dispatcher-heartbeat} does it. */
+  void setHeartbeatPeriod(Duration period) {
+    Optional<SimManager.Process> leader = leader();
+    Optional<Cluster> cluster = leader.flatMap(one -> one.control().snapshot().cluster());
+    if (cluster.isPresent()) {
+      world.note("sets the heartbeat period to " + period);
+      ClusterSpec.Builder spec = cluster.get().object().getSpec().toBuilder();
+      spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(period));
+      update(leader.get(), cluster.get(), spec);
+    }
+  }
+
+  private void update(SimManager.Process leader, Cluster cluster, ClusterSpec.Builder spec) {
     UpdateClusterRequest request =
         UpdateClusterRequest.newBuilder()
-            .setClusterId(cluster.get().id())
-            .setClusterVersion(Version.newBuilder().setIndex(cluster.get().meta().version()))
+            .setClusterId(cluster.id())
+            .setClusterVersion(Version.newBuilder().setIndex(cluster.meta().version()))
             .setSpec(spec)
             .build();
-    ask(leader.get(), ClusterControl.update(request, world.roots()), reply -> {}, refused -> {});
+    ask(leader, ClusterControl.update(request, world.roots()), reply -> {}, refused -> {});
   }
 
   void begin() {
@@ -371,7 +390,8 @@ final class Workload {
 
   private void create(SimManager.Process leader) {
     Known known = new Known();
-    ServiceSpec spec = onNetworks(specs.service("s" + services.size()));
+    ServiceSpec plain = onNetworks(specs.service("s" + services.size()));
+    ServiceSpec spec = world.statefulSpecs().map(more -> more.created(plain)).orElse(plain);
     services.add(known);
     known.busy = true;
     known.ever.add(spec);
@@ -393,7 +413,9 @@ final class Workload {
     if (now == null) {
       return; // a manager that lags; the law of writes looks at those that lead
     }
-    ServiceSpec spec = onNetworks(specs.changed(now.spec()));
+    ServiceSpec plain = onNetworks(specs.changed(now.spec()));
+    ServiceSpec spec =
+        world.statefulSpecs().map(more -> more.updated(now.spec(), plain)).orElse(plain);
     UpdateServiceRequest request =
         UpdateServiceRequest.newBuilder()
             .setServiceId(known.id.value())

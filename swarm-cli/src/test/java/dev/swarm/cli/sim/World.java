@@ -48,13 +48,17 @@ final class World {
   private final Duration troubled;
   private final Optional<NetworkWishes> networks;
   private final Optional<Clients> clients;
+  private final Optional<Drill> drill;
+  private final Optional<StatefulSpecs> statefulSpecs;
   private long idsDrawn;
   private boolean calm;
+  private boolean drillBegun;
   private @Nullable AssertionError failure;
 
   private enum Kind {
     USUAL,
     WITH_CLIENTS,
+    STATEFUL,
     LASTING
   }
 
@@ -69,6 +73,11 @@ final class World {
   /** One that also has clients who compare what they are told. */
   static World withClients(long seed, Bug... bugs) {
     return new World(seed, set(bugs), Optional.empty(), Kind.WITH_CLIENTS);
+  }
+
+  /** A run whose services have volumes and reschedule delays. It ends with a {@link Drill}. */
+  static World stateful(long seed, Bug... bugs) {
+    return new World(seed, set(bugs), Optional.empty(), Kind.STATEFUL);
   }
 
   /** One for {@link #liveOn}, with most of the faults that there are. */
@@ -87,16 +96,20 @@ final class World {
     Chance chance = Chance.of(seed);
     ids = chance.split();
     Chance drawing = chance.split();
-    faults = kind == Kind.LASTING ? Faults.draw(drawing, 70) : Faults.draw(drawing);
+    faults =
+        kind == Kind.LASTING
+            ? Faults.draw(drawing, 70, false)
+            : Faults.draw(drawing, kind == Kind.STATEFUL);
     network = new SimNetwork(this, chance.split());
     raft = new SimRaft(this, chance.split());
     laws = new Laws(this);
     int drawn = chance.of(List.of(1, 1, 3));
-    int voters = kind == Kind.USUAL ? drawn : 3; // one alone is never deposed
+    int voters =
+        kind == Kind.USUAL || kind == Kind.STATEFUL ? drawn : 3; // one alone is never deposed
     for (int i = 0; i < voters; i++) {
       managers.add(new SimManager(this, i, raft.join(i), chance.split()));
     }
-    int workers = 1 + chance.below(5);
+    int workers = kind == Kind.STATEFUL ? 2 + chance.below(4) : 1 + chance.below(5);
     for (int i = 0; i < workers; i++) {
       hosts.add(new SimHost(this, i, new NodeId(nextId()), chance.split()));
     }
@@ -109,11 +122,27 @@ final class World {
         kind == Kind.WITH_CLIENTS
             ? Optional.of(new Clients(this, chance.split()))
             : Optional.empty();
+    Drill.Kind[] drills = Drill.Kind.values();
+    drill =
+        kind == Kind.STATEFUL
+            ? Optional.of(
+                new Drill(this, chance.split(), drills[Math.floorMod(seed, drills.length)]))
+            : Optional.empty();
+    statefulSpecs = drill.map(_ -> new StatefulSpecs(chance.split()));
+  }
+
+  /** Present in a run with stateful services. */
+  Optional<StatefulSpecs> statefulSpecs() {
+    return statefulSpecs;
   }
 
   /** What is wished of networks that span nodes, in a world that has any. */
   Optional<NetworkWishes> networks() {
     return networks;
+  }
+
+  boolean hasBegunDrill() {
+    return drillBegun;
   }
 
   boolean hasClients() {
@@ -131,7 +160,14 @@ final class World {
   /** For tasks that are to run alone, in worlds that have some and whose agents live. */
   Optional<AloneLaw> alone() {
     boolean canPromise = !faults.agentsDie() && !faults.stalls() && !faults.enginesFail();
-    return clients.isPresent() && canPromise ? Optional.of(new AloneLaw(this)) : Optional.empty();
+    // The fence also stops tasks during starvation, a long heartbeat period or a drill's partition.
+    boolean withVolumes =
+        drill.filter(one -> one.kind() == Drill.Kind.POWER_LOSS).isPresent()
+            && !faults.starvation()
+            && !faults.periodChanges();
+    return (clients.isPresent() || withVolumes) && canPromise
+        ? Optional.of(new AloneLaw(this))
+        : Optional.empty();
   }
 
   VirtualTime time() {
@@ -280,6 +316,11 @@ final class World {
           planted.ifPresent(this::outlast);
           settle();
           clients.ifPresent(Clients::check);
+          if (drill.isPresent()) {
+            drillBegun = true;
+            drill.get().run();
+            settle();
+          }
         });
     return trace.hash();
   }
@@ -409,6 +450,11 @@ final class World {
     }
     throw new AssertionError(
         missing.isEmpty() ? "the loop is not quiet" : "it does not come to rest: " + missing);
+  }
+
+  /** Runs the simulation for {@code length}. */
+  void pass(Duration length) {
+    run(time.nanoTime() + length.toNanos());
   }
 
   private int events;

@@ -1,0 +1,28 @@
+package dev.swarm.cli.sim;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** CPU starvation: a process runs only in short bursts, and the gaps between them grow. */
+final class Starvation {
+  private static final Duration BURST = Duration.ofMillis(400);
+  private static final int STALLS = 8;
+
+  /** These first stalls are shorter than the heartbeat timeout; later ones exceed it. */
+  private static final int MILD_STALLS = 3;
+
+  /** All stalls are over after this time. */
+  static final Duration LENGTH_MAX = Duration.ofSeconds(40);
+
+  private Starvation() {}
+
+  /** Starves the process that {@code stall} suspends. */
+  static void begin(World world, Chance chance, Consumer<Duration> stall) {
+    Duration at = Duration.ZERO;
+    for (int i = 0; i < STALLS; i++) {
+      Duration length = i < MILD_STALLS ? chance.millis(1300, 1900) : chance.millis(3000, 5000);
+      world.time().after(at, () -> stall.accept(length));
+      at = at.plus(length).plus(BURST);
+    }
+  }
+}
