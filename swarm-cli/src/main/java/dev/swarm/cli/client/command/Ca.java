@@ -29,14 +29,14 @@ final class Ca {
     }
     flags.addAll(
         List.of(
-            Flag.value("ca-cert", "pem-file", "Root certificate to change to"),
-            Flag.value("ca-key", "pem-file", "Its private key"),
-            Flag.toggle("detach", "Do not wait until all nodes have certificates of the new root")
+            Flag.value("ca-cert", "pem-file", "New root CA certificate"),
+            Flag.value("ca-key", "pem-file", "Private key of the new root CA certificate"),
+            Flag.toggle("detach", "Do not wait for the rotation to finish")
                 .or('d'),
             Flag.toggle("quiet", "Wait without showing progress").or('q'),
             Flag.toggle(
-                "rotate", "Change the root; without a certificate of your own a new one is made")));
-    return Command.of("ca", "", 0, 0, "Show or change the root certificate", flags, Ca::run);
+                "rotate", "Rotate the root CA; a new one is generated unless you provide a certificate")));
+    return Command.of("ca", "", 0, 0, "Show or rotate the root CA certificate", flags, Ca::run);
   }
 
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {

@@ -20,31 +20,30 @@ final class Join {
         "HOST:PORT",
         1,
         1,
-        "Join a swarm as a worker or manager, as the token says",
+        "Join a swarm as a worker or manager, depending on the token",
         List.of(
             Flag.value(
                 "advertise-addr",
                 "string",
-                "Address that other nodes reach this one at (<ip|interface>[:port])"),
+                "Address to advertise to other nodes (<ip|interface>[:port])"),
             Flag.value(
                     "availability",
                     "string",
-                    "Whether tasks run here (\"active\", \"pause\", \"drain\") (default"
+                    "Availability of this node (\"active\", \"pause\", \"drain\") (default"
                         + " \"active\")")
                 .of("active", "pause", "drain"),
             Flag.value(
                 "data-path-addr",
                 "string",
-                "Address or interface for the traffic of overlay networks"),
+                "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "rejoin",
-                "Find back into this node's own swarm there: after it was restored, or with the"
-                    + " token of 'swarm node readmit'"),
+                "Reconnect to this node's swarm at the given address, after a restore or with a token from 'swarm node readmit'"),
             Flag.value(
                 "listen-addr",
                 "address",
-                "Address to listen at as a manager (<ip|interface>[:port]) (default 0.0.0.0:2377)"),
-            Flag.value("token", "string", "Token that 'swarm join-token' shows on a manager")),
+                "Address to listen on as a manager (<ip|interface>[:port]) (default 0.0.0.0:2377)"),
+            Flag.value("token", "string", "Join token, as printed by 'swarm join-token' on a manager")),
         Join::run);
   }
 

@@ -19,7 +19,7 @@ final class JoinToken {
         "(worker|manager)",
         1,
         1,
-        "Show or change the token that nodes join with",
+        "Show or rotate a join token",
         flags(),
         JoinToken::run);
   }
@@ -27,7 +27,7 @@ final class JoinToken {
   private static List<Flag> flags() {
     List<Flag> flags = new ArrayList<>(MachineData.flags());
     flags.add(Flag.toggle("quiet", "Only display the token").or('q'));
-    flags.add(Flag.toggle("rotate", "Make a new token"));
+    flags.add(Flag.toggle("rotate", "Replace the join token with a new one"));
     return flags;
   }
 

@@ -30,7 +30,7 @@ final class JoinTokenCreate {
         "(worker|manager)",
         1,
         1,
-        "Make a join token with limits, and with what its nodes begin with",
+        "Create a join token with an expiry time, a use limit and initial node settings",
         flags,
         JoinTokenCreate::run);
   }
@@ -40,12 +40,12 @@ final class JoinTokenCreate {
         Flag.value(
                 "availability",
                 "string",
-                "Availability of the nodes that join by it (\"active\", \"pause\", \"drain\")"
+                "Availability of nodes that join with the token (\"active\", \"pause\", \"drain\")"
                     + " (default \"active\")")
             .of("active", "pause", "drain"),
-        Flag.value("expires", "duration", "How long it is good for, 0 for ever (default 24h)"),
-        Flag.list("label", "list", "Label of the nodes that join by it (\"key=value\")"),
-        Flag.value("uses", "number", "How many nodes may join by it, 0 for any (default 0)"));
+        Flag.value("expires", "duration", "Lifetime of the token, 0 for no expiry (default 24h)"),
+        Flag.list("label", "list", "Label for nodes that join with the token (\"key=value\")"),
+        Flag.value("uses", "number", "Maximum number of nodes that can join with the token, 0 for unlimited (default 0)"));
   }
 
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {

@@ -13,7 +13,7 @@ final class JoinTokenRm {
         "ID [ID...]",
         1,
         Command.ANY,
-        "Take join tokens with limits back; nodes that joined by them stay",
+        "Revoke limited join tokens; nodes that have already joined are not affected",
         List.of(),
         (context, flags, operands) ->
             context.forEach(

@@ -28,14 +28,13 @@ record MachineData(String format, Optional<String> packageUrl) {
         Flag.value(
                 "user-data",
                 "format",
-                "Print a file with which a new machine joins as it boots (\"cloud-init\","
+                "Print user data that makes a new machine join at first boot (\"cloud-init\","
                     + " \"ignition\")")
             .of(CLOUD_INIT, "ignition"),
         Flag.value(
             "package",
             "URL",
-            "With --user-data cloud-init: this program's Debian package, to be installed there;"
-                + " without, the machine's Docker Engine joins"));
+            "URL of the Swarm Debian package for --user-data cloud-init to install; if omitted, the machine's Docker Engine joins"));
   }
 
   static boolean isWanted(Flags flags) {

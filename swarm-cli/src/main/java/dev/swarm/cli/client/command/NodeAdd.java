@@ -48,11 +48,11 @@ final class NodeAdd {
         "ssh://[USER@]HOST[:PORT]",
         1,
         1,
-        "Install this program on a machine over ssh, and let it join",
+        "Install Swarm on a machine over SSH and join it to the swarm",
         List.of(
-            Flag.value("identity", "file", "Key for ssh, unless ssh finds one itself").notEmpty(),
+            Flag.value("identity", "file", "Private key file for SSH").notEmpty(),
             Flag.list("label", "list", "Label of the new node (\"key=value\")"),
-            Flag.value("role", "string", "Its role (\"worker\", \"manager\") (default \"worker\")")
+            Flag.value("role", "string", "Role of the new node (\"worker\", \"manager\") (default \"worker\")")
                 .of("worker", "manager")),
         NodeAdd::run);
   }

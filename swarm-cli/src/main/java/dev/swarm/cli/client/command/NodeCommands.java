@@ -22,28 +22,27 @@ public final class NodeCommands {
           Optional.of(
               command(
                   "dashboard",
-                  "Show the swarm in your browser",
+                  "Serve the web dashboard",
                   List.of(
-                      Flag.value("host", "URL", "Daemon to talk to, a manager's")
+                      Flag.value("host", "URL", "Manager daemon to connect to")
                           .or('H')
                           .withDefault("SWARM_HOST, or " + Endpoint.DEFAULT),
-                      Flag.value("port", "PORT", "Where it is served on 127.0.0.1")
+                      Flag.value("port", "PORT", "Port to listen on at 127.0.0.1")
                           .withDefault("a free port"))));
       case "demo" ->
           Optional.of(
               command(
                   "demo",
-                  "Play a whole swarm's life on this machine",
+                  "Run a demo swarm on this machine",
                   List.of(
                       Flag.toggle(
                           "engine",
-                          "Play with containers: three machines made of network namespaces, each"
-                              + " with a Docker Engine, and a stack over them (takes root)"),
-                      Flag.toggle("keep", "Leave the swarm running after the story, until Ctrl-C"),
+                          "Run a stack of containers on three Docker Engines in network namespaces (requires root)"),
+                      Flag.toggle("keep", "Keep the swarm running after the demo, until Ctrl-C"),
                       Flag.value(
                           "port",
                           "PORT",
-                          "Where the web server is published on 127.0.0.1 (default 8080, or a free"
+                          "Port of the demo web server on 127.0.0.1 (default 8080, or a free"
                               + " port)"))));
       default -> Optional.empty();
     };

@@ -18,7 +18,7 @@ final class NodePs {
         "[NODE...]",
         0,
         Command.ANY,
-        "List the tasks of one or more nodes (default this one)",
+        "List the tasks of one or more nodes (default this node)",
         TaskListing.flags(),
         NodePs::run);
   }

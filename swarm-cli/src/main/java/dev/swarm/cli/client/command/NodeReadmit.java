@@ -16,7 +16,7 @@ final class NodeReadmit {
         "NODE",
         1,
         1,
-        "Let a node back in whose certificate expired while it was away",
+        "Print a command to rejoin a node whose certificate has expired",
         List.of(Flag.toggle("quiet", "Only display the token").or('q')),
         NodeReadmit::run);
   }

@@ -11,12 +11,12 @@ final class NodeRole {
 
   static Command promote() {
     return command(
-        "promote", "Make managers of one or more nodes", "manager", "promoted to a manager");
+        "promote", "Promote one or more workers to managers", "manager", "promoted to a manager");
   }
 
   static Command demote() {
     return command(
-        "demote", "Make workers of one or more managers", "worker", "demoted in the swarm");
+        "demote", "Demote one or more managers to workers", "worker", "demoted in the swarm");
   }
 
   private static Command command(String verb, String summary, String role, String done) {

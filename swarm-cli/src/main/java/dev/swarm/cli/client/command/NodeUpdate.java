@@ -25,7 +25,7 @@ final class NodeUpdate {
             Flag.value(
                     "availability",
                     "string",
-                    "Whether tasks run there (\"active\", \"pause\", \"drain\")")
+                    "Availability of the node (\"active\", \"pause\", \"drain\")")
                 .of("active", "pause", "drain"),
             Flag.list("label-add", "list", "Add or update a node label (\"key=value\")"),
             Flag.list("label-rm", "list", "Remove a node label by its key"),

@@ -16,7 +16,7 @@ final class NodeUpgradeOrder {
         "",
         0,
         0,
-        "Show which node to give a newer program next",
+        "Show which node to upgrade next",
         List.of(),
         NodeUpgradeOrder::run);
   }

@@ -26,26 +26,26 @@ final class Restore {
         "FILE",
         0,
         1,
-        "Go on from a backup with this node as the manager, when all others are lost",
+        "Restore the swarm from a backup, with this node as its only manager",
         List.of(
             Flag.value(
                 "advertise-addr",
                 "string",
-                "Address that other nodes reach this one at (<ip|interface>[:port])"),
+                "Address to advertise to other nodes (<ip|interface>[:port])"),
             Flag.value(
                 "data-path-addr",
                 "string",
-                "Address or interface for the traffic of overlay networks"),
+                "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "finish",
-                "All nodes that are left have come back: start what is missing elsewhere"),
+                "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
             Flag.toggle("force", "With --finish: do not prompt for confirmation").or('f'),
-            Flag.value("key-file", "file", "File with the key of the backup; asked for without it")
+            Flag.value("key-file", "file", "File with the backup's encryption key; if omitted, the key is prompted for")
                 .notEmpty(),
             Flag.value(
                 "listen-addr",
                 "address",
-                "Address to listen at as a manager (<ip|interface>[:port]) (default"
+                "Address to listen on as a manager (<ip|interface>[:port]) (default"
                     + " 0.0.0.0:2377)")),
         Restore::run);
   }

@@ -25,17 +25,17 @@ final class ServiceLogs {
         "Fetch the logs of a service or task",
         List.of(
             Flag.toggle("details", "Show the extra details that the logging driver adds"),
-            Flag.toggle("follow", "Go on with what is logged from now").or('f'),
-            Flag.toggle("no-resolve", "Show ids instead of names"),
-            Flag.toggle("no-task-ids", "Leave task ids out"),
-            Flag.toggle("no-trunc", "Show everything in full"),
-            Flag.toggle("raw", "Show the lines as they were logged"),
+            Flag.toggle("follow", "Keep streaming new log lines").or('f'),
+            Flag.toggle("no-resolve", "Show IDs instead of names"),
+            Flag.toggle("no-task-ids", "Omit task IDs"),
+            Flag.toggle("no-trunc", "Do not truncate the output"),
+            Flag.toggle("raw", "Print log lines without formatting"),
             Flag.value(
                 "since",
                 "string",
-                "Show what was logged since (\"2026-01-02T13:23:37Z\", \"42m\")"),
-            Flag.value("tail", "string", "Lines to show from the end (default all)").or('n'),
-            Flag.toggle("timestamps", "Show when each line was logged").or('t')),
+                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\", \"42m\")"),
+            Flag.value("tail", "string", "Number of lines to show from the end of the logs (default all)").or('n'),
+            Flag.toggle("timestamps", "Show timestamps").or('t')),
         ServiceLogs::run);
   }
 

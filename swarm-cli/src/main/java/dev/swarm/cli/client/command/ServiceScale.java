@@ -23,8 +23,8 @@ final class ServiceScale {
         "SERVICE=REPLICAS [SERVICE=REPLICAS...]",
         1,
         Command.ANY,
-        "Set how many tasks one or more services have",
-        List.of(Flag.toggle("detach", "Do not wait until the services run as wanted").or('d')),
+        "Set the number of replicas of one or more services",
+        List.of(Flag.toggle("detach", "Do not wait for the services to converge").or('d')),
         ServiceScale::run);
   }
 

@@ -37,16 +37,15 @@ final class SwarmUpdate {
         Flag.value(
             "advertise-addr",
             "string",
-            "Address that other nodes reach this one at from now on (<ip|interface>[:port])"),
+            "New address to advertise to other nodes (<ip|interface>[:port])"),
         Flag.value(
             "feature-level",
             "number",
-            "Hold the feature level there, so that older programs can come back; \"newest\" lets"
-                + " go"),
+            "Pin the feature level so that managers can be downgraded; \"newest\" removes the pin"),
         Flag.value(
             "listen-addr",
             "address",
-            "Address to listen at as a manager, with --advertise-addr (<ip|interface>[:port])"));
+            "Address to listen on as a manager, with --advertise-addr (<ip|interface>[:port])"));
   }
 
   private static int move(Context context, Flags flags) throws IOException {

@@ -17,10 +17,10 @@ final class UnlockKey {
         "",
         0,
         0,
-        "Show or change the unlock key",
+        "Show or rotate the unlock key",
         List.of(
             Flag.toggle("quiet", "Only display the key").or('q'),
-            Flag.toggle("rotate", "Make a new key")),
+            Flag.toggle("rotate", "Replace the unlock key with a new one")),
         UnlockKey::run);
   }
 

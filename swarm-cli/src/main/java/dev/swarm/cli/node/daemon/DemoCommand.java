@@ -30,21 +30,20 @@ public final class DemoCommand implements Callable<Integer> {
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
-  @Option(names = "--keep", description = "Leave the swarm running after the story, until Ctrl-C")
+  @Option(names = "--keep", description = "Keep the swarm running after the demo, until Ctrl-C")
   private boolean keep;
 
   @Option(
       names = "--engine",
       description =
-          "Play with containers: three machines made of network namespaces, each with a Docker"
-              + " Engine, and a stack over them (takes root)")
+          "Run a stack of containers on three Docker Engines in network namespaces (requires root)")
   private boolean engine;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "Where the web server is published on 127.0.0.1 (default: 8080, or a free port)")
+          "Port of the demo web server on 127.0.0.1 (default: 8080, or a free port)")
   private Optional<Integer> port = Optional.empty();
 
   /** Called by the launcher's main class. */

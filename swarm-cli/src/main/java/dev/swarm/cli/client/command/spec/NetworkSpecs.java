@@ -32,24 +32,24 @@ public final class NetworkSpecs {
   public static List<Flag> flags() {
     return List.of(
         Flag.value("driver", "string", "Driver of the network (default \"overlay\")").or('d'),
-        Flag.list("opt", "map", "Options of the driver (\"key=value\")").or('o'),
+        Flag.list("opt", "map", "Network driver options (\"key=value\")").or('o'),
         Flag.list("label", "list", "Network labels (\"key=value\")"),
-        Flag.toggle("internal", "Without a way out to other networks"),
-        Flag.toggle("ipv4", "Give addresses of IPv4 (default true)"),
-        Flag.toggle("ipv6", "Give addresses of IPv6"),
-        Flag.toggle("attachable", "Let containers that are no tasks attach, too"),
-        Flag.toggle("ingress", "Make it the network of the routing mesh"),
-        Flag.value("scope", "string", "Where it is known (\"swarm\", \"local\")"),
-        Flag.toggle("config-only", "Only a configuration for --config-from"),
-        Flag.value("config-from", "string", "Network whose configuration to use"),
+        Flag.toggle("internal", "Block external access from the network"),
+        Flag.toggle("ipv4", "Assign IPv4 addresses (default true)"),
+        Flag.toggle("ipv6", "Assign IPv6 addresses"),
+        Flag.toggle("attachable", "Allow standalone containers to attach"),
+        Flag.toggle("ingress", "Create the ingress network for the routing mesh"),
+        Flag.value("scope", "string", "Scope of the network (\"swarm\", \"local\")"),
+        Flag.toggle("config-only", "Create a configuration-only network for use with --config-from"),
+        Flag.value("config-from", "string", "Network to copy the configuration from"),
         Flag.value(
-            "ipam-driver", "string", "Driver that manages the addresses (default \"default\")"),
-        Flag.list("ipam-opt", "map", "Options of that driver (\"key=value\")"),
+            "ipam-driver", "string", "IP address management (IPAM) driver (default \"default\")"),
+        Flag.list("ipam-opt", "map", "IPAM driver options (\"key=value\")"),
         Flag.list("subnet", "cidr", "Subnet (\"10.0.9.0/24\")"),
-        Flag.list("ip-range", "cidr", "Part of a subnet to take addresses from"),
-        Flag.list("gateway", "ip", "Gateway of the subnet it lies in"),
+        Flag.list("ip-range", "cidr", "Range within a subnet to allocate addresses from"),
+        Flag.list("gateway", "ip", "Gateway address of a subnet"),
         Flag.list(
-            "aux-address", "map", "Addresses to keep free for the driver (\"router=10.0.9.2\")"));
+            "aux-address", "map", "Addresses to reserve for the network driver (\"router=10.0.9.2\")"));
   }
 
   /**
