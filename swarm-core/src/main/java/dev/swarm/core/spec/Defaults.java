@@ -28,7 +28,9 @@ public final class Defaults {
   /** Tasks of one slot that are kept, those that ended included. */
   public static final int TASK_HISTORY_LIMIT = 5;
 
-  /** Between two beats of an agent; managers take it as "adapt", see docs/architecture.md. */
+  /**
+   * Between two beats of an agent; managers take it as "adapt", see docs/design/architecture.md.
+   */
   public static final Duration HEARTBEAT_PERIOD = Duration.ofSeconds(5);
 
   private Defaults() {}

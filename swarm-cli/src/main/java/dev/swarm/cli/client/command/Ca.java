@@ -31,11 +31,11 @@ final class Ca {
         List.of(
             Flag.value("ca-cert", "pem-file", "New root CA certificate"),
             Flag.value("ca-key", "pem-file", "Private key of the new root CA certificate"),
-            Flag.toggle("detach", "Do not wait for the rotation to finish")
-                .or('d'),
+            Flag.toggle("detach", "Do not wait for the rotation to finish").or('d'),
             Flag.toggle("quiet", "Wait without showing progress").or('q'),
             Flag.toggle(
-                "rotate", "Rotate the root CA; a new one is generated unless you provide a certificate")));
+                "rotate",
+                "Rotate the root CA; a new one is generated unless you provide a certificate")));
     return Command.of("ca", "", 0, 0, "Show or rotate the root CA certificate", flags, Ca::run);
   }
 

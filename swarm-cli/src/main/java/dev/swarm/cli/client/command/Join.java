@@ -33,17 +33,17 @@ final class Join {
                         + " \"active\")")
                 .of("active", "pause", "drain"),
             Flag.value(
-                "data-path-addr",
-                "string",
-                "Address or interface for overlay network traffic"),
+                "data-path-addr", "string", "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "rejoin",
-                "Reconnect to this node's swarm at the given address, after a restore or with a token from 'swarm node readmit'"),
+                "Reconnect to this node's swarm at the given address, after a restore or with a"
+                    + " token from 'swarm node readmit'"),
             Flag.value(
                 "listen-addr",
                 "address",
                 "Address to listen on as a manager (<ip|interface>[:port]) (default 0.0.0.0:2377)"),
-            Flag.value("token", "string", "Join token, as printed by 'swarm join-token' on a manager")),
+            Flag.value(
+                "token", "string", "Join token, as printed by 'swarm join-token' on a manager")),
         Join::run);
   }
 

@@ -45,7 +45,10 @@ final class JoinTokenCreate {
             .of("active", "pause", "drain"),
         Flag.value("expires", "duration", "Lifetime of the token, 0 for no expiry (default 24h)"),
         Flag.list("label", "list", "Label for nodes that join with the token (\"key=value\")"),
-        Flag.value("uses", "number", "Maximum number of nodes that can join with the token, 0 for unlimited (default 0)"));
+        Flag.value(
+            "uses",
+            "number",
+            "Maximum number of nodes that can join with the token, 0 for unlimited (default 0)"));
   }
 
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {

@@ -19,7 +19,9 @@ final class Leave {
         "Leave the swarm",
         List.of(
             Flag.toggle(
-                    "force", "Leave even if this node is a manager and the swarm could lose its quorum or state")
+                    "force",
+                    "Leave even if this node is a manager and the swarm could lose its quorum or"
+                        + " state")
                 .or('f')),
         Leave::run);
   }

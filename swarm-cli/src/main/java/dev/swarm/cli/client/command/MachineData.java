@@ -34,7 +34,8 @@ record MachineData(String format, Optional<String> packageUrl) {
         Flag.value(
             "package",
             "URL",
-            "URL of the Swarm Debian package for --user-data cloud-init to install; if omitted, the machine's Docker Engine joins"));
+            "URL of the Swarm Debian package for --user-data cloud-init to install; if omitted, the"
+                + " machine's Docker Engine joins"));
   }
 
   static boolean isWanted(Flags flags) {

@@ -23,7 +23,10 @@ final class NetworkPrune {
         0,
         "Remove all unused networks",
         List.of(
-            Flag.list("filter", "filter", "Remove only the networks that match a filter (\"label=key=value\")"),
+            Flag.list(
+                "filter",
+                "filter",
+                "Remove only the networks that match a filter (\"label=key=value\")"),
             Flag.toggle("force", "Do not prompt for confirmation").or('f')),
         NetworkPrune::run);
   }

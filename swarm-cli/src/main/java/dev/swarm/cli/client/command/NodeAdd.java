@@ -52,7 +52,10 @@ final class NodeAdd {
         List.of(
             Flag.value("identity", "file", "Private key file for SSH").notEmpty(),
             Flag.list("label", "list", "Label of the new node (\"key=value\")"),
-            Flag.value("role", "string", "Role of the new node (\"worker\", \"manager\") (default \"worker\")")
+            Flag.value(
+                    "role",
+                    "string",
+                    "Role of the new node (\"worker\", \"manager\") (default \"worker\")")
                 .of("worker", "manager")),
         NodeAdd::run);
   }

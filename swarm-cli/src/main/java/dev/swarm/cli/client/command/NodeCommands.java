@@ -24,10 +24,10 @@ public final class NodeCommands {
                   "dashboard",
                   "Serve the web dashboard",
                   List.of(
-                      Flag.value("host", "URL", "Manager daemon to connect to")
+                      Flag.value("host", "URL", "Daemon to talk to, a manager's")
                           .or('H')
                           .withDefault("SWARM_HOST, or " + Endpoint.DEFAULT),
-                      Flag.value("port", "PORT", "Port to listen on at 127.0.0.1")
+                      Flag.value("port", "PORT", "Where it is served on 127.0.0.1")
                           .withDefault("a free port"))));
       case "demo" ->
           Optional.of(
@@ -37,7 +37,8 @@ public final class NodeCommands {
                   List.of(
                       Flag.toggle(
                           "engine",
-                          "Run a stack of containers on three Docker Engines in network namespaces (requires root)"),
+                          "Run a stack of containers on three Docker Engines in network namespaces"
+                              + " (requires root)"),
                       Flag.toggle("keep", "Keep the swarm running after the demo, until Ctrl-C"),
                       Flag.value(
                           "port",

@@ -33,14 +33,15 @@ final class Restore {
                 "string",
                 "Address to advertise to other nodes (<ip|interface>[:port])"),
             Flag.value(
-                "data-path-addr",
-                "string",
-                "Address or interface for overlay network traffic"),
+                "data-path-addr", "string", "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "finish",
                 "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
             Flag.toggle("force", "With --finish: do not prompt for confirmation").or('f'),
-            Flag.value("key-file", "file", "File with the backup's encryption key; if omitted, the key is prompted for")
+            Flag.value(
+                    "key-file",
+                    "file",
+                    "File with the backup's encryption key; if omitted, the key is prompted for")
                 .notEmpty(),
             Flag.value(
                 "listen-addr",

@@ -33,8 +33,13 @@ final class ServiceLogs {
             Flag.value(
                 "since",
                 "string",
-                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\", \"42m\")"),
-            Flag.value("tail", "string", "Number of lines to show from the end of the logs (default all)").or('n'),
+                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
+                    + " \"42m\")"),
+            Flag.value(
+                    "tail",
+                    "string",
+                    "Number of lines to show from the end of the logs (default all)")
+                .or('n'),
             Flag.toggle("timestamps", "Show timestamps").or('t')),
         ServiceLogs::run);
   }

@@ -42,8 +42,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description =
-          "Port of the demo web server on 127.0.0.1 (default: 8080, or a free port)")
+      description = "Port of the demo web server on 127.0.0.1 (default: 8080, or a free port)")
   private Optional<Integer> port = Optional.empty();
 
   /** Called by the launcher's main class. */

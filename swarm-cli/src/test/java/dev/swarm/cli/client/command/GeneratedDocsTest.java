@@ -74,8 +74,7 @@ class GeneratedDocsTest {
         expected.equals(Files.readString(page)),
         () ->
             page.getFileName()
-                + " is outdated. Regenerate it with: mvn -B -pl swarm-cli -am test"
-                + " -Dtest=GeneratedDocsTest -Ddocs.update=true"
-                + " -Dsurefire.failIfNoSpecifiedTests=false");
+                + " is outdated. Regenerate it with: mvn -B test -Dquick -pl swarm-cli -am"
+                + " -Dtest=GeneratedDocsTest -Ddocs.update=true");
   }
 }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Prints the figures of docs/networks.md, and fails only where something does not work at all. The
- * build leaves it out: it is run by its name.
+ * Prints the figures of docs/performance.md, and fails only where something does not work at all.
+ * The build leaves it out: it is run by its name.
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -40,7 +40,8 @@ public final class NetworkSpecs {
         Flag.toggle("attachable", "Allow standalone containers to attach"),
         Flag.toggle("ingress", "Create the ingress network for the routing mesh"),
         Flag.value("scope", "string", "Scope of the network (\"swarm\", \"local\")"),
-        Flag.toggle("config-only", "Create a configuration-only network for use with --config-from"),
+        Flag.toggle(
+            "config-only", "Create a configuration-only network for use with --config-from"),
         Flag.value("config-from", "string", "Network to copy the configuration from"),
         Flag.value(
             "ipam-driver", "string", "IP address management (IPAM) driver (default \"default\")"),
@@ -49,7 +50,9 @@ public final class NetworkSpecs {
         Flag.list("ip-range", "cidr", "Range within a subnet to allocate addresses from"),
         Flag.list("gateway", "ip", "Gateway address of a subnet"),
         Flag.list(
-            "aux-address", "map", "Addresses to reserve for the network driver (\"router=10.0.9.2\")"));
+            "aux-address",
+            "map",
+            "Addresses to reserve for the network driver (\"router=10.0.9.2\")"));
   }
 
   /**
