@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -51,7 +52,9 @@ final class RescheduleLaw implements Laws.Law {
         }
       }
     }
-    noteMassFailure(after);
+    if (after.featureLevel() >= FeatureLevel.SAFE_FAILOVER) { // lower levels cannot store the hold
+      noteMassFailure(after);
+    }
   }
 
   private void check(Snapshot before, Snapshot after, Task task, Instant since) {
