@@ -535,7 +535,10 @@ final class NetworksIT {
       assertEquals(page, load.servedMore().keySet());
     }
     assertEquals("web " + clients.address(), clients.page(newer, PORT).strip());
-    assertTrue(page(newer, "keeper").startsWith("store 10.0."));
+    // The global task of a Down node is kept, so it counts as running until the node reports.
+    Until.holds(
+        "its shell is restarted", LIMIT, () -> page(newer, "keeper").startsWith("store 10.0."));
+    awaitStack();
   }
 
   @Test
