@@ -4,47 +4,40 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
-import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.Exit;
-import dev.swarm.worker.engine.LogOptions;
+import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.ContainerSpec;
-import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
 import java.util.function.Function;
 
 /**
  * Redirects bind mounts of the engine's socket to the {@link TaskSocket}. Only the container
  * changes: the stored task and existing containers stay as they are.
  */
-public final class TaskSocketEngine implements Engine {
+public final class TaskSocketEngine extends ForwardingEngine {
   /** A container label. The value {@code false} gives the container the engine's own socket. */
   static final String LABEL = "dev.swarm.task-socket";
 
-  private final Engine engine;
   private final TaskSocket socket;
 
   public TaskSocketEngine(Engine engine, TaskSocket socket) {
-    this.engine = engine;
+    super(engine);
     this.socket = socket;
   }
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    return withSocket(task, redirected -> engine.prepare(redirected, dependencies));
+    return withSocket(task, redirected -> super.prepare(redirected, dependencies));
   }
 
   /** The engine resolves the source of a mount again when it starts the container. */
   @Override
   public CompletionStage<Unit> start(Task task) {
-    return withSocket(task, engine::start);
+    return withSocket(task, super::start);
   }
 
   private CompletionStage<Unit> withSocket(Task task, Function<Task, CompletionStage<Unit>> call) {
@@ -72,50 +65,5 @@ public final class TaskSocketEngine implements Engine {
 
   private boolean isEngineSocket(Mount mount) {
     return mount.getType() == Mount.Type.BIND && socket.replaces(mount.getSource());
-  }
-
-  @Override
-  public boolean runs(TaskSpec spec) {
-    return engine.runs(spec);
-  }
-
-  @Override
-  public CompletionStage<EngineOffer> describe() {
-    return engine.describe();
-  }
-
-  @Override
-  public void whenOfferChanges(Runnable changed) {
-    engine.whenOfferChanges(changed);
-  }
-
-  @Override
-  public CompletionStage<Exit> await(Task task) {
-    return engine.await(task);
-  }
-
-  @Override
-  public CompletionStage<Unit> stop(Task task) {
-    return engine.stop(task);
-  }
-
-  @Override
-  public CompletionStage<Void> remove(String taskId) {
-    return engine.remove(taskId);
-  }
-
-  @Override
-  public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
-    engine.logs(task, options, subscriber);
-  }
-
-  @Override
-  public CompletionStage<List<String>> list() {
-    return engine.list();
-  }
-
-  @Override
-  public void close() {
-    engine.close();
   }
 }

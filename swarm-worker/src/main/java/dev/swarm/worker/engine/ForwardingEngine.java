@@ -1,0 +1,72 @@
+package dev.swarm.worker.engine;
+
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+
+/** Base class for decorators: forwards every call to another engine. */
+public abstract class ForwardingEngine implements Engine {
+  private final Engine engine;
+
+  protected ForwardingEngine(Engine engine) {
+    this.engine = engine;
+  }
+
+  @Override
+  public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
+    return engine.prepare(task, dependencies);
+  }
+
+  @Override
+  public CompletionStage<Unit> start(Task task) {
+    return engine.start(task);
+  }
+
+  @Override
+  public boolean runs(TaskSpec spec) {
+    return engine.runs(spec);
+  }
+
+  @Override
+  public CompletionStage<EngineOffer> describe() {
+    return engine.describe();
+  }
+
+  @Override
+  public void whenOfferChanges(Runnable changed) {
+    engine.whenOfferChanges(changed);
+  }
+
+  @Override
+  public CompletionStage<Exit> await(Task task) {
+    return engine.await(task);
+  }
+
+  @Override
+  public CompletionStage<Unit> stop(Task task) {
+    return engine.stop(task);
+  }
+
+  @Override
+  public CompletionStage<Void> remove(String taskId) {
+    return engine.remove(taskId);
+  }
+
+  @Override
+  public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
+    engine.logs(task, options, subscriber);
+  }
+
+  @Override
+  public CompletionStage<List<String>> list() {
+    return engine.list();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}
