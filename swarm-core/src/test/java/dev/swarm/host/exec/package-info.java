@@ -1,2 +1,4 @@
-/** Tests of external commands. */
+@NullMarked
 package dev.swarm.host.exec;
+
+import org.jspecify.annotations.NullMarked;

@@ -24,6 +24,7 @@ import docker.swarmkit.v1.FileTarget;
 import docker.swarmkit.v1.HealthConfig;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
@@ -32,6 +33,7 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
@@ -223,7 +225,39 @@ final class DockerEngineIT {
     ExecutionException missing =
         assertThrows(
             ExecutionException.class, () -> get(engine.prepare(task.build(), AssignmentSet.EMPTY)));
-    assertTrue(String.valueOf(missing.getMessage()).contains("No such image: no/such:image"));
+    String error = String.valueOf(missing.getMessage());
+    assertTrue(error.contains("pull failed: dial tcp: lookup registry-1.docker.io"), error);
+    assertTrue(error.endsWith("(image no/such:image)"), error);
+  }
+
+  @Test
+  void warnsAboutALocalImageAndChangedVolumeOptions() throws Exception {
+    List<String> first =
+        get(engine.prepare(withVolume("t9", "1m"), AssignmentSet.EMPTY)).warnings();
+    assertEquals(1, first.size(), first.toString());
+    assertTrue(
+        first.getFirst().startsWith("using the local image busybox:latest"), first.toString());
+    assertEquals(
+        first, get(engine.prepare(withVolume("t10", "1m"), AssignmentSet.EMPTY)).warnings());
+    String changed =
+        get(engine.prepare(withVolume("t11", "2m"), AssignmentSet.EMPTY)).warnings().getFirst();
+    assertTrue(
+        changed.startsWith("volume data already exists with different driver options (o)"),
+        changed);
+  }
+
+  private static Task withVolume(String id, String size) {
+    Task.Builder task = task(id, "true").toBuilder();
+    task.getSpecBuilder()
+        .getContainerBuilder()
+        .addMountsBuilder()
+        .setType(Mount.Type.VOLUME)
+        .setSource("data")
+        .setTarget("/data")
+        .getVolumeOptionsBuilder()
+        .getDriverConfigBuilder()
+        .putAllOptions(Map.of("type", "tmpfs", "device", "tmpfs", "o", "size=" + size));
+    return task.build();
   }
 
   private Exit run(Task task) throws Exception {
