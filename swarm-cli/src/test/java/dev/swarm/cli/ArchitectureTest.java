@@ -64,7 +64,15 @@ class ArchitectureTest {
               Set.of("allocator", "constraint", "model", "placement", "plan", "spec", "store")),
           Map.entry(
               "orchestrator",
-              Set.of("allocator", "constraint", "model", "placement", "plan", "spec", "store")),
+              Set.of(
+                  "allocator",
+                  "constraint",
+                  "model",
+                  "placement",
+                  "plan",
+                  "scheduler",
+                  "spec",
+                  "store")),
           Map.entry(
               "control",
               Set.of(

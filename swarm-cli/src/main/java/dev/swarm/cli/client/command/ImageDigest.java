@@ -60,10 +60,6 @@ final class ImageDigest {
     return Optional.empty();
   }
 
-  static Optional<String> pin(Context context, ObjectNode spec) throws IOException {
-    return pin(context, spec, false);
-  }
-
   private static Map<String, String> credentials(Context context, String image, boolean withAuth)
       throws IOException {
     Map<String, String> environment = context.surroundings().environment();

@@ -167,6 +167,10 @@ class RegistryAuthTest {
     assertEquals(
         List.of(true, true),
         requestsWithCredentials("service", "create", "-d", "--with-registry-auth", IMAGE));
+    assertEquals(
+        List.of(true, true),
+        requestsWithCredentials(
+            "service", "update", "-d", "--with-registry-auth", "--image", IMAGE, "web"));
     assertEquals(List.of(false, false), requestsWithCredentials("service", "create", "-d", IMAGE));
   }
 }

@@ -59,6 +59,11 @@ class TaskWarningsTest {
   }
 
   @Test
+  void aCommandThatWaitsPrintsEachWarningOnce() throws IOException {
+    assertEquals(EXPECTED, warnings("service", "update", "--force", "web"));
+  }
+
+  @Test
   void outputForScriptsHasNoWarnings() throws IOException {
     assertEquals("", warnings("service", "ps", "-q", "web"));
     assertEquals("", warnings("service", "ps", "--format", "{{.Name}}", "web"));
