@@ -13,6 +13,7 @@ import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -53,20 +54,13 @@ public final class ServiceController implements Controller<ServiceKey> {
     for (Changed<Service> changed : delta.services()) {
       wake.accept(new ServiceKey(changed.latest().id()));
     }
-    if (delta.massReceded()) {
-      now.globals().keys().stream()
-          .filter(service -> isUpdating(now, service))
-          .sorted()
-          .forEach(service -> wake.accept(new ServiceKey(service)));
+    // An update treats slots on Down nodes differently.
+    if (delta.massReceded() || delta.nodes().stream().anyMatch(ServiceController::changesDown)) {
+      wakeUpdating(now, now.globals().keys(), wake);
     }
     for (Changed<Node> changed : delta.nodes()) {
-      if (changed.before().filter(Node::isDown).isPresent()
-          != changed.after().filter(Node::isDown).isPresent()) {
-        // An update treats slots on Down nodes differently.
-        now.tasksOn(changed.latest().id()).load().perService().keys().stream()
-            .filter(service -> isUpdating(now, service))
-            .sorted()
-            .forEach(service -> wake.accept(new ServiceKey(service)));
+      if (changesDown(changed)) {
+        wakeUpdating(now, now.tasksOn(changed.latest().id()).load().perService().keys(), wake);
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
@@ -75,6 +69,16 @@ public final class ServiceController implements Controller<ServiceKey> {
         wake.accept(new ServiceKey(service));
       }
     }
+  }
+
+  private static boolean changesDown(Changed<Node> changed) {
+    return changed.before().filter(Node::isDown).isPresent()
+        != changed.after().filter(Node::isDown).isPresent();
+  }
+
+  private static void wakeUpdating(
+      Snapshot now, Collection<ServiceId> services, Consumer<? super ServiceKey> wake) {
+    services.stream().filter(id -> isUpdating(now, id)).sorted().map(ServiceKey::new).forEach(wake);
   }
 
   /** Nothing followed it, and that is not only for its slot to judge. */

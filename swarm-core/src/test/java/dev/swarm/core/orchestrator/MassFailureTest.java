@@ -93,6 +93,21 @@ class MassFailureTest {
   }
 
   @Test
+  void updateOfAGlobalServiceCompletesWhenTheNodesOfItsPendingTasksFail() {
+    ServiceSpec spec =
+        Specs.update(
+            Specs.constraint(Specs.global("agent"), "node.hostname!=c"),
+            update -> update.setParallelism(0));
+    ServiceId agent = stage.running(spec);
+    stage.update(agent, Specs.cpus(spec, 100));
+    stage.run();
+    assertTrue(stage.service(agent).isUpdating());
+    stage.accept(NodeDecisions.down(List.of(a, b), "heartbeat failure"));
+    stage.settle();
+    assertFalse(stage.service(agent).isUpdating());
+  }
+
+  @Test
   void tasksMoveSoonIfTheSuspectRecovers() {
     down(a, Map.of(b, APART));
     stage.pass(APART.plusSeconds(1));

@@ -3,6 +3,7 @@ package dev.swarm.core.orchestrator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -13,6 +14,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.stage.Specs;
 import dev.swarm.core.stage.Stage;
@@ -47,6 +49,15 @@ class ReconcileProperties {
     if (dice.nextInt(3) == 0) {
       spec = Specs.constraint(spec, "node.labels.zone!=z1");
     }
+    spec =
+        switch (dice.nextInt(6)) {
+          case 0, 1 -> Specs.volume(spec, "data");
+          case 2 -> Specs.bind(spec, "/srv");
+          default -> spec;
+        };
+    if (dice.nextInt(3) == 0) {
+      spec = Specs.label(spec, RescheduleDelay.LABEL, dice.nextBoolean() ? "2s" : "never");
+    }
     boolean startFirst = dice.nextBoolean();
     int parallelism = dice.nextInt(3);
     FailureAction onFailure = FailureAction.forNumber(dice.nextInt(3));
@@ -62,7 +73,7 @@ class ReconcileProperties {
   /** Anything may happen between two looks of the controllers. */
   private static Stage troubled(Random dice) {
     Stage stage = new Stage();
-    stage.historyLimit(dice.nextInt(4));
+    stage.cluster(FeatureLevel.known() - dice.nextInt(2), dice.nextInt(4));
     List<NodeId> nodes = new ArrayList<>();
     for (int i = dice.nextInt(4); i >= 0; i--) {
       nodes.add(stage.node("n" + i));
@@ -96,7 +107,8 @@ class ReconcileProperties {
         case 9 -> stage.failOver();
         case 10 -> stage.round();
         case 11 -> stage.obey();
-        default -> stage.pass(Duration.ofMillis(dice.nextInt(4000)));
+        default ->
+            stage.pass(Duration.ofMillis(dice.nextInt(dice.nextInt(5) == 0 ? 400_000 : 4000)));
       }
     }
     return stage;
