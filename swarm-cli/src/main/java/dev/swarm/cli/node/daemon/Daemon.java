@@ -87,6 +87,7 @@ final class Daemon implements AutoCloseable {
         bootstrap.ifPresent(Bootstrap::close);
         node.close();
         networks.ifPresent(OwnNetworks::close);
+        options.taskSocket().ifPresent(Daemon::discard);
         close(plugin);
         lock.close();
       }
@@ -116,6 +117,15 @@ final class Daemon implements AutoCloseable {
       socket.prepare();
     } else {
       socket.delete();
+    }
+  }
+
+  /** Does not throw, so that the reason why the daemon did not start is reported. */
+  private static void discard(TaskSocket socket) {
+    try {
+      socket.delete();
+    } catch (IOException e) {
+      LOG.warn("cannot delete {}: {}", socket.path(), Reason.of(e));
     }
   }
 

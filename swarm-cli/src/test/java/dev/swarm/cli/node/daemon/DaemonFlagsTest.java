@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.node.tasksocket.TaskSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,25 @@ class DaemonFlagsTest {
       })
   void aBadValueIsRefusedByTheNameOfItsFlag(String flag, String value, String words) {
     assertRefused(flag, value, words);
+  }
+
+  @Test
+  void failedStartLeavesNoTaskSocketDirectory() throws Exception {
+    Files.createFile(directory.resolve("s"));
+    Path data = directory.resolve("data");
+    Path engine = directory.resolve("engine.sock");
+    int code =
+        run(
+            "--data-dir",
+            data.toString(),
+            "--engine",
+            "unix://" + engine,
+            "--engine-plugins",
+            "none");
+    String text = said.toString(StandardCharsets.UTF_8);
+    assertEquals(1, code, text);
+    assertTrue(text.contains("exists and is not a socket"), text);
+    assertFalse(Files.exists(TaskSocket.of(data, engine).path().resolveSibling("")));
   }
 
   @Test
