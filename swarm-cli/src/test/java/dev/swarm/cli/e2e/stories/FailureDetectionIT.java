@@ -56,19 +56,24 @@ final class FailureDetectionIT {
       swarm.awaitReady(ours);
 
       lab.journal().step("a long cut of ours: what was replaced is stopped after it");
-      spread(swarm);
+      spread(swarm, manager);
       Swarms.awaitContainers(Map.of(ours, 2, stock, 2));
       longCut(swarm, ours, stock);
 
       lab.journal().step("loss of power of the stock engine");
-      spread(swarm);
+      spread(swarm, manager);
       lose(lab, swarm, stock, "stock worker", Duration.ofSeconds(5), Duration.ofSeconds(7));
     }
   }
 
   /** Back to two tasks on each of two workers. */
-  private static void spread(Swarms swarm) {
+  private static void spread(Swarms swarm, Host manager) {
     swarm.scale("idle", 0);
+    // A new task avoids the node on which its slot's previous task is still stopping.
+    Until.holds(
+        "all tasks are removed",
+        Swarms.LIMIT,
+        () -> manager.swarm("service", "ps", "-q", "idle").ok().isBlank());
     swarm.scale("idle", 4);
   }
 
