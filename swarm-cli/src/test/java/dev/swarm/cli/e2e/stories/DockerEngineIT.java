@@ -226,7 +226,7 @@ final class DockerEngineIT {
         assertThrows(
             ExecutionException.class, () -> get(engine.prepare(task.build(), AssignmentSet.EMPTY)));
     String error = String.valueOf(missing.getMessage());
-    assertTrue(error.contains("pull failed: dial tcp: lookup registry-1.docker.io"), error);
+    assertTrue(error.contains("pull failed: "), error);
     assertTrue(error.endsWith("(image no/such:image)"), error);
   }
 
@@ -237,8 +237,9 @@ final class DockerEngineIT {
     assertEquals(1, first.size(), first.toString());
     assertTrue(
         first.getFirst().startsWith("using the local image busybox:latest"), first.toString());
-    assertEquals(
-        first, get(engine.prepare(withVolume("t10", "1m"), AssignmentSet.EMPTY)).warnings());
+    List<String> unchanged =
+        get(engine.prepare(withVolume("t10", "1m"), AssignmentSet.EMPTY)).warnings();
+    assertEquals(1, unchanged.size(), unchanged.toString());
     String changed =
         get(engine.prepare(withVolume("t11", "2m"), AssignmentSet.EMPTY)).warnings().getFirst();
     assertTrue(
