@@ -39,7 +39,8 @@ class ManagerPromisesTest {
   @Test
   void whatHandsOutStagesIsAllHere() {
     assertEquals(
-        Set.of("ready", "entered", "ended", "when", "admitWorker", "health", "upToDate"),
+        Set.of(
+            "ready", "entered", "ended", "when", "admitWorker", "health", "upToDate", "keysStored"),
         stages(Manager.class));
     assertEquals(
         Set.of(
@@ -65,6 +66,7 @@ class ManagerPromisesTest {
     manager.ready().toCompletableFuture().get();
     NodeId node = manager.admitWorker().toCompletableFuture().get();
     CompletionStage<?> never = manager.when(state -> false);
+    CompletionStage<?> neverStored = manager.keysStored(Long.MAX_VALUE);
     manager.close();
     manager.close();
     manager.ended().toCompletableFuture().get();
@@ -76,6 +78,8 @@ class ManagerPromisesTest {
             manager.admitWorker(),
             manager.health(),
             manager.upToDate(),
+            neverStored,
+            manager.keysStored(0),
             manager
                 .requests()
                 .submit((draft, context) -> Verdict.accept(List.of(), snapshot -> "done")),
