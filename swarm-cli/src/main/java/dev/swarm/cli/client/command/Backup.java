@@ -30,19 +30,20 @@ final class Backup {
         "[inspect] FILE",
         0,
         2,
-        "Keep the swarm's state in a file, or show what is in one",
+        "Back up the swarm's state to a file, or inspect a backup",
         List.of(
-            Flag.value("keep", "number", "With --to: remove all but so many of this swarm's"),
+            Flag.value("keep", "number", "With --to: number of this swarm's backups to keep"),
             Flag.value(
                     "key-file",
                     "file",
-                    "File with the key that opens the backup; made with a new one where it is not"
-                        + " there")
+                    "File with the backup's encryption key; created with a new key if it does not"
+                        + " exist")
                 .notEmpty(),
             Flag.value(
                     "to",
                     "directory",
-                    "Directory for a file named by swarm and time; created if missing")
+                    "Directory to write the backup to, in a file named by swarm ID and time;"
+                        + " created if missing")
                 .notEmpty()),
         Backup::run);
   }

@@ -30,7 +30,7 @@ final class Health {
         "",
         0,
         0,
-        "Show whether the swarm is well, and what to do if it is not",
+        "Check the swarm's health and suggest remedies",
         List.of(Flag.value("format", "string", "\"json\" or a Go template").or('f')),
         Health::run);
   }

@@ -30,39 +30,37 @@ final class Init {
             Flag.value(
                 "advertise-addr",
                 "string",
-                "Address that other nodes reach this one at (<ip|interface>[:port])"),
+                "Address to advertise to other nodes (<ip|interface>[:port])"),
             Flag.value(
                     "availability",
                     "string",
-                    "Whether tasks run here (\"active\", \"pause\", \"drain\") (default"
+                    "Availability of this node (\"active\", \"pause\", \"drain\") (default"
                         + " \"active\")")
                 .of("active", "pause", "drain"),
             Flag.value(
-                "data-path-addr",
-                "string",
-                "Address or interface for the traffic of overlay networks"),
+                "data-path-addr", "string", "Address or interface for overlay network traffic"),
             Flag.value(
                 "data-path-port",
                 "number",
-                "UDP port for the traffic of overlay networks (1024 to 49151) (default 4789)"),
+                "UDP port for overlay network traffic (1024 to 49151) (default 4789)"),
             Flag.list(
                 "default-addr-pool",
                 "cidr",
-                "Addresses that networks get their subnets from (\"10.20.0.0/16\")"),
+                "Address pool for the subnets of overlay networks (\"10.20.0.0/16\")"),
             Flag.value(
                 "default-addr-pool-mask-length",
                 "number",
-                "Size of these subnets as a mask length (default 24)"),
+                "Prefix length of the subnets allocated from the address pool (default 24)"),
             Flag.toggle(
                 "force-new-cluster",
-                "Go on alone with what this manager knows, when the others are lost for good"),
+                "Recover from a lost quorum by making this node the only manager"),
             Flag.value(
                 "listen-addr",
                 "address",
-                "Address to listen at as a manager (<ip|interface>[:port]) (default"
+                "Address to listen on as a manager (<ip|interface>[:port]) (default"
                     + " 0.0.0.0:2377)")));
     return Command.of(
-        "init", "", 0, 0, "Begin a new swarm with this node as its manager", flags, Init::run);
+        "init", "", 0, 0, "Initialize a swarm with this node as its manager", flags, Init::run);
   }
 
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {

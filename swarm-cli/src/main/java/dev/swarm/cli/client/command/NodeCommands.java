@@ -24,10 +24,10 @@ public final class NodeCommands {
                   "dashboard",
                   "Serve the web dashboard",
                   List.of(
-                      Flag.value("host", "URL", "Daemon to talk to, a manager's")
+                      Flag.value("host", "URL", "Manager daemon to connect to")
                           .or('H')
                           .withDefault("SWARM_HOST, or " + Endpoint.DEFAULT),
-                      Flag.value("port", "PORT", "Where it is served on 127.0.0.1")
+                      Flag.value("port", "PORT", "Port to listen on at 127.0.0.1")
                           .withDefault("a free port"))));
       case "demo" ->
           Optional.of(

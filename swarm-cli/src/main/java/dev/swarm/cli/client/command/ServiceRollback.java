@@ -18,7 +18,7 @@ final class ServiceRollback {
         "SERVICE",
         1,
         1,
-        "Take a service's last update back",
+        "Roll back a service to its previous specification",
         ServiceFlags.waiting(),
         ServiceRollback::run);
   }

@@ -21,13 +21,13 @@ final class StackDeploy {
         "Deploy a stack, or update it",
         List.of(
             StackConfig.filesFlag(),
-            Flag.toggle("detach", "Do not wait until the stack's services run as wanted").or('d'),
-            Flag.toggle("prune", "Remove the stack's services that the files no longer have"),
+            Flag.toggle("detach", "Do not wait for the stack's services to converge").or('d'),
+            Flag.toggle("prune", "Remove services that are no longer in the Compose files"),
             Flag.toggle("quiet", "Wait without showing progress").or('q'),
             Flag.value(
                     "resolve-image",
                     "string",
-                    "Whether an unchanged image is looked up again (\"always\", \"changed\","
+                    "When to query the registry for image digests (\"always\", \"changed\","
                         + " \"never\") (default \"always\")")
                 .of("always", "changed", "never"),
             Flag.toggle(

@@ -26,30 +26,28 @@ final class SwarmSpecFlags {
 
   static List<Flag> cluster() {
     return List.of(
-        Flag.toggle(
-            "autolock", "Keep managers locked after a restart until they are given the unlock key"),
+        Flag.toggle("autolock", "Require the unlock key to start a manager after a restart"),
         Flag.value(
             "cert-expiry",
             "duration",
-            "How long nodes' certificates last (default 2160h, 90 days)"),
+            "Validity period of node certificates (default 2160h, 90 days)"),
         Flag.value(
             "dispatcher-heartbeat",
             "duration",
-            "Time between two signs of life of a node (default depends on the swarm's size)"),
+            "Heartbeat period of the nodes (default depends on the swarm's size)"),
         Flag.list(
             "external-ca",
             "external-ca",
-            "Authority that signs certificates (\"protocol=cfssl,url=URL,cacert=FILE\")"),
-        Flag.value(
-            "max-snapshots", "number", "Raft snapshots to keep beside the newest (default 0)"),
+            "External CA that signs node certificates (\"protocol=cfssl,url=URL,cacert=FILE\")"),
+        Flag.value("max-snapshots", "number", "Number of older Raft snapshots to keep (default 0)"),
         Flag.value(
             "snapshot-interval",
             "number",
-            "Log entries between two Raft snapshots (default 10000)"),
+            "Number of Raft log entries between snapshots (default 10000)"),
         Flag.value(
             "task-history-limit",
             "number",
-            "Ended tasks to remember for each slot, -1 for all (default "
+            "Number of tasks to keep in each slot's history, -1 for unlimited (default "
                 + Defaults.TASK_HISTORY_LIMIT
                 + ")"));
   }

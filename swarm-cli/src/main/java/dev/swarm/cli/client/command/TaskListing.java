@@ -12,10 +12,10 @@ final class TaskListing {
 
   static List<Flag> flags() {
     return List.of(
-        Flag.list("filter", "filter", "Show only what matches (\"desired-state=running\")").or('f'),
+        Flag.list("filter", "filter", "Filter the output (\"desired-state=running\")").or('f'),
         Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line"),
-        Flag.toggle("no-resolve", "Show ids instead of names"),
-        Flag.toggle("no-trunc", "Show everything in full"),
+        Flag.toggle("no-resolve", "Show IDs instead of names"),
+        Flag.toggle("no-trunc", "Do not truncate the output"),
         Flag.toggle("quiet", "Only display task IDs").or('q'));
   }
 

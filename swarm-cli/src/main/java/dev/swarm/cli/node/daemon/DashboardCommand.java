@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "swarm dashboard",
     description = {
-      "Show the swarm in your browser: prints a link that lets one browser in, once.",
-      "Served on this machine alone, until Ctrl-C; Enter prints another link."
+      "Serve the web dashboard and print a single-use sign-in link.",
+      "Listens on 127.0.0.1 until Ctrl-C. Press Enter for a new link."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -42,7 +42,7 @@ public final class DashboardCommand implements Callable<Integer> {
       names = {"-H", "--host"},
       paramLabel = "URL",
       description =
-          "Daemon to talk to, a manager's (default: SWARM_HOST, or " + Endpoint.DEFAULT + ")")
+          "Manager daemon to connect to (default: SWARM_HOST, or " + Endpoint.DEFAULT + ")")
   private String host =
       Optional.ofNullable(System.getenv("SWARM_HOST"))
           .filter(text -> !text.isBlank())
@@ -51,7 +51,7 @@ public final class DashboardCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "Where it is served on 127.0.0.1 (default: a free port)")
+      description = "Port to listen on at 127.0.0.1 (default: a free port)")
   private Optional<Integer> port = Optional.empty();
 
   /** Called by the launcher's main class. */

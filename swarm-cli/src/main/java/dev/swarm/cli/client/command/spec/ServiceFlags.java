@@ -21,14 +21,11 @@ public final class ServiceFlags {
     List<Flag> flags = common();
     flags.addAll(
         List.of(
-            list(
-                "config",
-                "config",
-                "Config to show the tasks as a file (NAME or source=NAME,target=FILE)"),
+            list("config", "config", "Config to mount as a file (NAME or source=NAME,target=FILE)"),
             list(
                 "constraint",
                 "list",
-                "Nodes to run on (\"node.labels.zone==a\", \"node.role!=manager\")"),
+                "Placement constraints (\"node.labels.zone==a\", \"node.role!=manager\")"),
             list("container-label", "list", "Container labels (\"key=value\")"),
             list("dns", "list", "Set custom DNS servers"),
             list("dns-option", "list", "Set DNS options"),
@@ -36,41 +33,36 @@ public final class ServiceFlags {
             list(
                     "env",
                     "list",
-                    "Set environment variables (\"NAME=value\", or \"NAME\" for the client's own)")
+                    "Set environment variables (\"NAME=value\", or \"NAME\" to copy it from the"
+                        + " client's environment)")
                 .or('e'),
-            list("env-file", "list", "File of environment variables, one a line"),
-            list("generic-resource", "list", "Resources of nodes to reserve (\"gpu=2\")"),
+            list("env-file", "list", "File of environment variables, one per line"),
+            list("generic-resource", "list", "Generic resources to reserve (\"gpu=2\")"),
             list("group", "list", "Set supplementary user groups for the container"),
             list("host", "list", "Set custom host-to-IP mappings (host:ip)"),
             list("label", "list", "Service labels (\"key=value\")").or('l'),
             value(
                     "mode",
                     "string",
-                    "What kind of service it is (\"replicated\", \"global\", \"replicated-job\","
+                    "Service mode (\"replicated\", \"global\", \"replicated-job\","
                         + " \"global-job\") (default \"replicated\")")
                 .of("replicated", "global", "replicated-job", "global-job"),
             list("mount", "mount", "Attach a filesystem mount (\"type=bind,source=/a,target=/b\")"),
             value("name", "string", "Service name").notEmpty(),
             list("network", "network", "Network to attach the service to"),
-            list(
-                "placement-pref",
-                "pref",
-                "What to spread tasks over (\"spread=node.labels.zone\")"),
+            list("placement-pref", "pref", "Placement preference (\"spread=node.labels.zone\")"),
             list("publish", "port", "Publish a port on the nodes (\"8080:80/tcp\")").or('p'),
             value(
                     "runtime",
                     "string",
-                    "What a task is (\"container\", \"process\") (default \"container\")")
+                    "Runtime of the tasks (\"container\", \"process\") (default \"container\")")
                 .of("container", "process"),
-            list(
-                "secret",
-                "secret",
-                "Secret to show the tasks as a file (NAME or source=NAME,target=FILE)"),
+            list("secret", "secret", "Secret to mount as a file (NAME or source=NAME,target=FILE)"),
             list(
                 "sysctl",
                 "list",
                 "Kernel parameters of the containers (\"net.core.somaxconn=1024\")"),
-            list("ulimit", "ulimit", "Limits of the processes (\"nofile=1024:2048\")")));
+            list("ulimit", "ulimit", "Ulimits of the container (\"nofile=1024:2048\")")));
     return flags;
   }
 
@@ -95,9 +87,8 @@ public final class ServiceFlags {
             list("env-add", "list", "Add or update an environment variable"),
             list("env-rm", "list", "Remove an environment variable"),
             toggle("force", "Replace all tasks even if no change requires it"),
-            list("generic-resource-add", "list", "Reserve a resource of the nodes (\"gpu=2\")"),
-            list(
-                "generic-resource-rm", "list", "Reserve a resource of the nodes no more (\"gpu\")"),
+            list("generic-resource-add", "list", "Add a generic resource reservation (\"gpu=2\")"),
+            list("generic-resource-rm", "list", "Remove a generic resource reservation (\"gpu\")"),
             list("group-add", "list", "Add a supplementary user group to the container"),
             list("group-rm", "list", "Remove a supplementary user group from the container"),
             list("host-add", "list", "Add a custom host-to-IP mapping (\"host:ip\")"),
@@ -116,7 +107,7 @@ public final class ServiceFlags {
             list("placement-pref-rm", "pref", "Remove a placement preference"),
             list("publish-add", "port", "Publish a port (\"8080:80/tcp\")"),
             list("publish-rm", "port", "Remove a published port by its target port"),
-            toggle("rollback", "Go back to the previous specification"),
+            toggle("rollback", "Roll back to the previous specification"),
             list("secret-add", "secret", "Add a secret to the service"),
             list("secret-rm", "list", "Remove a secret from the service").notEmpty(),
             list("sysctl-add", "list", "Add or update a kernel parameter"),
@@ -139,60 +130,62 @@ public final class ServiceFlags {
             value(
                     "endpoint-mode",
                     "string",
-                    "What the service's name resolves to (\"vip\", \"dnsrr\") (default \"vip\")")
+                    "Endpoint mode: a virtual IP or DNS round-robin (\"vip\", \"dnsrr\") (default"
+                        + " \"vip\")")
                 .of("vip", "dnsrr"),
             value("entrypoint", "command", "Run this instead of the image's ENTRYPOINT"),
-            value("health-cmd", "string", "Command that tells whether a container is healthy"),
-            value("health-interval", "duration", "Time between two checks (default 30s)"),
+            value("health-cmd", "string", "Command to run as the health check"),
+            value("health-interval", "duration", "Time between health checks (default 30s)"),
             value(
                 "health-retries",
                 "number",
-                "Failed checks in a row that make a container unhealthy (default 3)"),
+                "Consecutive failed checks that make a container unhealthy (default 3)"),
             value(
                 "health-start-interval",
                 "duration",
-                "Time between two checks during the start period (default 5s)"),
+                "Time between health checks during the start period (default 5s)"),
             value(
                 "health-start-period",
                 "duration",
-                "Time to start before failed checks count (default 0s)"),
-            value(
-                "health-timeout", "duration", "Time after which a check has failed (default 30s)"),
+                "Startup period during which failed health checks do not count (default 0s)"),
+            value("health-timeout", "duration", "Timeout of one health check (default 30s)"),
             value("hostname", "string", "Container hostname"),
             toggle("init", "Run an init process in each container"),
             value("isolation", "string", "Isolation of the containers (Windows only)"),
-            value("limit-cpu", "cpus", "CPUs a task may use (\"1.5\")"),
-            value("limit-memory", "bytes", "Memory a task may use (\"512m\")"),
+            value("limit-cpu", "cpus", "CPU limit per task (\"1.5\")"),
+            value("limit-memory", "bytes", "Memory limit per task (\"512m\")"),
             value(
-                "limit-pids", "number", "Processes a task may have, 0 for any number (default 0)"),
+                "limit-pids",
+                "number",
+                "Maximum number of processes per task, 0 for unlimited (default 0)"),
             value("log-driver", "string", "Logging driver of the containers"),
             list("log-opt", "list", "Options of the logging driver"),
             value(
                 "max-concurrent",
                 "number",
-                "Tasks of a job to run at the same time (default as --replicas)"),
-            value("memory-swap", "bytes", "Swap a task may use (\"512m\", -1 for any amount)"),
+                "Number of job tasks to run concurrently (default as --replicas)"),
+            value("memory-swap", "bytes", "Swap limit per task (\"512m\", -1 for unlimited)"),
             value(
                 "memory-swappiness", "number", "Memory swappiness, 0 to 100 (-1 for the default)"),
-            toggle("no-healthcheck", "Do without the image's HEALTHCHECK"),
+            toggle("no-healthcheck", "Disable the image's HEALTHCHECK"),
             toggle(
                 "no-resolve-image", "Do not ask the registry for the image's digest and platforms"),
             value(
                     "on-disconnect",
                     "string",
-                    "What tasks do on a node that hears no manager (\"run\", \"stop=30s\")"
-                        + " (default \"run\")")
+                    "Whether tasks keep running when their node cannot reach a manager (\"run\","
+                        + " \"stop=30s\") (default \"run\")")
                 .notEmpty(),
             value(
                 "oom-score-adj",
                 "number",
-                "Whom the kernel kills first when memory is short (-1000 to 1000)"),
+                "OOM score adjustment; the kernel kills higher scores first (-1000 to 1000)"),
             toggle("read-only", "Mount the container's root filesystem as read only"),
             value("replicas", "number", "Number of tasks (default " + Defaults.REPLICAS + ")"),
             value(
                 "replicas-max-per-node",
                 "number",
-                "Most tasks on one node, 0 for any number (default 0)"),
+                "Maximum number of tasks per node, 0 for unlimited (default 0)"),
             value(
                 "reschedule-after",
                 "duration",
@@ -203,21 +196,21 @@ public final class ServiceFlags {
             value(
                     "restart-condition",
                     "string",
-                    "When a task that ended is started anew (\"none\", \"on-failure\", \"any\")"
+                    "When to restart a task that has exited (\"none\", \"on-failure\", \"any\")"
                         + " (default \"any\")")
                 .of("none", "on-failure", "any"),
             value(
                 "restart-delay",
                 "duration",
-                "Wait before a restart" + byDefault(Defaults.RESTART_DELAY)),
+                "Delay before a restart" + byDefault(Defaults.RESTART_DELAY)),
             value(
                 "restart-max-attempts",
                 "number",
-                "Restarts before giving up, 0 for any number (default 0)"),
+                "Maximum number of restart attempts, 0 for unlimited (default 0)"),
             value(
                 "restart-window",
                 "duration",
-                "Time within which restarts are counted, 0s for all of them (default 0s)"),
+                "Time window in which restart attempts are counted, 0s for unlimited (default 0s)"),
             value(
                 "stop-grace-period",
                 "duration",
@@ -239,7 +232,7 @@ public final class ServiceFlags {
   /** How a command waits for what it asked. */
   public static List<Flag> waiting() {
     return List.of(
-        toggle("detach", "Do not wait until the service runs as wanted").or('d'),
+        toggle("detach", "Do not wait for the service to converge").or('d'),
         toggle("quiet", "Wait without showing progress").or('q'));
   }
 
@@ -250,7 +243,7 @@ public final class ServiceFlags {
   private static List<Flag> policy(String word, String... actions) {
     String a = word.equals("update") ? "an update" : "a rollback";
     return List.of(
-        value(word + "-delay", "duration", "Wait between two batches of tasks (default 0s)"),
+        value(word + "-delay", "duration", "Delay between batches of tasks (default 0s)"),
         value(
                 word + "-failure-action",
                 "string",
@@ -263,17 +256,20 @@ public final class ServiceFlags {
         value(
             word + "-max-failure-ratio",
             "share",
-            "Share of failed tasks that " + a + " may have (default 0)"),
+            "Fraction of tasks that may fail during " + a + " (default 0)"),
         value(
             word + "-monitor",
             "duration",
-            "Time to watch each new task for" + byDefault(Defaults.UPDATE_MONITOR)),
+            "Time to monitor each new task for failure" + byDefault(Defaults.UPDATE_MONITOR)),
         value(
                 word + "-order",
                 "string",
-                "What comes first when a task is replaced (\"start-first\", \"stop-first\")"
+                "Order of operations when a task is replaced (\"start-first\", \"stop-first\")"
                     + " (default \"stop-first\")")
             .of("start-first", "stop-first"),
-        value(word + "-parallelism", "number", "Tasks at a time, 0 for all at once (default 1)"));
+        value(
+            word + "-parallelism",
+            "number",
+            "Number of tasks to replace concurrently, 0 for all (default 1)"));
   }
 }
