@@ -4,6 +4,7 @@ import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPage;
+import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,8 +76,13 @@ final class NodeCommand {
           }
           throw error;
         });
-    // An argument that starts with "@" is a value, as in the client, and not a file of arguments.
-    line.setExpandAtFiles(false);
+    // Picocli reads further arguments from @FILE, and prints a stack trace if FILE is a directory.
+    for (String word : arguments) {
+      if (word.startsWith("@") && new File(word.substring(1)).isDirectory()) {
+        System.err.println("swarm: cannot read arguments from " + word + ": it is a directory");
+        return ExitCode.FLAGS;
+      }
+    }
     return line.execute(arguments);
   }
 

@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.client.command.NodeCommands;
 import dev.swarm.cli.terminal.Flag;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -38,6 +42,7 @@ class NodeCommandTest {
   @CsvSource({
     "bogus, 1, 'swarm: ''swarm daemon'' accepts no arguments: \"bogus\"'",
     "--bogus=1, 125, swarm: unknown flag: --bogus",
+    "@., 125, 'swarm: cannot read arguments from @.: it is a directory'",
     "-x, 125, swarm: unknown flag: -x",
     "--data-dir, 125, swarm: --data-dir needs a value",
     "--log-level=loud, 125, 'swarm: --log-level is debug, info, warn or error, not loud'"
@@ -52,6 +57,13 @@ class NodeCommandTest {
       System.setErr(before);
     }
     assertTrue(err.toString(StandardCharsets.UTF_8).startsWith(message + "\n"), err::toString);
+  }
+
+  @Test
+  void argumentsAreReadFromAnAtFile(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("arguments"), "--validate\n--hostname node1\n");
+
+    assertEquals(0, DaemonCommand.run(new String[] {"@" + file}, Map.of()));
   }
 
   @Test
