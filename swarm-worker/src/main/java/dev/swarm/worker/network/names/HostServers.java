@@ -3,6 +3,7 @@ package dev.swarm.worker.network.names;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -35,7 +36,9 @@ final class HostServers {
       if (before.modified().equals(modified)) {
         return before.servers();
       }
-      List<InetSocketAddress> servers = parse(Files.readAllLines(file));
+      // Comments may be in any encoding; addresses are ASCII.
+      List<InetSocketAddress> servers =
+          parse(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
       known = new Known(modified, servers);
       return servers;
     } catch (IOException e) {

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.xbill.DNS.Header;
@@ -158,5 +161,16 @@ class ForwarderTest {
             .map(server -> server.getAddress().getHostAddress())
             .toList());
     assertTrue(new HostServers(Path.of("/no/such/file")).get().isEmpty());
+  }
+
+  @Test
+  void aLatin1CommentInResolvConfDoesNotHideTheServers(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("resolv.conf"),
+            "# B\u00fcro\nnameserver 127.0.0.53\n",
+            StandardCharsets.ISO_8859_1);
+
+    assertEquals(1, new HostServers(file).get().size());
   }
 }
