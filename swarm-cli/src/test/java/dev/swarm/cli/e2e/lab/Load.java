@@ -56,6 +56,11 @@ public final class Load implements AutoCloseable {
     tell("to " + String.join(" ", servers));
   }
 
+  /** Sets the pause between two requests of each client, which limits the CPU that a test uses. */
+  public void pause(Duration betweenRequests) throws IOException {
+    tell("pause " + betweenRequests.toMillis());
+  }
+
   private synchronized void tell(String line) throws IOException {
     OutputStream to = process.getOutputStream();
     to.write((line + "\n").getBytes(StandardCharsets.UTF_8));

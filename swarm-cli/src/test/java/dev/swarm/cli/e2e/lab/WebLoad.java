@@ -18,15 +18,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Told by lines: {@code to <address:port>…} names the servers from now on; {@code mark <word>}
  * has it print how often each page was served since the last mark, and how many requests failed.
+ * {@code pause <millis>} sets the pause between two requests of a thread.
  */
 final class WebLoad {
   private static final int THREADS = 4;
   private static final int ANSWER_MILLIS = 10_000;
-  private static final long PAUSE_MILLIS = 5;
 
   private final AtomicInteger turn = new AtomicInteger();
   private final Map<String, Integer> served = new TreeMap<>();
   private volatile List<String> servers = List.of();
+  private volatile long pauseMillis = 5;
   private int failed;
 
   private WebLoad() {}
@@ -46,6 +47,7 @@ final class WebLoad {
       List<String> words = List.of(line.split(" ", -1));
       switch (words.getFirst()) {
         case "to" -> servers = words.subList(1, words.size());
+        case "pause" -> pauseMillis = Long.parseLong(words.get(1));
         case "mark" -> mark(words.get(1));
         default -> throw new IllegalArgumentException(line);
       }
@@ -103,9 +105,9 @@ final class WebLoad {
     }
   }
 
-  private static void pause() {
+  private void pause() {
     try {
-      Thread.sleep(PAUSE_MILLIS);
+      Thread.sleep(pauseMillis);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -1,0 +1,128 @@
+package dev.swarm.cli.e2e.lab;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Builds images from the Traefik, nginx and Postgres installed on this machine, so that no registry
+ * is needed. Each image is configured like the official one, as far as the example stack needs.
+ */
+public final class RealImages {
+  /** Starts a script that fills the directory $root, with a shell in it. */
+  private static final String PROLOGUE =
+      """
+      set -eu
+      PATH=$PATH:/usr/sbin
+      root=$1
+      mkdir -p "$root/bin" "$root/etc"
+      mkdir -m 1777 "$root/tmp"
+      cp /bin/busybox "$root/bin/"
+      for applet in sh cat sleep; do ln -s busybox "$root/bin/$applet"; done
+      printf 'root:x:0:0::/:/bin/sh\\napp:x:999:999::/tmp:/bin/sh\\n' >"$root/etc/passwd"
+      printf 'root:x:0:\\napp:x:999:\\n' >"$root/etc/group"
+      add_with_libraries() {
+        cp -L --parents "$@" $(ldd "$@" | grep -o '/[^ ]* (' | tr -d '(' | sort -u) "$root"
+      }
+      """;
+
+  private static final String TRAEFIK =
+      """
+      cp "$(command -v traefik)" "$root/bin/"
+      # Traefik needs the dynamic loader, which ldd lists only for programs that use libraries.
+      add_with_libraries /bin/true
+      """;
+
+  private static final String NGINX =
+      """
+      add_with_libraries "$(command -v nginx)" "$(command -v curl)"
+      ln -s "$(command -v nginx)" "$(command -v curl)" "$root/bin/"
+      mkdir -p "$root/etc/nginx" "$root/var/lib/nginx" "$root/www"
+      echo "$2" >"$root/www/index.html"
+      echo other >"$root/www/other.html"
+      cat >"$root/etc/nginx/nginx.conf" <<'END'
+      daemon off;
+      user app;
+      pid /tmp/nginx.pid;
+      error_log stderr;
+      events {}
+      http { access_log off; server { listen 80; root /www; } }
+      END
+      """;
+
+  private static final String POSTGRES =
+      """
+      home=$2
+      add_with_libraries "$home"/bin/postgres "$home"/bin/initdb "$home"/bin/psql \\
+        "$home"/bin/pg_isready "$home"/lib/plpgsql.so "$home"/lib/dict_snowball.so
+      mkdir -p "$root/usr/share"
+      cp -a /usr/share/postgresql /usr/share/zoneinfo "$root/usr/share/"
+      install -d -o 999 -g 999 -m 700 "$root/var/lib/postgresql/data"
+      install -d -o 999 -g 999 "$root/var/run/postgresql"
+      cat >"$root/bin/start-postgres" <<'END'
+      #!/bin/sh -e
+      if [ ! -s "$PGDATA/PG_VERSION" ]; then
+        initdb --no-sync --username=postgres --pwfile="$POSTGRES_PASSWORD_FILE" --auth-local=trust \\
+          --auth-host=scram-sha-256
+        echo 'host all all all scram-sha-256' >>"$PGDATA/pg_hba.conf"
+      fi
+      exec postgres -c 'listen_addresses=*'
+      END
+      chmod +x "$root/bin/start-postgres"
+      """;
+
+  private RealImages() {}
+
+  /** The server of the newest installed Debian package. The file is missing if there is none. */
+  static Path postgresServer() {
+    File versions = new File("/usr/lib/postgresql");
+    return Arrays.stream(Objects.requireNonNullElse(versions.listFiles(), new File[0]))
+        .map(version -> version.toPath().resolve("bin/postgres"))
+        .filter(Files::isExecutable)
+        .max(Comparator.naturalOrder())
+        .orElse(versions.toPath().resolve("VERSION/bin/postgres"));
+  }
+
+  public static void traefik(String tag, List<Host> hosts) {
+    build(tag, hosts, TRAEFIK, "", "ENV PATH=/bin", "ENTRYPOINT [\"traefik\"]");
+  }
+
+  /** Serves {@code page} at {@code /}, and the word "other" at {@code /other.html}. */
+  public static void nginx(String tag, String page, List<Host> hosts) {
+    build(tag, hosts, NGINX, page, "ENV PATH=/bin", "CMD [\"nginx\"]");
+  }
+
+  /** Initializes an empty data directory with the password in {@code POSTGRES_PASSWORD_FILE}. */
+  public static void postgres(String tag, List<Host> hosts) {
+    Path home = postgresServer().resolve("../..").normalize();
+    build(
+        tag,
+        hosts,
+        POSTGRES,
+        home.toString(),
+        "ENV PATH=/bin:" + home + "/bin PGDATA=/var/lib/postgresql/data TZ=UTC",
+        "USER app",
+        "CMD [\"start-postgres\"]");
+  }
+
+  /** Runs {@code script} with {@code argument} as $2, and imports the result on each host. */
+  private static void build(
+      String tag, List<Host> hosts, String script, String argument, String... instructions) {
+    String root = hosts.getFirst().lab().directory().resolve("real-image").toString();
+    String tar = root + ".tar";
+    Programs.run(List.of("sh", "-c", PROLOGUE + script, "build", root, argument)).ok();
+    Programs.run(List.of("tar", "-C", root, "--numeric-owner", "-cf", tar, ".")).ok();
+    List<String> words = new ArrayList<>(List.of("import"));
+    for (String instruction : instructions) {
+      words.addAll(List.of("-c", instruction));
+    }
+    words.addAll(List.of(tar, tag));
+    hosts.forEach(host -> host.docker(words.toArray(String[]::new)).ok());
+    Programs.run(List.of("rm", "-rf", root, tar)).ok();
+  }
+}

@@ -1,0 +1,310 @@
+package dev.swarm.cli.e2e.stories;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.Load;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.RealImages;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the example stack with the real Traefik, nginx and Postgres on three nodes. Under client
+ * traffic it goes through routine operations and faults, none of which may restart Postgres or lose
+ * a committed row.
+ */
+@NeedsHosts
+@NeedsRealPrograms
+final class RealStackIT {
+  private static final Path STACK =
+      Path.of("").toAbsolutePath().resolveSibling("docs/examples/web-stack.yml");
+  private static final String POSTGRES = "postgres:15";
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration PARTITION = Duration.ofSeconds(6);
+
+  private final Lab lab = Lab.open("real-stack");
+  private final Host manager = lab.host("manager0");
+  private final Host dbNode = lab.host("worker0");
+  private final Host spare = lab.host("worker1");
+  private final List<Host> nodes = List.of(manager, dbNode, spare);
+  private final Swarms swarm = Swarms.of(manager);
+
+  @AfterEach
+  void closeLab() {
+    try (lab) {
+      // For the journal, which is all that remains of a failed run.
+      manager.daemon().docker("stack", "ps", "--no-trunc", "shop");
+      manager.daemon().docker("service", "logs", "--tail=20", "shop_proxy");
+    }
+  }
+
+  @Test
+  void postgresSurvivesOperationsAndFaults() throws IOException {
+    startSwarm();
+    deployStack();
+    String proxy = ExampleDatabase.container(manager, "shop_proxy");
+    ExampleDatabase database = new ExampleDatabase(manager, dbNode, POSTGRES);
+    try (Load load = new Load(lab.host("clients"))) {
+      load.pause(Duration.ofMillis(80));
+      load.to(nodes.stream().map(node -> node.address() + ":80").toList());
+      awaitRecovery(load, "v1");
+      database.assertWritableAndNeverRestarted();
+
+      redeployWithNewCredentials();
+      assertEquals(Set.of("v1"), load.servedMore().keySet());
+      database.assertWritableAndNeverRestarted();
+
+      rollingUpdate();
+      load.served(); // Fails if any request failed.
+      assertEquals(Set.of("v2"), load.servedMore().keySet());
+      database.assertWritableAndNeverRestarted();
+
+      partitionDatabaseNode();
+      awaitRecovery(load, "v2");
+      database.assertWritableAndNeverRestarted();
+
+      changeHeartbeatPeriod();
+      assertEquals(Set.of("v2"), load.servedMore().keySet());
+      database.assertWritableAndNeverRestarted();
+
+      restartDaemons();
+      awaitRecovery(load, "v2");
+      database.assertWritableAndNeverRestarted();
+
+      starveDaemons();
+      awaitRecovery(load, "v2");
+      database.assertWritableAndNeverRestarted();
+
+      changeRoute();
+      awaitRecovery(load, "other");
+    }
+    assertEquals(proxy, ExampleDatabase.container(manager, "shop_proxy"));
+    database.assertNoCommittedRowIsLost();
+    Until.holds("the swarm is healthy", LIMIT, () -> !manager.swarm("health").ok().isEmpty());
+    Until.holds("the metrics name the database", LIMIT, this::metricsShowTheDatabase);
+  }
+
+  private void startSwarm() {
+    lab.journal().step("three nodes");
+    nodes.parallelStream()
+        .forEach(
+            node -> {
+              node.engine().start();
+              startDaemon(node);
+            });
+    manager.swarm("init", "--advertise-addr", manager.address()).ok();
+    String token = swarm.workerToken();
+    for (Host worker : List.of(dbNode, spare)) {
+      worker.swarm("join", "--token", token, swarm.endpoint()).ok();
+    }
+    nodes.forEach(swarm::awaitReady);
+    lab.journal().step("images");
+    RealImages.traefik("traefik:v3.7", List.of(manager));
+    RealImages.nginx("nginx:stable", "v1", nodes);
+    RealImages.nginx("nginx:next", "v2", nodes);
+    RealImages.postgres(POSTGRES, nodes);
+  }
+
+  private void startDaemon(Host node) {
+    Daemon daemon = node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
+    if (node.equals(manager)) {
+      daemon.start("--engine", node.engine().url(), "--metrics-addr=9323", "--metrics-service-names");
+    } else {
+      daemon.start();
+    }
+  }
+
+  private void deployStack() throws IOException {
+    lab.journal().step("deploy");
+    manager.daemon().reading("correct-horse", "secret", "create", "db_password", "-").ok();
+    allowDatabaseOn(dbNode);
+    deploy("first-token");
+    awaitReplicas();
+    // From now on only the wait for its volume's node keeps the database from moving.
+    allowDatabaseOn(spare);
+  }
+
+  private void allowDatabaseOn(Host node) {
+    manager.swarm("node", "update", "--label-add", "db=true", node.name()).ok();
+  }
+
+  /** Deploys as a CI job does, with a registry token that is different every time. */
+  private void deploy(String registryToken) throws IOException {
+    Path config = Files.createDirectories(manager.disk().resolve("docker-config"));
+    String auth = Base64.getEncoder().encodeToString(("ci:" + registryToken).getBytes(UTF_8));
+    Files.writeString(
+        config.resolve("config.json"),
+        "{\"auths\":{\"https://index.docker.io/v1/\":{\"auth\":\"" + auth + "\"}}}");
+    Output deployed =
+        manager.run(
+            "env",
+            "DOCKER_CONFIG=" + config,
+            "SWARM_HOST=" + manager.daemon().url(),
+            Daemon.program().toString(),
+            "stack",
+            "deploy",
+            "--detach",
+            "--with-registry-auth",
+            "--resolve-image=never",
+            "--compose-file=" + STACK,
+            "shop");
+    lab.journal().ran(deployed);
+    deployed.ok();
+  }
+
+  private void redeployWithNewCredentials() throws IOException {
+    lab.journal().step("redeploy with new registry credentials");
+    List<String> before = taskIds();
+    deploy("second-token");
+    Until.stays("no task is replaced", Duration.ofSeconds(2), () -> taskIds().equals(before));
+  }
+
+  private void rollingUpdate() {
+    lab.journal().step("rolling update");
+    updateWeb("--image=nginx:next", "--update-parallelism=2");
+    Until.holds(
+        "the update is complete",
+        LIMIT,
+        () ->
+            docker("service", "inspect", "--format", "{{.UpdateStatus.State}}", "shop_web")
+                .equals("completed"));
+  }
+
+  private void partitionDatabaseNode() {
+    lab.journal().step("partition of the database's node");
+    dbNode.cut();
+    Duration elapsed = swarm.awaitStatus(dbNode, "Down");
+    elapsed =
+        elapsed.plus(
+            Until.holds(
+                "health shows that the database waits for its node",
+                LIMIT,
+                () -> manager.swarm("health").out().contains("service shop_db: 1 task waits for")));
+    if (elapsed.compareTo(PARTITION) < 0) {
+      Until.pause(PARTITION.minus(elapsed));
+    }
+    dbNode.heal();
+  }
+
+  private void changeHeartbeatPeriod() {
+    lab.journal().step("heartbeat period to 20 s and back");
+    List<String> before = taskIds();
+    manager.swarm("update", "--dispatcher-heartbeat", "20s").ok();
+    assertNodesStayReady(Duration.ofSeconds(3));
+    manager.swarm("update", "--dispatcher-heartbeat", "5s").ok();
+    // Longer than the timeout of the new period, while the nodes may still use the old one.
+    assertNodesStayReady(Duration.ofSeconds(10));
+    assertEquals(before, taskIds());
+  }
+
+  private void assertNodesStayReady(Duration time) {
+    Until.stays(
+        "all nodes are Ready",
+        time,
+        () -> docker("node", "ls", "--format", "{{.Status}}").equals("Ready\nReady\nReady"));
+  }
+
+  private void restartDaemons() {
+    lab.journal().step("graceful restart of the manager; crash of the database node's daemon");
+    manager.daemon().stop();
+    startDaemon(manager);
+    nodes.forEach(swarm::awaitReady);
+    dbNode.daemon().kill();
+    startDaemon(dbNode);
+  }
+
+  /**
+   * Suspends only this test's daemons, so that other tests on the machine keep their CPU. Each
+   * daemon in turn is suspended for longer than the heartbeat timeout while the others run.
+   */
+  private void starveDaemons() {
+    lab.journal().step("CPU starvation during an update");
+    updateWeb("--force");
+    for (Host slowest : List.of(dbNode, manager, spare, dbNode)) {
+      nodes.forEach(node -> node.daemon().freeze());
+      Until.pause(Duration.ofSeconds(1));
+      nodes.stream().filter(node -> !node.equals(slowest)).forEach(node -> node.daemon().thaw());
+      Until.pause(Duration.ofMillis(3500));
+      slowest.daemon().thaw();
+      Until.pause(Duration.ofMillis(300));
+    }
+  }
+
+  /** Traefik can see this change only if its socket mount still serves the swarm API. */
+  private void changeRoute() {
+    lab.journal().step("a new route");
+    updateWeb(
+        "--label-add=traefik.http.middlewares.other.replacepath.path=/other.html",
+        "--label-add=traefik.http.routers.web.middlewares=other");
+  }
+
+  private void updateWeb(String... flags) {
+    List<String> words = new ArrayList<>(List.of("service", "update", "--detach", "--no-resolve-image"));
+    words.addAll(List.of(flags));
+    words.add("shop_web");
+    manager.swarm(words.toArray(String[]::new)).ok();
+  }
+
+  private void awaitReplicas() {
+    Until.holds(
+        "all services have their replicas",
+        LIMIT,
+        () -> {
+          assertEquals(
+              List.of("shop_db 1/1", "shop_proxy 1/1", "shop_web 3/3"),
+              docker("stack", "services", "--format", "{{.Name}} {{.Replicas}}", "shop")
+                  .lines()
+                  .sorted()
+                  .toList());
+          return true;
+        });
+  }
+
+  /** Waits until the swarm has converged and every request returns {@code page} again. */
+  private void awaitRecovery(Load load, String page) {
+    nodes.forEach(swarm::awaitReady);
+    awaitReplicas();
+    Until.holds(
+        "all requests return " + page,
+        LIMIT,
+        () -> {
+          load.tally();
+          Until.stays("no request fails", Duration.ofSeconds(1), () -> load.servedMore().keySet().equals(Set.of(page)));
+          return true;
+        });
+  }
+
+  private List<String> taskIds() {
+    return docker("stack", "ps", "-q", "-f", "desired-state=running", "shop")
+        .lines()
+        .sorted()
+        .toList();
+  }
+
+  private boolean metricsShowTheDatabase() {
+    String scraped = manager.run("curl", "-fsS", "--noproxy", "*", "127.0.0.1:9323/metrics").ok();
+    return scraped.contains("swarm_service_tasks_running{service=\"shop_db\"} 1");
+  }
+
+  /** The docker client starts much faster than the swarm client, which matters when polling. */
+  private String docker(String... arguments) {
+    return manager.daemon().docker(arguments).line();
+  }
+}
