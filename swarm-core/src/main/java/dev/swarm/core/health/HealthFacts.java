@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.orchestrator.MassFailure;
+import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  *     {@link Instant#MIN} if none did
  * @param leaderHeard whether the leader was asked for what only it knows, and answered
  * @param services all services, by name
+ * @param waits tasks that wait for their Down node
  */
 public record HealthFacts(
     Instant at,
@@ -27,7 +29,8 @@ public record HealthFacts(
     boolean holdsStill,
     Instant tasksStayUntil,
     boolean leaderHeard,
-    List<ServiceHealth> services) {
+    List<ServiceHealth> services,
+    List<NodeWaits.Wait> waits) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
@@ -35,6 +38,7 @@ public record HealthFacts(
     networks = List.copyOf(networks);
     setAside = List.copyOf(setAside);
     services = List.copyOf(services);
+    waits = List.copyOf(waits);
   }
 
   /** Facts about a cluster without services. */
@@ -58,6 +62,7 @@ public record HealthFacts(
         holdsStill,
         tasksStayUntil,
         leaderHeard,
+        List.of(),
         List.of());
   }
 
@@ -79,6 +84,7 @@ public record HealthFacts(
         state.holdsStill(),
         MassFailure.heldUntil(state),
         leaderHeard,
-        ServiceHealth.of(state, at));
+        ServiceHealth.of(state, at),
+        NodeWaits.of(state, at));
   }
 }

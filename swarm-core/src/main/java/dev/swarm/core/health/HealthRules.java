@@ -2,10 +2,14 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.orchestrator.NodeWaits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Derives a cluster's health status and its problems, each with a remedy, from the facts. */
@@ -38,25 +42,40 @@ public final class HealthRules {
           "the swarm has two managers and loses its quorum if either fails, so it is no safer than"
               + " with one: add a third (see 'swarm join-token manager') or demote one");
     }
-    Map<String, Long> named =
-        facts.nodes().stream()
-            .collect(Collectors.groupingBy(NodeHealth::name, Collectors.counting()));
-    for (NodeHealth node : facts.nodes()) {
-      boolean shared = named.getOrDefault(node.name(), 0L) > 1;
-      NodeRules.judge(node, shared ? node.id().value() : node.name(), facts.at(), problems);
-    }
+    judgeNodes(facts, problems);
     facts.setAside().forEach(what -> problems.add(setAside(what)));
-    Map<String, Long> pending =
-        facts.pending().stream()
-            .collect(Collectors.toMap(PendingTasks::service, PendingTasks::count, Long::sum));
-    for (ServiceHealth service : facts.services()) {
-      ServiceHealthRules.judge(service, pending.getOrDefault(service.name(), 0L), problems);
-    }
+    judgeServices(facts, problems);
     facts.pending().forEach(tasks -> PendingRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkRules.judge(network, problems));
     Status status =
         changes ? problems.isEmpty() ? Status.HEALTHY : Status.DEGRADED : Status.NO_QUORUM;
     return new HealthReport(status, quorum, problems, facts);
+  }
+
+  private static void judgeNodes(HealthFacts facts, List<String> problems) {
+    Map<String, Long> nodesByName =
+        facts.nodes().stream()
+            .collect(Collectors.groupingBy(NodeHealth::name, Collectors.counting()));
+    BiFunction<String, NodeId, String> uniqueName =
+        (name, id) -> nodesByName.getOrDefault(name, 0L) > 1 ? id.value() : name;
+    for (NodeHealth node : facts.nodes()) {
+      NodeRules.judge(node, uniqueName.apply(node.name(), node.id()), facts.at(), problems);
+    }
+    for (NodeWaits.Wait wait : facts.waits()) {
+      problems.add(
+          WaitRules.describe(wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
+    }
+  }
+
+  private static void judgeServices(HealthFacts facts, List<String> problems) {
+    Map<String, Long> explained = new HashMap<>();
+    facts.pending().forEach(tasks -> explained.merge(tasks.service(), tasks.count(), Long::sum));
+    facts
+        .waits()
+        .forEach(wait -> explained.merge(wait.serviceName(), (long) wait.tasks(), Long::sum));
+    for (ServiceHealth service : facts.services()) {
+      ServiceHealthRules.judge(service, explained.getOrDefault(service.name(), 0L), problems);
+    }
   }
 
   private static String noQuorum(HealthFacts facts, Quorum quorum) {

@@ -44,6 +44,13 @@ final class SlotHealth {
 
   /** Whether the slot should have a running task. A task that completed by design needs none. */
   boolean isDesired() {
+    if (slot instanceof Slot.OnNode onNode) {
+      // A global service is not short of replicas because a node is unavailable.
+      Node node = state.nodes().get(onNode.node());
+      if (node == null || node.isDown() || node.isDrained()) {
+        return false;
+      }
+    }
     return current.isPresent() || hasGivenUp();
   }
 
@@ -72,14 +79,7 @@ final class SlotHealth {
       return false;
     }
     Task last = tasks.getLast();
-    boolean nodeNeedsTask =
-        !(slot instanceof Slot.OnNode onNode)
-            || state
-                .nodes()
-                .find(onNode.node())
-                .filter(n -> n.isActive() && !n.isDown())
-                .isPresent();
-    return hasFailed(last) && last.desired() != TaskState.REMOVE && nodeNeedsTask;
+    return hasFailed(last) && last.desired() != TaskState.REMOVE;
   }
 
   private Instant vacantSince(Task wanted) {

@@ -11,9 +11,11 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.Specs;
 import dev.swarm.core.stage.Stage;
 import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -155,6 +157,53 @@ class ServiceHealthTest {
     start(WEB);
     stage.state(node, Node.State.DOWN);
     assertEquals(0, health().running());
+  }
+
+  private void loseNodeOf(ServiceSpec spec) {
+    start(spec);
+    stage.node("b");
+    stage.state(node, Node.State.DOWN);
+    stage.settle();
+    stage.pass(Duration.ofMinutes(2));
+  }
+
+  @Test
+  void taskWithAVolumeShowsTheRemainingWaitForItsNode() {
+    loseNodeOf(
+        Specs.with(
+            WEB,
+            spec ->
+                spec.getTaskBuilder()
+                    .getContainerBuilder()
+                    .addMountsBuilder()
+                    .setType(Mount.Type.VOLUME)
+                    .setSource("data")
+                    .setTarget("/data")));
+    assertOnlyProblem(
+        "service web: 1 task waits for node a for another 3 minutes", "--availability drain a");
+    assertTrue(health().isBelowReplicas());
+  }
+
+  @Test
+  void taskThatIsNeverRescheduledShowsAnIndefiniteWait() {
+    loseNodeOf(
+        Specs.with(
+            WEB, spec -> spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "never")));
+    assertOnlyProblem("1 task waits for node a indefinitely");
+  }
+
+  @Test
+  void globalServiceIsHealthyWithoutItsTaskOnADownNode() {
+    loseNodeOf(Specs.global("web"));
+    stage.run();
+    assertEquals(List.of(1, 1), List.of(health().running(), health().desired()));
+    assertHealthy();
+  }
+
+  @Test
+  void pinnedTaskShowsThatNoOtherNodeIsSuitable() {
+    loseNodeOf(Specs.constraint(WEB, "node.id==a"));
+    assertOnlyProblem("1 task waits for node a because no other node is suitable");
   }
 
   @ParameterizedTest

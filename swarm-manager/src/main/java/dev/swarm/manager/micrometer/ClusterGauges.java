@@ -168,9 +168,15 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "tasks.pending",
-        "Tasks that wait for a node",
+        "Tasks that cannot be scheduled",
         report ->
             Optional.of(report.facts().pending().stream().mapToLong(one -> one.count()).sum()));
+    health(
+        registry,
+        "tasks.waiting",
+        "Tasks that wait for their Down node instead of being replaced",
+        report ->
+            Optional.of(report.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
     health(
         registry,
         "commit.seconds",

@@ -125,7 +125,8 @@ final class RealStackIT {
   private void startDaemon(Host node) {
     Daemon daemon = node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
     if (node.equals(manager)) {
-      daemon.start("--engine", node.engine().url(), "--metrics-addr=9323", "--metrics-service-names");
+      daemon.start(
+          "--engine", node.engine().url(), "--metrics-addr=9323", "--metrics-service-names");
     } else {
       daemon.start();
     }
@@ -256,7 +257,8 @@ final class RealStackIT {
   }
 
   private void updateWeb(String... flags) {
-    List<String> words = new ArrayList<>(List.of("service", "update", "--detach", "--no-resolve-image"));
+    List<String> words =
+        new ArrayList<>(List.of("service", "update", "--detach", "--no-resolve-image"));
     words.addAll(List.of(flags));
     words.add("shop_web");
     manager.swarm(words.toArray(String[]::new)).ok();
@@ -286,7 +288,10 @@ final class RealStackIT {
         LIMIT,
         () -> {
           load.tally();
-          Until.stays("no request fails", Duration.ofSeconds(1), () -> load.servedMore().keySet().equals(Set.of(page)));
+          Until.stays(
+              "no request fails",
+              Duration.ofSeconds(1),
+              () -> load.servedMore().keySet().equals(Set.of(page)));
           return true;
         });
   }

@@ -10,6 +10,7 @@ import dev.swarm.core.health.NetworkHealth;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.PendingTasks;
 import dev.swarm.core.health.ServiceHealth;
+import dev.swarm.core.orchestrator.NodeWaits;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,6 +49,8 @@ final class HealthRoutes {
     report.facts().nodes().forEach(each -> add(each, report, nodes.addObject()));
     ArrayNode services = out.putArray("Services");
     report.facts().services().forEach(service -> add(service, services.addObject()));
+    ArrayNode waiting = out.putArray("Waiting");
+    report.facts().waits().forEach(wait -> add(wait, waiting.addObject()));
     ArrayNode pending = out.putArray("Pending");
     report.facts().pending().forEach(tasks -> add(tasks, pending.addObject()));
     ArrayNode networks = out.putArray("Networks");
@@ -126,6 +129,16 @@ final class HealthRoutes {
     out.put("CrashLooping", service.isCrashLooping());
     out.put("UpdatePaused", service.isUpdatePaused());
     out.put("Reason", service.reason());
+  }
+
+  private static void add(NodeWaits.Wait wait, ObjectNode out) {
+    out.put("Service", wait.serviceName());
+    out.put("Node", wait.nodeName());
+    out.put("Tasks", wait.tasks());
+    out.put("Reason", word(wait.kind()));
+    if (wait.kind() == NodeWaits.Kind.DELAY) {
+      out.put("Until", wait.until().toString());
+    }
   }
 
   private static void add(PendingTasks tasks, ObjectNode out) {
