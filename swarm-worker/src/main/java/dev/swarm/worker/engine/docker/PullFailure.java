@@ -21,6 +21,9 @@ record PullFailure(String reason, boolean unreachable) {
   /** Registries redirect to blob stores with signed URLs. */
   private static final Pattern QUERY = Pattern.compile("(https?://[^\\s\"?]*)\\?[^\\s\"]*");
 
+  /** The local port differs in each attempt, which would make equal warnings look different. */
+  private static final Pattern SOCKET = Pattern.compile("read (?:udp|tcp) \\S+->\\S+ ");
+
   private static final Pattern NETWORK =
       Pattern.compile(
           "dial tcp|i/o timeout|Client\\.Timeout|TLS handshake timeout|context deadline exceeded");
@@ -28,6 +31,7 @@ record PullFailure(String reason, boolean unreachable) {
   /** Converts an error message of the engine. */
   static PullFailure of(String message) {
     String cause = REQUEST.matcher(message.strip()).replaceFirst("");
+    cause = SOCKET.matcher(cause).replaceAll("");
     String reason = QUERY.matcher(Excerpt.of(cause, REASON_BYTES_MAX)).replaceAll("$1");
     return new PullFailure(Printable.of(reason), NETWORK.matcher(message).find());
   }

@@ -16,6 +16,12 @@ import dev.swarm.worker.engine.docker.FakeDocker.Request;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.StandardProtocolFamily;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -214,6 +222,33 @@ class ImagePullerTest {
     assertEquals(
         "download failed: Get \"https://blobs/x\": EOF",
         PullFailure.of("download failed: Get \"https://blobs/x?Signature=abc\": EOF").reason());
+  }
+
+  @Test
+  void theReasonOmitsEphemeralPorts() {
+    assertEquals(
+        "lookup r: read: connection refused",
+        PullFailure.of("lookup r: read udp 127.0.0.1:45664->127.0.0.1:53: read: connection refused")
+            .reason());
+  }
+
+  @Test
+  void aStalledPullClosesItsConnectionToTheEngine() throws IOException {
+    Path socket = directory.resolve("hung.sock");
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        EngineApi api = new EngineApi(URI.create("unix://" + socket))) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      ImageDownloads downloads = new ImageDownloads(api, threads, new ManualClock());
+      CompletableFuture<Optional<PullFailure>> pull =
+          CompletableFuture.supplyAsync(() -> downloads.pull(IMAGE, ""), threads);
+      try (InputStream request = Channels.newInputStream(server.accept())) {
+        assertEquals('P', request.read());
+        nanos.addAndGet(PullProgress.FIRST_MESSAGE_TIMEOUT.toNanos());
+        assertTrue(pull.join().isPresent());
+        assertTrue(request.readAllBytes().length > 0, "returns only when the client has closed");
+      }
+    }
   }
 
   @Test
