@@ -16,7 +16,7 @@ import java.util.Set;
 /**
  * Stops messages to agents that would end a stock engine. Such an engine follows some pointers
  * without looking, and stores a task before it runs it: one message with a missing part ends that
- * engine at every start from then on. docs/outside.md has the list.
+ * engine at every start from then on. docs/design/architecture.md has the list.
  */
 final class WireGuard {
   private static final int KEYS_A_SUBSYSTEM = 3;
