@@ -500,7 +500,9 @@ class ProgramTest {
     assertTrue(
         scaled.err().contains("nope: Error response from daemon: services nope not found\n"));
     assertTrue(
-        scaled.err().contains("web: the number of replicas is a whole number from 0, not \"x\""));
+        scaled
+            .err()
+            .contains("web: the number of replicas is a whole number of 0 or more, not \"x\""));
     assertEquals(1, scaled.code());
     assertEquals(1, run(cluster(), "service", "scale", "web").code());
     assertTrue(

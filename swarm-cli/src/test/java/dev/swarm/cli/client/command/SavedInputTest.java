@@ -189,7 +189,7 @@ class SavedInputTest {
         Arguments.of(
             SERVICE + "    deploy: {resources: {limits: {cpus: 1e99999999}}}", "a number of CPUs"),
         Arguments.of(
-            SERVICE + "    deploy: {update_config: {max_failure_ratio: 1e999999999}}", "a share"),
+            SERVICE + "    deploy: {update_config: {max_failure_ratio: 1e999999999}}", "a ratio"),
         Arguments.of(SERVICE + "    env_file: " + "a.".repeat(10_000), "a.a.a."),
         Arguments.of("---\n", "the file is empty"));
   }

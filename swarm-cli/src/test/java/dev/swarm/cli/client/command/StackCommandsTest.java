@@ -109,7 +109,8 @@ class StackCommandsTest {
         "stdin:1:49: services.a.hostname: \"hostname\" needs a container, and this service has"
             + " \"runtime: process\"\n",
         deploy(process + "command: date, hostname: x}}").err());
-    assertTrue(deploy(process + "scale: 2}}").err().contains("no program: name it with"));
+    assertTrue(
+        deploy(process + "scale: 2}}").err().contains("no command to run: specify one with"));
     assertTrue(
         deploy("services: {a: {runtime: runsc, image: x}}")
             .err()

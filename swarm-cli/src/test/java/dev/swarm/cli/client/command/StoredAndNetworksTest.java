@@ -222,7 +222,7 @@ class StoredAndNetworksTest {
         "--subnet 10.0.0.0/33 | --subnet takes a subnet such as 10.0.0.0/24, not \"10.0.0.0/33\"",
         "--subnet name/8 | --subnet takes a subnet such as 10.0.0.0/24, not \"name/8\"",
         "--subnet 10.0.0.0/8 --subnet 10.1.0.0/16 | --subnet 10.0.0.0/8 and 10.1.0.0/16 overlap",
-        "--gateway 10.0.0.1 | every --ip-range and --gateway lies in",
+        "--gateway 10.0.0.1 | too few --subnet flags: each --ip-range and each --gateway needs",
         "--subnet 10.0.0.0/24 --gateway 10.0.1.1 | no --subnet contains gateway 10.0.1.1",
         "--subnet 10.0.0.0/24 --gateway x | --gateway takes an IP address, not \"x\"",
         "--subnet 10.0.0.0/24 --ip-range fd00::/64 | no --subnet contains range fd00::/64",

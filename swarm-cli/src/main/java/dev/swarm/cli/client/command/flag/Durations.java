@@ -45,7 +45,7 @@ public final class Durations {
     }
     long nanos = total.setScale(0, RoundingMode.DOWN).longValueExact();
     if (negative && nanos > 0) {
-      throw new Unexpected("a duration from 0", text);
+      throw new Unexpected("a duration of 0 or more", text);
     }
     return nanos;
   }

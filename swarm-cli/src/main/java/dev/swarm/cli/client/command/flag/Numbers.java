@@ -19,9 +19,9 @@ public final class Numbers {
   private Numbers() {}
 
   public static long uint(String text) {
-    long value = whole(text, "a whole number from 0");
+    long value = whole(text, "a whole number of 0 or more");
     if (value < 0) {
-      throw new Unexpected("a whole number from 0", text);
+      throw new Unexpected("a whole number of 0 or more", text);
     }
     return value;
   }
@@ -55,7 +55,7 @@ public final class Numbers {
       return negative ? -value : value;
     } catch (NumberFormatException e) {
       boolean tooLarge = digits.chars().allMatch(Character::isDigit);
-      throw new Unexpected(tooLarge ? wanted + " below 2^63" : wanted, text);
+      throw new Unexpected(tooLarge ? wanted + ", below 2^63" : wanted, text);
     }
   }
 
@@ -85,7 +85,7 @@ public final class Numbers {
       throw new Unexpected(CPUS + ", with at most nine decimals", text);
     }
     if (nanos.signum() < 0) {
-      throw new Unexpected("a number of CPUs from 0", text);
+      throw new Unexpected("a CPU count of 0 or more", text);
     }
     if (nanos.bitLength() > 62) {
       throw new Unexpected(CPUS + " below 4000000000", text);
@@ -116,9 +116,9 @@ public final class Numbers {
 
   /** A share such as {@code 0.25}. */
   public static BigDecimal ratio(String text) {
-    BigDecimal share = decimal(text, "a share such as 0.25");
+    BigDecimal share = decimal(text, "a ratio such as 0.25");
     if (share.signum() < 0) {
-      throw new Unexpected("a share from 0", text);
+      throw new Unexpected("a ratio of 0 or more", text);
     }
     return share;
   }

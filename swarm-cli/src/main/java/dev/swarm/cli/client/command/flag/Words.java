@@ -65,7 +65,7 @@ public final class Words {
       }
     }
     if (quoted) {
-      throw new IllegalArgumentException("a quoted field has no end");
+      throw new IllegalArgumentException("a quoted field has no closing quote");
     }
     fields.add(field.toString());
     return fields;

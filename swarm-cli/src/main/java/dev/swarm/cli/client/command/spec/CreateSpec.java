@@ -66,7 +66,7 @@ public final class CreateSpec {
     policies.updatePolicy(spec, "rollback", "RollbackConfig");
     boolean job = mode.has("ReplicatedJob") || mode.has("GlobalJob");
     if (job && (spec.has("UpdateConfig") || spec.has("RollbackConfig"))) {
-      throw UsageError.conflict("--update-… and --rollback-… are not for jobs");
+      throw UsageError.conflict("--update-… and --rollback-… flags cannot be used with jobs");
     }
     endpoint(spec.putObject("EndpointSpec"));
     return spec;
@@ -223,10 +223,12 @@ public final class CreateSpec {
       case "global", "global-job" -> {
         reject(
             replicas.isPresent(),
-            "--replicas is not for --mode " + wanted + ", which runs one task on every node");
+            "--replicas cannot be used with --mode "
+                + wanted
+                + ", which runs one task on every node");
         reject(
             flags.value("replicas-max-per-node", Numbers::uint).orElse(0L) > 0,
-            "--replicas-max-per-node is not for --mode "
+            "--replicas-max-per-node cannot be used with --mode "
                 + wanted
                 + ", which runs one task on every node");
         reject(concurrent.isPresent(), JOBS_ONLY);

@@ -66,13 +66,13 @@ public final class FileReferences {
         case "mode" -> mode = mode(pair.value());
         default ->
             throw new IllegalArgumentException(
-                "there is no option "
+                "unknown option "
                     + Words.quoted(pair.key())
-                    + "; there are source, target, uid, gid and mode");
+                    + "; valid options are source, target, uid, gid and mode");
       }
     }
     if (source.isEmpty()) {
-      throw new IllegalArgumentException("it does not say which " + kind.lower());
+      throw new IllegalArgumentException("missing the name of the " + kind.lower());
     }
     ObjectNode reference = Json.object();
     reference
@@ -87,7 +87,7 @@ public final class FileReferences {
   private static long mode(String text) {
     if (!text.matches("0?[0-7]{1,4}")) {
       throw new IllegalArgumentException(
-          "mode is an octal number such as 0444, not " + Words.quoted(text));
+          "mode must be an octal number such as 0444, not " + Words.quoted(text));
     }
     return Integer.parseInt(text, 8);
   }
@@ -106,7 +106,11 @@ public final class FileReferences {
       boolean isFile = reference.has("File");
       if (isFile && !targets.add(reference.path("File").path("Name").asText())) {
         throw new IllegalArgumentException(
-            "two " + kind.lower() + "s would be the same file: " + name + " needs another target");
+            "two "
+                + kind.lower()
+                + "s have the same target file: "
+                + name
+                + " needs another target");
       }
       String id = idOf.get(name);
       if (id == null) {

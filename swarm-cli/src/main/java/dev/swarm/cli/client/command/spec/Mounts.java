@@ -57,8 +57,7 @@ final class Mounts {
       case "volume-opt" -> add(Tree.child(driver(), "Options"), value);
       case "tmpfs-size" -> options("TmpfsOptions").put("SizeBytes", size(value));
       case "tmpfs-mode" -> options("TmpfsOptions").put("Mode", octal(value));
-      default ->
-          throw new IllegalArgumentException("there is no option " + Words.quoted(pair.key()));
+      default -> throw new IllegalArgumentException("unknown option " + Words.quoted(pair.key()));
     }
   }
 
@@ -86,7 +85,7 @@ final class Mounts {
     String type = text.toLowerCase(Locale.ROOT);
     if (!TYPES.contains(type)) {
       throw new IllegalArgumentException(
-          "type is one of " + String.join(", ", TYPES) + ", not " + Words.quoted(text));
+          "type must be one of " + String.join(", ", TYPES) + ", not " + Words.quoted(text));
     }
     return type;
   }
@@ -97,7 +96,7 @@ final class Mounts {
       case "0", "f", "F", "false", "FALSE", "False" -> false;
       default ->
           throw new IllegalArgumentException(
-              key + " is true or false, not " + Words.quoted(pair.value()));
+              key + " must be true or false, not " + Words.quoted(pair.value()));
     };
   }
 
@@ -109,7 +108,7 @@ final class Mounts {
       case "readonly" -> options("BindOptions").put("ReadOnlyForceRecursive", true);
       default ->
           throw new IllegalArgumentException(
-              "bind-recursive is enabled, disabled, writable or readonly, not "
+              "bind-recursive must be enabled, disabled, writable or readonly, not "
                   + Words.quoted(value));
     }
   }
@@ -118,7 +117,7 @@ final class Mounts {
     try {
       return Numbers.bytes(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("tmpfs-size is " + e.getMessage(), e);
+      throw new IllegalArgumentException("tmpfs-size must be " + e.getMessage(), e);
     }
   }
 
@@ -127,7 +126,7 @@ final class Mounts {
       return Integer.parseInt(text, 8);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "tmpfs-mode is an octal number such as 1777, not " + Words.quoted(text), e);
+          "tmpfs-mode must be an octal number such as 1777, not " + Words.quoted(text), e);
     }
   }
 

@@ -33,15 +33,15 @@ final class NetworkAttachments {
           Words.Pair option = Words.pair(pair.value());
           if (!option.hasValue()) {
             throw new IllegalArgumentException(
-                "driver-opt is KEY=VALUE, not " + Words.quoted(pair.value()));
+                "driver-opt must be KEY=VALUE, not " + Words.quoted(pair.value()));
           }
           Tree.child(network, "DriverOpts").put(option.key(), option.value());
         }
         default ->
             throw new IllegalArgumentException(
-                "there is no option "
+                "unknown option "
                     + Words.quoted(pair.key())
-                    + "; there are name, alias and driver-opt");
+                    + "; valid options are name, alias and driver-opt");
       }
     }
     named(network.path("Target").asText());
@@ -50,7 +50,7 @@ final class NetworkAttachments {
 
   private static String named(String name) {
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("it does not say which network");
+      throw new IllegalArgumentException("missing the name of the network");
     }
     return name;
   }

@@ -101,8 +101,7 @@ public final class NetworkSpecs {
     List<Subnet> gateways = cut(flags, "gateway", NetworkSpecs::address);
     if (pools.size() < ranges.size() || pools.size() < gateways.size()) {
       throw UsageError.conflict(
-          "every --ip-range and --gateway lies in a --subnet of its own: there are too few of"
-              + " them");
+          "too few --subnet flags: each --ip-range and each --gateway needs its own --subnet");
     }
     ranges.forEach(range -> place(pools, range, "IPRange", "range"));
     gateways.forEach(gateway -> place(pools, gateway, "Gateway", "gateway"));

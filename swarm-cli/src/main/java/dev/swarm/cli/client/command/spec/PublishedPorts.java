@@ -46,9 +46,9 @@ public final class PublishedPorts {
         case "published" -> published = port("published", pair.value());
         default ->
             throw new IllegalArgumentException(
-                "there is no option "
+                "unknown option "
                     + Words.quoted(pair.key())
-                    + "; there are target, published, protocol and mode");
+                    + "; valid options are target, published, protocol and mode");
       }
     }
     if (target == 0) {
@@ -61,14 +61,14 @@ public final class PublishedPorts {
     String protocol = text.toLowerCase(Locale.ROOT);
     if (!List.of("tcp", "udp", "sctp").contains(protocol)) {
       throw new IllegalArgumentException(
-          "the protocol is tcp, udp or sctp, not " + Words.quoted(text));
+          "the protocol must be tcp, udp or sctp, not " + Words.quoted(text));
     }
     return protocol;
   }
 
   private static String mode(String mode) {
     if (!mode.equals("host") && !mode.equals("ingress")) {
-      throw new IllegalArgumentException("mode is host or ingress, not " + Words.quoted(mode));
+      throw new IllegalArgumentException("mode must be host or ingress, not " + Words.quoted(mode));
     }
     return mode;
   }
@@ -77,7 +77,7 @@ public final class PublishedPorts {
     try {
       return Numbers.port(text, 0);
     } catch (Unexpected e) {
-      throw new IllegalArgumentException(field + " is " + e.getMessage(), e);
+      throw new IllegalArgumentException(field + " must be " + e.getMessage(), e);
     }
   }
 
@@ -93,7 +93,7 @@ public final class PublishedPorts {
     boolean chosen = published.to() > 0;
     if (chosen && target.size() > 1 && target.size() != published.size()) {
       throw new IllegalArgumentException(
-          "the ranges " + parts[0] + " and " + parts[1] + " are not of the same length");
+          "the ranges " + parts[0] + " and " + parts[1] + " must have the same length");
     }
     List<ObjectNode> ports = new ArrayList<>();
     for (int i = 0; i < Math.max(target.size(), published.size()); i++) {
@@ -124,7 +124,11 @@ public final class PublishedPorts {
     long port = Long.parseLong(text);
     if (port < 1 || port > Numbers.PORT_MAX) {
       throw new IllegalArgumentException(
-          "ports are numbers from 1 to " + Numbers.PORT_MAX + ", and " + text + " is not");
+          "a port must be a number from 1 to "
+              + Numbers.PORT_MAX
+              + ", but "
+              + text
+              + " is out of range");
     }
     return (int) port;
   }

@@ -25,7 +25,7 @@ public final class Syntax {
       throw new Unexpected("KEY=VALUE", text);
     }
     if (key.chars().anyMatch(Character::isWhitespace)) {
-      throw new IllegalArgumentException("the key of a label has no spaces in it");
+      throw new IllegalArgumentException("a label key cannot contain whitespace");
     }
     return text;
   }

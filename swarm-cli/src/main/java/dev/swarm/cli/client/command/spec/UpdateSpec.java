@@ -249,7 +249,7 @@ public final class UpdateSpec {
     for (String kind : flags.all("generic-resource-rm")) {
       if (byKind.remove(kind) == null) {
         throw UsageError.conflict(
-            "--generic-resource-rm " + kind + ": the service reserves none of that kind");
+            "--generic-resource-rm " + kind + ": the service does not reserve that resource");
       }
     }
     Tree.setItems(reserved, "GenericResources", List.copyOf(byKind.values()));
@@ -314,7 +314,8 @@ public final class UpdateSpec {
                 job.put("TotalCompletions", replicas);
               } else {
                 throw UsageError.conflict(
-                    "--replicas is not for global services, which run one task on every node");
+                    "--replicas cannot be used with global services, which run one task on every"
+                        + " node");
               }
             });
     flags

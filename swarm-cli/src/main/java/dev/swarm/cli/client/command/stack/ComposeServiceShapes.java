@@ -30,7 +30,7 @@ import java.util.Map;
 final class ComposeServiceShapes {
   private static final String LIMITS = "set resource limits using deploy.resources";
   private static final String VOLUMES =
-      "define a volume at the top level and name it from each service that shares it";
+      "define a top-level volume and mount it in each service that shares it";
 
   private static final Fields UPDATE =
       new Fields()
@@ -169,7 +169,7 @@ final class ComposeServiceShapes {
           .forbidden(LIMITS, "cpu_quota", "cpu_shares", "cpuset", "mem_limit", "memswap_limit")
           .forbidden(LIMITS, "cpus", "mem_reservation", "pids_limit", "cpu_period")
           .forbidden(VOLUMES, "volume_driver", "volumes_from")
-          .forbidden("write the service out, or use a YAML anchor", "extends")
+          .forbidden("define the service in full, or use a YAML anchor", "extends")
           .unsupported(
               "build",
               "cgroupns_mode",
@@ -248,7 +248,7 @@ final class ComposeServiceShapes {
     }
     Mapping file = FILE.read(value, notes);
     if (file.get("source").isEmpty()) {
-      throw file.place().error("\"source:\" must name what is to be mounted");
+      throw file.place().error("\"source:\" is missing: name the secret or config to mount");
     }
     return file;
   }

@@ -136,7 +136,9 @@ final class DeployConversion {
     String name = colon < 0 ? text : text.substring(0, colon);
     boolean counts = name.equals("on-failure") && attempts.matches("\\d{1,9}");
     if (colon >= 0 && !counts) {
-      throw restart.place().error("\"" + text + "\" must be a policy, or on-failure:attempts");
+      throw restart
+          .place()
+          .error("\"" + text + "\" must be a restart policy name or on-failure:ATTEMPTS");
     }
     ObjectNode node = Json.object();
     switch (name) {

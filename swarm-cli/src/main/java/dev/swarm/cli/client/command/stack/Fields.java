@@ -103,6 +103,6 @@ final class Fields implements ComposeShape {
         .filter(known -> Nearest.isTypo(name, known))
         .findFirst()
         .map(known -> "; did you mean \"" + known + "\"?")
-        .orElse("; take it out, or begin its name with \"x-\"");
+        .orElse("; remove it, or prefix its name with \"x-\"");
   }
 }

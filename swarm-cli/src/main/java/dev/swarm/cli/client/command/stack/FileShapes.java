@@ -68,7 +68,7 @@ final class FileShapes {
           .field("configs", named(CONFIG))
           .silent("name")
           .unsupported("models")
-          .forbidden("name the other file with another -c instead", "include");
+          .forbidden("pass the other file with an additional -c flag instead", "include");
 
   private FileShapes() {}
 
@@ -102,7 +102,7 @@ final class FileShapes {
                       + other
                       + "\": an external "
                       + noun
-                      + " is used as it is; take one of them out");
+                      + " cannot be configured here; remove one of the two");
         }
       }
       return named(mapping, outside);
@@ -139,8 +139,7 @@ final class FileShapes {
                     throw place.error(
                         "the name \""
                             + name
-                            + "\" may only have letters, digits, '.', '_' and"
-                            + " '-'");
+                            + "\" may only contain letters, digits, '.', '_' and '-'");
                   }
                 });
       }

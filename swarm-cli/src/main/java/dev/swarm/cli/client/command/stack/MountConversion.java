@@ -158,7 +158,7 @@ final class MountConversion {
     } else if (option.equals("ro")) {
       mount.put("ReadOnly", true);
     } else if (!option.equals("rw")) {
-      throw new IllegalArgumentException("only size=, mode=, ro and rw are known");
+      throw new IllegalArgumentException("only size=, mode=, ro and rw are supported");
     }
   }
 }

@@ -42,7 +42,7 @@ final class PortShapes {
   private static Mapping full(Value item, Notes notes) {
     Mapping port = LONG.read(item, notes);
     if (port.get("target").isEmpty()) {
-      throw port.place().error("\"target:\" must say which port of the container is meant");
+      throw port.place().error("\"target:\" is missing: specify the container port");
     }
     port.scalar("target").ifPresent(target -> range(target, 1));
     port.scalar("published").ifPresent(published -> range(published, 0));

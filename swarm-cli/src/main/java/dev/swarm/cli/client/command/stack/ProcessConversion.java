@@ -50,7 +50,7 @@ final class ProcessConversion {
       }
     }
     if (command(service).isEmpty()) {
-      throw service.place().error("no program: name it with \"command:\"");
+      throw service.place().error("no command to run: specify one with \"command:\"");
     }
   }
 

@@ -40,7 +40,9 @@ public final class StackServices {
         continue;
       }
       if (service.text("image").orElse("").isEmpty()) {
-        throw service.place().error("no image: a swarm builds none, so name one with \"image:\"");
+        throw service
+            .place()
+            .error("no image: a swarm does not build images, so specify one with \"image:\"");
       }
       networks(name, service);
       new FileTargets(project, stack).check(service);

@@ -64,7 +64,9 @@ final class YamlReader {
     Value value = value(each.next(), "", 0);
     if (each.hasNext()) {
       throw place(each.next(), "")
-          .error("a second document begins here; put each into a file of its own and name both");
+          .error(
+              "a second document begins here; put each YAML document in its own file and pass each"
+                  + " file with -c");
     }
     if (value instanceof Mapping mapping) {
       return mapping;
@@ -93,7 +95,7 @@ final class YamlReader {
         standard(node, place, Tag.MAP);
         yield mapping(mapping, place, depth);
       }
-      default -> throw place.error("an alias that refers to nothing");
+      default -> throw place.error("undefined alias");
     };
   }
 
@@ -145,7 +147,7 @@ final class YamlReader {
           case "float" -> Kind.DECIMAL;
           // The library's own notion of a variable; ours are put in later.
           case "str", "binary", "timestamp", "!ENV_VARIABLE" -> Kind.TEXT;
-          default -> throw place.error("the tag " + tag + " is not supported; leave it out");
+          default -> throw place.error("the tag " + tag + " is not supported; remove it");
         };
     return switch (kind) {
       case NULL -> new Scalar(place, kind, "", false);
@@ -181,7 +183,7 @@ final class YamlReader {
 
   private static void standard(Node node, Place place, Tag expected) {
     if (!node.getTag().equals(expected)) {
-      throw place.error("the tag " + node.getTag().getValue() + " is not supported; leave it out");
+      throw place.error("the tag " + node.getTag().getValue() + " is not supported; remove it");
     }
   }
 

@@ -132,10 +132,11 @@ class FlagsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "-1 | a whole number from 0, not \"-1\"",
-        "1.5 | a whole number from 0, not \"1.5\"",
-        "'' | a whole number from 0, not \"\"",
-        "99999999999999999999 | a whole number from 0 below 2^63, not \"99999999999999999999\""
+        "-1 | a whole number of 0 or more, not \"-1\"",
+        "1.5 | a whole number of 0 or more, not \"1.5\"",
+        "'' | a whole number of 0 or more, not \"\"",
+        "99999999999999999999 | a whole number of 0 or more, below 2^63, not"
+            + " \"99999999999999999999\""
       })
   void saysWhatCountsAre(String text, String message) {
     assertEquals(message, assertThrows(Unexpected.class, () -> Numbers.uint(text)).getMessage());
@@ -147,7 +148,7 @@ class FlagsTest {
       value = {
         "5 | a duration with its unit, such as 5s or 5m, not \"5\"",
         "soon | a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h), not \"soon\"",
-        "-5s | a duration from 0, not \"-5s\""
+        "-5s | a duration of 0 or more, not \"-5s\""
       })
   void saysWhatDurationsAre(String text, String message) {
     assertEquals(
@@ -163,7 +164,7 @@ class FlagsTest {
         "a number of CPUs such as 1.5, not \"abc\"",
         assertThrows(Unexpected.class, () -> Numbers.nanoCpus("abc")).getMessage());
     assertEquals(
-        "a share such as 0.25, not \"x\"",
+        "a ratio such as 0.25, not \"x\"",
         assertThrows(Unexpected.class, () -> Numbers.ratio("x")).getMessage());
     assertThrows(Unexpected.class, () -> Numbers.ratio("-0.1"));
     assertThrows(Unexpected.class, () -> Numbers.nanoCpus("-1"));
