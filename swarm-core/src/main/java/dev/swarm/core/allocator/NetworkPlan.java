@@ -114,7 +114,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
         if (subnet.isEmpty() || subnetsTaken.stream().anyMatch(subnet.get()::overlaps)) {
           return refuse(
               "invalid pool request: Pool overlaps with other one on this address space: another"
-                  + " network has a part of "
+                  + " network overlaps "
                   + config.getSubnet());
         }
         configs.add(withGateway(subnet.get(), config));
@@ -130,7 +130,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       }
       Optional<String> vxlanIds = vxlanIds(configs.size());
       if (vxlanIds.isEmpty()) {
-        return refuse("a VXLAN id that the network asks for is in use or out of range");
+        return refuse("a requested VXLAN ID is in use or out of range");
       }
       return new NetworkPlan(allocated(configs, vxlanIds.get()), Optional.empty());
     }

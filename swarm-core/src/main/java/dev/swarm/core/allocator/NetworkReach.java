@@ -17,21 +17,21 @@ public enum NetworkReach {
    * Nobody is there who could not be reached from everywhere: any node, but none that cannot reach
    * the others that are chosen.
    */
-  OPEN("the task's networks do not reach %d node%s"),
+  OPEN("the task's networks are not available on %d node%s"),
   /** Our own nodes, some of which stock engines do not hear of. */
   AS_TOLD(
-      "the task's networks are in use on nodes of Swarm's own without gossip, which %d stock node%s"
+      "the task's networks are in use on native nodes without gossip, which %d Docker Engine node%s"
           + " cannot reach"),
   /** Stock engines, and our own nodes that they hear of. */
   BY_GOSSIP(
-      "the task's networks are in use on stock nodes, which %d node%s of Swarm's own without gossip"
+      "the task's networks are in use on Docker Engine nodes, which %d native node%s without gossip"
           + " cannot reach"),
   /** Stock engines, for ours would send in clear text what somebody wants enciphered. */
-  ENCRYPTED("the task's networks are encrypted, which %d node%s of Swarm's own cannot do yet"),
+  ENCRYPTED("the task's networks are encrypted, which is not supported yet on %d native node%s"),
   /** None: the networks, or the tasks on one, are on nodes of both kinds. */
   TORN(
-      "the task's networks are in use on stock nodes and on Swarm's own, and %d node%s cannot reach"
-          + " both");
+      "the task's networks are in use on Docker Engine nodes and on native nodes without gossip,"
+          + " and %d node%s cannot reach both");
 
   private final String sentence;
 

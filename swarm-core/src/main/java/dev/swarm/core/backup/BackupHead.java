@@ -25,8 +25,7 @@ public record BackupHead(SequencedMap<String, String> facts) {
 
   private static final String WHAT = "swarm-backup ";
   private static final int FORMAT = 1;
-  private static final String NONE =
-      "this file is no backup of a swarm, or only the beginning of one";
+  private static final String NONE = "this file is not a swarm backup, or it is truncated";
   private static final int BYTES_MAX = 4096;
 
   public BackupHead {
@@ -64,8 +63,8 @@ public record BackupHead(SequencedMap<String, String> facts) {
     }
     if (!first.equals(WHAT + FORMAT)) {
       throw new IOException(
-          "this backup has a format that this version does not know: use the program that made it,"
-              + " or a newer one");
+          "this version does not support the backup's format: use the version that created the"
+              + " backup, or a newer one");
     }
     SequencedMap<String, String> facts = new LinkedHashMap<>();
     int left = BYTES_MAX - first.length();

@@ -7,6 +7,6 @@ public final class DamagedBackupException extends IOException {
   private static final long serialVersionUID = 1;
 
   public DamagedBackupException() {
-    super("this backup is damaged or cut off: its checksum is not right. Use another one");
+    super("this backup is damaged or truncated: its checksum does not match. Use another backup");
   }
 }

@@ -137,7 +137,7 @@ public final class EntryCodec {
       try {
         decode(dev.swarm.log.v1.Change.parseFrom(in));
       } catch (IOException e) {
-        throw new UnreadableEntryException("a change cannot be read back: " + e.getMessage());
+        throw new UnreadableEntryException("cannot decode an encoded change: " + e.getMessage());
       }
     }
   }
@@ -147,11 +147,11 @@ public final class EntryCodec {
     try {
       entry = Entry.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new UnreadableEntryException("a log entry is damaged: " + e.getMessage());
+      throw new UnreadableEntryException("a Raft log entry is damaged: " + e.getMessage());
     }
     if (entry.getFormat() > FeatureLevel.known()) {
       throw new UnreadableEntryException(
-          FeatureLevel.unknown("an entry of the log", entry.getFormat()));
+          FeatureLevel.unknown("a Raft log entry", entry.getFormat()));
     }
     return new Decoded(
         entry.getSequence(),
@@ -186,7 +186,10 @@ public final class EntryCodec {
   private static dev.swarm.log.v1.Change encode(int level, Change change) {
     if (levelOf(change) > level) {
       throw new IllegalArgumentException(
-          "a change of level " + levelOf(change) + " in a cluster of level " + level);
+          "cannot write a change of feature level "
+              + levelOf(change)
+              + " in a cluster at feature level "
+              + level);
     }
     dev.swarm.log.v1.Change.Builder wire = dev.swarm.log.v1.Change.newBuilder();
     switch (change) {
@@ -234,7 +237,8 @@ public final class EntryCodec {
       case REMOVE_INVITATION -> new Change.RemoveInvitation(wire.getRemoveInvitation());
       case KIND_NOT_SET ->
           throw new UnreadableEntryException(
-              "the log has a kind of change that this manager does not know: update it");
+              "the Raft log contains a change type that this version does not support: upgrade this"
+                  + " manager");
     };
   }
 }

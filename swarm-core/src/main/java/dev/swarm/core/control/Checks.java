@@ -72,6 +72,6 @@ public final class Checks {
     int bytes = message.getSerializedSize();
     return refuseIf(
         bytes > bytesMax,
-        "the %s has %d bytes: it may have at most %d".formatted(what, bytes, bytesMax));
+        "the %s is too large: %d bytes, and the maximum is %d".formatted(what, bytes, bytesMax));
   }
 }

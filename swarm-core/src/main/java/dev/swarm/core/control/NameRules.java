@@ -23,12 +23,13 @@ public final class NameRules {
     }
     if (name.length() > DNS_LABEL_CHARS_MAX) {
       return Checks.refuseIf(
-          true, "the name of a %s has at most %d characters".formatted(what, DNS_LABEL_CHARS_MAX));
+          true,
+          "the name of a %s must have at most %d characters".formatted(what, DNS_LABEL_CHARS_MAX));
     }
     return Checks.refuseIf(
         !DNS_LABEL.matcher(name).matches(),
-        ("'%s' cannot name a %s: use letters, digits, - and _,"
-                + " and begin and end with a letter or digit")
+        ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
+                + " letter or digit")
             .formatted(name, what));
   }
 
@@ -39,8 +40,8 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         name.length() > SECRET_CHARS_MAX || !SECRET.matcher(name).matches(),
-        ("'%s' cannot name a %s: use at most %d letters, digits, -, _ and .,"
-                + " and begin and end with a letter or digit")
+        ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin and"
+                + " end with a letter or digit")
             .formatted(name, what, SECRET_CHARS_MAX));
   }
 
@@ -52,6 +53,6 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         !RUNTIME.matcher(kind).matches(),
-        "'" + kind + "' cannot name a runtime: use 3 to 32 letters and digits");
+        "'" + kind + "' is not a valid runtime name: use 3 to 32 letters and digits");
   }
 }

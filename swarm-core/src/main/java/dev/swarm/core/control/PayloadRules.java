@@ -17,7 +17,7 @@ public final class PayloadRules {
   }
 
   public static Optional<Rejection> labels(String what, Annotations annotations) {
-    return Checks.size(annotations, LABELS_BYTES_MAX, "name and labels of the " + what);
+    return Checks.size(annotations, LABELS_BYTES_MAX, "metadata (name and labels) of the " + what);
   }
 
   /**
@@ -26,7 +26,7 @@ public final class PayloadRules {
   public static Optional<Rejection> data(String what, int bytes, int bytesLimit) {
     return Checks.refuseIf(
         bytes < 1 || bytes >= bytesLimit,
-        "%s data must be larger than 0 and less than %d bytes: this has %d"
+        "%s data must be larger than 0 and less than %d bytes: got %d"
             .formatted(what, bytesLimit, bytes));
   }
 

@@ -51,11 +51,10 @@ public record ImageReference(
       return Optional.of("a container needs an image");
     }
     if (text.length() > CHARS_MAX) {
-      return Optional.of("an image reference has at most %d characters".formatted(CHARS_MAX));
+      return Optional.of("an image reference must have at most %d characters".formatted(CHARS_MAX));
     }
     if (text.length() == DIGEST_HEX_LENGTH && isId(text)) {
-      return Optional.of(
-          "an image id is known on one machine only: name the image, as in nginx:1.27");
+      return Optional.of("an image ID is local to one node: use an image name, as in nginx:1.27");
     }
     if (FORM.matcher(text).matches()) {
       return Optional.empty();

@@ -87,7 +87,7 @@ public record Keyring(List<ByteString> keys) {
           .put(sealed)
           .array();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM cannot encrypt by AES-GCM", e);
+      throw new IllegalStateException("this JVM cannot encrypt with AES-GCM", e);
     }
   }
 
@@ -100,11 +100,12 @@ public record Keyring(List<ByteString> keys) {
   public static int streamLength(byte[] head) throws MalformedException {
     ByteBuffer read = ByteBuffer.wrap(head);
     if (read.get() != STREAM) {
-      throw new MalformedException("a stream that is not encrypted");
+      throw new MalformedException("the stream is not encrypted");
     }
     int length = read.getInt();
     if (length < 1 + NONCE_BYTES + TAG_BYTES || length > MessageCodec.BYTES_MAX) {
-      throw new MalformedException("a message of " + Integer.toUnsignedString(length) + " bytes");
+      throw new MalformedException(
+          "invalid message length of " + Integer.toUnsignedString(length) + " bytes");
     }
     return length;
   }
@@ -129,16 +130,16 @@ public record Keyring(List<ByteString> keys) {
       } catch (AEADBadTagException e) {
         // sealed with another one, perhaps
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("this JVM cannot decrypt by AES-GCM", e);
+        throw new IllegalStateException("this JVM cannot decrypt with AES-GCM", e);
       }
     }
-    throw new MalformedException("sealed with none of the keys");
+    throw new MalformedException("no installed gossip key can decrypt the message");
   }
 
   private static byte[] withoutPadding(byte[] plain) throws MalformedException {
     int padding = plain.length == 0 ? 0 : plain[plain.length - 1];
     if (padding < 1 || padding > 16 || padding > plain.length) {
-      throw new MalformedException("wrong padding");
+      throw new MalformedException("invalid padding");
     }
     return java.util.Arrays.copyOf(plain, plain.length - padding);
   }

@@ -50,7 +50,7 @@ final class Lzw {
         continue;
       }
       if (last < 0 ? code > CLEAR : code > next || (code == next && next == CODES_MAX)) {
-        throw new MalformedException("packed bytes that mean nothing");
+        throw new MalformedException("invalid code in LZW-compressed data");
       }
       // A code that is about to be made: what the last one stands for, and its first byte again.
       int from = code == next ? last : code;
@@ -63,7 +63,7 @@ final class Lzw {
         reversed[0] = (byte) from;
       }
       if (out.size() + length > bytesMax) {
-        throw new MalformedException("more than " + bytesMax + " bytes unpacked");
+        throw new MalformedException("more than " + bytesMax + " bytes after decompression");
       }
       while (length > 0) {
         out.write(reversed[--length]);
@@ -83,7 +83,7 @@ final class Lzw {
   private int read(int width) throws MalformedException {
     while (bits < width) {
       if (at == packed.length) {
-        throw new MalformedException("packed bytes without an end");
+        throw new MalformedException("the LZW-compressed data is truncated");
       }
       held |= Byte.toUnsignedInt(packed[at++]) << bits;
       bits += Byte.SIZE;

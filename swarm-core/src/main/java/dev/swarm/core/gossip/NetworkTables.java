@@ -236,7 +236,7 @@ final class NetworkTables implements Attachments.Watcher {
         case INVALID, UNRECOGNIZED -> {} // a newer engine says something that we need not know
       }
     } catch (InvalidProtocolBufferException e) {
-      throw new MalformedException("a message about networks that makes no sense", e);
+      throw new MalformedException("malformed NetworkDB message", e);
     }
   }
 

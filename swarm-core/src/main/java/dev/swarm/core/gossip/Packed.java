@@ -39,12 +39,13 @@ record Packed(Map<String, Object> fields) {
   private static Map<String, Object> fields(ByteBuffer from, int size, int depth)
       throws MalformedException {
     if (size < 0 || size > FIELDS_MAX || depth > DEPTH_MAX) {
-      throw new MalformedException("not a message with named fields");
+      throw new MalformedException(
+          "not a MessagePack map, or one that is too large or too deeply nested");
     }
     Map<String, Object> fields = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       if (!(value(from, depth) instanceof byte[] name)) {
-        throw new MalformedException("a field without a name");
+        throw new MalformedException("a MessagePack map key is not a string");
       }
       Object value = value(from, depth);
       if (value != NIL) {
@@ -85,13 +86,13 @@ record Packed(Map<String, Object> fields) {
       case 0xc4, 0xd9 -> raw(from, Byte.toUnsignedInt(from.get()));
       case 0xc5, RAW_16 -> raw(from, Short.toUnsignedInt(from.getShort()));
       case 0xc6, RAW_32 -> raw(from, from.getInt());
-      default -> throw new MalformedException("a value of an unknown form: " + form);
+      default -> throw new MalformedException("unknown MessagePack type: " + form);
     };
   }
 
   private static Object skip(ByteBuffer from, int size, int depth) throws MalformedException {
     if (depth > DEPTH_MAX) {
-      throw new MalformedException("values within values");
+      throw new MalformedException("MessagePack values are nested too deeply");
     }
     for (int i = 0; i < size; i++) {
       var _ = value(from, depth);
@@ -101,7 +102,7 @@ record Packed(Map<String, Object> fields) {
 
   private static byte[] raw(ByteBuffer from, int length) throws MalformedException {
     if (length < 0 || length > from.remaining()) {
-      throw new MalformedException("a value that is longer than its message");
+      throw new MalformedException("a value's length exceeds the message size");
     }
     byte[] bytes = new byte[length];
     from.get(bytes);

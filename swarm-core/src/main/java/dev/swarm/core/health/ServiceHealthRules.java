@@ -17,7 +17,7 @@ final class ServiceHealthRules {
               .formatted(name, service.running(), service.desired(), service.reason(), name, name));
     } else if (service.overdue() > explained) {
       problems.add(
-          "service %s stays below its replicas, with %d of %d tasks running (%s): find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
+          "service %s stays below its desired replica count, with %d of %d tasks running (%s): find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
               .formatted(name, service.running(), service.desired(), service.reason(), name, name));
     }
     service

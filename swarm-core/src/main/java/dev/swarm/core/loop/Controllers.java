@@ -41,7 +41,8 @@ public final class Controllers implements Rules {
     this.list = List.copyOf(list);
     for (Controller<?> controller : list) {
       if (byKey.put(controller.keys(), controller) != null) {
-        throw new IllegalArgumentException("two controllers look at " + controller.keys());
+        throw new IllegalArgumentException(
+            "two controllers are registered for " + controller.keys());
       }
     }
   }
@@ -80,7 +81,7 @@ public final class Controllers implements Rules {
     }
     Controller<?> controller = byKey.get(key.getClass());
     if (controller == null) {
-      throw new IllegalArgumentException("no controller looks at " + key);
+      throw new IllegalArgumentException("no controller is registered for " + key);
     }
     return reconcile(controller, snapshot, key, now);
   }

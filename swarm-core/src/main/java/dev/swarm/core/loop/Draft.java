@@ -84,7 +84,8 @@ public final class Draft {
   public void add(
       List<Change> more, EntryCodec.Encoded encoded, BiConsumer<Snapshot, Delta> effects) {
     if (bytes + encoded.bytes() > ROOM) {
-      throw new IllegalArgumentException("an entry has no room for " + encoded.bytes() + " bytes");
+      throw new IllegalArgumentException(
+          "the Raft log entry has no room for " + encoded.bytes() + " bytes");
     }
     Snapshot.Step step = rules.apply(snapshot, index(), now, more);
     effects.accept(step.snapshot(), step.delta());
@@ -116,7 +117,8 @@ public final class Draft {
       count--;
     }
     if (count == 0 && isEmpty()) {
-      throw new IllegalStateException("no entry has room for " + encoded.bytes() + " bytes");
+      throw new IllegalStateException(
+          "a change is too large for a Raft log entry: " + encoded.bytes() + " bytes");
     }
     EntryCodec.verify(encoded.objects());
     int end = count == 0 ? 0 : ends[count - 1];

@@ -61,11 +61,11 @@ public final class PlanSummary {
 
   private static String verb(Command command) {
     return switch (command) {
-      case Command.Create _, Command.Draw(Command.Placed _, Cause _) -> "made";
+      case Command.Create _, Command.Draw(Command.Placed _, Cause _) -> "created";
       case Command.Make(Change.AdvanceTask advance, Cause _) -> verb(advance);
-      case Command.Make(Change.AssignTask _, Cause _) -> "given a node";
-      case Command.Make(Change.RemoveTask _, Cause _) -> "forgotten";
-      case Command.Make(Change.PutService _, Cause _) -> "update moved on";
+      case Command.Make(Change.AssignTask _, Cause _) -> "assigned";
+      case Command.Make(Change.RemoveTask _, Cause _) -> "deleted";
+      case Command.Make(Change.PutService _, Cause _) -> "update status changed";
       case Command.Make _, Command.Draw _ -> "changed";
     };
   }
@@ -73,8 +73,8 @@ public final class PlanSummary {
   private static String verb(Change.AdvanceTask advance) {
     if (advance.desired() == TaskState.NEW) {
       boolean waits = advance.status().filter(status -> !status.state().isTerminal()).isPresent();
-      return waits ? "told why it waits" : "given up";
+      return waits ? "pending reason updated" : "marked as ended";
     }
-    return advance.desired().isRunnable() ? "started" : "called off";
+    return advance.desired().isRunnable() ? "started" : "marked for shutdown";
   }
 }

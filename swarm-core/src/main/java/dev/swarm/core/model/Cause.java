@@ -27,25 +27,25 @@ public sealed interface Cause {
   enum Plain implements Cause {
     /** Not known: an older version did it. */
     NONE(""),
-    ASKED_FOR("the service asks for it"),
+    ASKED_FOR("required by the service"),
     COMPLETED("completed"),
     UNHEALTHY("health check failed"),
     REJECTED("its node could not start it"),
     STOPPED("stopped on its node"),
-    ORPHANED("its node was given up"),
+    ORPHANED("orphaned: its node is gone"),
     SERVICE_REMOVED("its service was removed"),
-    NEW_RUN("the job runs anew"),
+    NEW_RUN("a new run of the job started"),
     SUPERSEDED("left over from an update that was interrupted"),
     OUTGROWN("its node no longer has the resources it reserves"),
-    CALLED_OFF("called off before it had started"),
-    LET_GO("its node has let go of it"),
+    CALLED_OFF("cancelled before it started"),
+    LET_GO("released by its node"),
     LEFT_BEHIND("its container is gone"),
-    DUE("its predecessor has stopped and its delay is over"),
-    FITS("the node has room for it"),
-    FITS_NOWHERE("no node can take it"),
-    UPDATE_GOES_ON("the state of the service's tasks"),
-    NETWORKS_CHANGED("the networks of its tasks"),
-    KEYS_AGED("the age of the keys");
+    DUE("the previous task has stopped and the delay has elapsed"),
+    FITS("the node is suitable"),
+    FITS_NOWHERE("no suitable node"),
+    UPDATE_GOES_ON("the service's tasks changed state"),
+    NETWORKS_CHANGED("the networks of its tasks changed"),
+    KEYS_AGED("key rotation is due");
 
     private final String words;
 
@@ -80,7 +80,7 @@ public sealed interface Cause {
           + at(since)
           + ": "
           + nodeName.apply(node)
-          + ", among many; it did not come back while the brake held";
+          + ", in a mass failure; it did not return before the rescheduling hold ended";
     }
 
     @Override

@@ -35,7 +35,7 @@ public record HostPort(String host, int port) {
           "must be an address or an interface's name, optionally with a port");
     }
     if (port < 1 || port > PORT_MAX) {
-      throw new IllegalArgumentException("has no valid port: one is from 1 to " + PORT_MAX);
+      throw new IllegalArgumentException("has no valid port: use a number from 1 to " + PORT_MAX);
     }
   }
 
@@ -76,7 +76,7 @@ public record HostPort(String host, int port) {
   public static HostPort exact(String text) {
     HostPort read = remote(text, NO_PORT);
     if (!read.toString().equals(text)) {
-      throw new IllegalArgumentException("has more in it than a host and a port");
+      throw new IllegalArgumentException("must contain only a host and a port");
     }
     return read;
   }

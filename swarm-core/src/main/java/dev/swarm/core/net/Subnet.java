@@ -93,7 +93,7 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
     try {
       return InetAddress.getByAddress(bytes).getHostAddress();
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address has 4 or 16 bytes", e);
+      throw new IllegalStateException("an address must have 4 or 16 bytes", e);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Prefix> {
   public Ipv4Prefix {
     if (length < 0 || length > Integer.SIZE) {
-      throw new IllegalArgumentException("not the length of a prefix: " + length);
+      throw new IllegalArgumentException("invalid prefix length: " + length);
     }
   }
 

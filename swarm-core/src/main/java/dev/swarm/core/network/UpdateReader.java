@@ -143,7 +143,7 @@ public final class UpdateReader {
       case TCP -> Transport.TCP;
       case UDP -> Transport.UDP;
       case SCTP -> Transport.SCTP;
-      case UNRECOGNIZED -> throw new IllegalArgumentException("ports of an unknown kind");
+      case UNRECOGNIZED -> throw new IllegalArgumentException("unknown port protocol");
     };
   }
 

@@ -70,7 +70,7 @@ public final class CertificateAuthority {
           Pem.encode(Pem.CERTIFICATE, CertificateChain.der(root)),
           PrivateKeys.encode(keys.getPrivate()));
     } catch (CredentialException | IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("a new root certificate did not hold", e);
+      throw new IllegalStateException("cannot create a valid root certificate", e);
     }
   }
 
@@ -85,7 +85,7 @@ public final class CertificateAuthority {
       throws CredentialException {
     RootCertificate root = RootCertificate.parse(rootPem);
     if (root.certificates().size() != 1) {
-      throw new CredentialException("a signing root must be a single certificate");
+      throw new CredentialException("a signing root CA must be a single certificate");
     }
     PrivateKey key = PrivateKeys.decode(keyPem);
     if (!PrivateKeys.match(root.certificates().getFirst().getPublicKey(), key)) {

@@ -55,7 +55,7 @@ record CertificateChain(List<X509Certificate> certificates) {
 
   CertificateChain {
     if (certificates.isEmpty()) {
-      throw new IllegalArgumentException("a chain has at least a leaf");
+      throw new IllegalArgumentException("a certificate chain must not be empty");
     }
     certificates = List.copyOf(certificates);
   }

@@ -118,7 +118,7 @@ public final class CertificateRequest {
           default -> false;
         };
     if (!strong) {
-      throw new CredentialException(WHAT + " has a key of a kind or size that is not accepted");
+      throw new CredentialException(WHAT + " has an unsupported key type or size");
     }
   }
 }

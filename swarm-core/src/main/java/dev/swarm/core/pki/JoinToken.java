@@ -29,7 +29,7 @@ public record JoinToken(String rootDigest, String secret) {
 
   public JoinToken {
     if (!isDigest(rootDigest) || !Base36.isNumber(secret, SECRET_DIGITS)) {
-      throw new IllegalArgumentException("not the parts of a join token");
+      throw new IllegalArgumentException("invalid digest or secret for a join token");
     }
   }
 
@@ -57,7 +57,7 @@ public record JoinToken(String rootDigest, String secret) {
     }
     if (parts[1].equals("2")) {
       throw new CredentialException(
-          "this join token is of a swarm in FIPS mode, which this node cannot join");
+          "this join token is for a swarm in FIPS mode, which this node cannot join");
     }
     if (!parts[1].equals("1") || parts.length != 4) {
       throw new CredentialException(
@@ -88,7 +88,7 @@ public record JoinToken(String rootDigest, String secret) {
       byte[] made = Arrays.copyOf(mac.doFinal(purpose.getBytes(UTF_8)), SECRET_BYTES);
       return new JoinToken(rootDigest, Base36.encode(made, SECRET_DIGITS));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java runtime has " + MAC, e);
+      throw new IllegalStateException("this Java runtime has no " + MAC, e);
     }
   }
 

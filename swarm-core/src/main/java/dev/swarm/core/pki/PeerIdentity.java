@@ -34,7 +34,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
 
   public PeerIdentity {
     if (role == NodeRole.UNRECOGNIZED) {
-      throw new IllegalArgumentException("a node is a worker or a manager");
+      throw new IllegalArgumentException("the role of a node must be worker or manager");
     }
   }
 
@@ -67,7 +67,8 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
     return switch (role) {
       case MANAGER -> MANAGER_NAME;
       case WORKER -> WORKER_NAME;
-      case UNRECOGNIZED -> throw new IllegalArgumentException("a node is a worker or a manager");
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException("the role of a node must be worker or manager");
     };
   }
 
@@ -88,7 +89,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
       throws CredentialException {
     RDN[] named = subject.getRDNs(type);
     if (Arrays.stream(named).anyMatch(RDN::isMultiValued)) {
-      throw new CredentialException("the certificate's subject has several names in one part");
+      throw new CredentialException("the certificate's subject has a multi-valued RDN");
     }
     List<String> values =
         Arrays.stream(named)

@@ -115,7 +115,7 @@ public final class PrivateKeys {
         | IOException
         | GeneralSecurityException
         | RuntimeException e) {
-      throw new CredentialException("the private key does not open with this key", e);
+      throw new CredentialException("cannot decrypt the private key with the given key", e);
     }
   }
 
@@ -141,7 +141,7 @@ public final class PrivateKeys {
       };
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // ASN.1 readers report malformed input with unchecked types.
-      throw new CredentialException("the private key is malformed or of an unknown kind", e);
+      throw new CredentialException("the private key is malformed or of an unknown type", e);
     }
   }
 

@@ -55,7 +55,7 @@ public final class RootCertificate {
     try {
       return parse(both.toByteArray());
     } catch (CredentialException e) {
-      throw new IllegalArgumentException("the two bundles do not make one", e);
+      throw new IllegalArgumentException("cannot merge the two root certificate bundles", e);
     }
   }
 
@@ -116,7 +116,7 @@ public final class RootCertificate {
     try {
       certificate.verify(certificate.getPublicKey());
     } catch (GeneralSecurityException e) {
-      throw new CredentialException(WHAT + " is not signed by itself", e);
+      throw new CredentialException(WHAT + " is not self-signed", e);
     }
   }
 

@@ -24,19 +24,19 @@ final class UnverifiedTrustManager extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType) {
-    throw new IllegalStateException("never used by a server");
+    throw new IllegalStateException("this trust manager is for clients only");
   }
 
   @Override
   public void checkClientTrusted(
       X509Certificate[] chain, String authType, @Nullable SSLEngine engine) {
-    throw new IllegalStateException("never used by a server");
+    throw new IllegalStateException("this trust manager is for clients only");
   }
 
   @Override
   public void checkClientTrusted(
       X509Certificate[] chain, String authType, @Nullable Socket socket) {
-    throw new IllegalStateException("never used by a server");
+    throw new IllegalStateException("this trust manager is for clients only");
   }
 
   @Override

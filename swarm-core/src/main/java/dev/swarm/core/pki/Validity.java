@@ -16,7 +16,8 @@ public record Validity(Duration lifetime, Duration backdate) {
 
   public Validity {
     if (!lifetime.isPositive() || backdate.isNegative()) {
-      throw new IllegalArgumentException("a certificate lasts longer than nothing");
+      throw new IllegalArgumentException(
+          "a certificate's lifetime must be positive and its backdating must not be negative");
     }
   }
 

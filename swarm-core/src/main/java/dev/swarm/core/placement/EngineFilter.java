@@ -17,6 +17,6 @@ final class EngineFilter implements Filter.OfNode {
 
   @Override
   public String sentence() {
-    return "the engine does not answer on %d node%s";
+    return "container engine not responding on %d node%s";
   }
 }

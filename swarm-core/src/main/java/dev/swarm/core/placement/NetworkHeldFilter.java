@@ -16,6 +16,6 @@ final class NetworkHeldFilter implements Filter.OfNode {
 
   @Override
   public String sentence() {
-    return "a removed network whose tasks have not stopped yet is in the way on %d node%s";
+    return "a conflicting removed network still has tasks that have not stopped on %d node%s";
   }
 }

@@ -26,7 +26,9 @@ public interface Decision<R> {
 
     public FaultException(Throwable fault) {
       super(
-          "a fault in the manager: the request was not carried out; see the manager's log", fault);
+          "internal error in the manager: the request was not applied; see the manager's daemon"
+              + " log",
+          fault);
     }
   }
 }

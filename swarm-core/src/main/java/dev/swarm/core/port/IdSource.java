@@ -18,7 +18,7 @@ public interface IdSource {
       byte[] drawn = (next() + next()).getBytes(StandardCharsets.UTF_8);
       return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(drawn), bytes);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("this Java runtime has no SHA-256", e);
     }
   }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
 public record Backoff(Duration first, Duration max) {
   public Backoff {
     if (!first.isPositive() || max.compareTo(first) < 0) {
-      throw new IllegalArgumentException("pauses from " + first + " to " + max);
+      throw new IllegalArgumentException("invalid backoff range from " + first + " to " + max);
     }
   }
 

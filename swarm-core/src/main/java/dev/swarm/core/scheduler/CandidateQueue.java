@@ -16,7 +16,8 @@ final class CandidateQueue {
 
   CandidateQueue(List<Candidate> candidates) {
     if (candidates.size() > 1 << POSITION_BITS) {
-      throw new IllegalArgumentException("at most " + (1 << POSITION_BITS) + " nodes are ranked");
+      throw new IllegalArgumentException(
+          "at most " + (1 << POSITION_BITS) + " nodes can be ranked");
     }
     this.candidates = candidates.toArray(new Candidate[0]);
     size = this.candidates.length;

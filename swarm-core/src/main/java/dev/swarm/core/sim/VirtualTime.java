@@ -121,7 +121,7 @@ public final class VirtualTime implements Clock, EventLoop {
     long until = nowNanos + span.toNanos();
     for (int ran = 0; step(until); ran++) {
       if (ran >= EVENTS_MAX) {
-        throw new IllegalStateException("more happens than where everything comes to rest");
+        throw new IllegalStateException("the simulation did not settle: too many events");
       }
     }
   }

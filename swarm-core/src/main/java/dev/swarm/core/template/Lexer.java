@@ -92,7 +92,7 @@ final class Lexer {
     at = skipSpace(end + 2);
     boolean trim = source.startsWith("-}}", at);
     if (!trim && !source.startsWith("}}", at)) {
-      throw error(open, "a comment must fill its action");
+      throw error(open, "a comment must be the only content between {{ and }}");
     }
     at += trim ? 3 : 2;
     return trim;

@@ -287,7 +287,7 @@ final class Parser {
 
   private Token current(String wanted) {
     if (at >= tokens.size()) {
-      throw error(source.length(), "the template ends where " + wanted + " is due");
+      throw error(source.length(), "unexpected end of template: " + wanted + " is expected");
     }
     return tokens.get(at);
   }

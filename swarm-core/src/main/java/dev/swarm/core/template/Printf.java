@@ -45,7 +45,7 @@ final class Printf {
           Functions.decimal(argument)
               .setScale(precision == null ? 6 : Integer.parseInt(precision), RoundingMode.HALF_EVEN)
               .toPlainString();
-      default -> throw new IllegalArgumentException("printf does not know %" + verb.group(5));
+      default -> throw new IllegalArgumentException("printf does not support %" + verb.group(5));
     };
   }
 

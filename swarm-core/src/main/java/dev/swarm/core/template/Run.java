@@ -48,7 +48,7 @@ final class Run {
 
   void print(String text) {
     if (out.length() + text.length() > CHARS_MAX) {
-      throw TemplateError.at(source, source.length(), "the template prints too much");
+      throw TemplateError.at(source, source.length(), "the template's output is too large");
     }
     out.append(text);
   }
@@ -149,7 +149,7 @@ final class Run {
     throw error(
         field,
         of instanceof Map<?, ?> map
-            ? "no field \"" + field.name() + "\"; there are " + names(map)
+            ? "no field \"" + field.name() + "\"; available fields are " + names(map)
             : "can't take field \"" + field.name() + "\" of " + described(of));
   }
 

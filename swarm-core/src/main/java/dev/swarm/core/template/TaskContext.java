@@ -173,7 +173,7 @@ public final class TaskContext {
   /** In specs, unlike in output formats, the separator comes first: {@code join "-" "a" "b"}. */
   private static String join(List<Object> arguments) {
     if (arguments.isEmpty() || !arguments.stream().allMatch(String.class::isInstance)) {
-      throw new IllegalArgumentException("want a separator and then strings");
+      throw new IllegalArgumentException("expected a separator followed by strings");
     }
     List<String> strings = arguments.stream().map(String.class::cast).toList();
     return String.join(strings.getFirst(), strings.subList(1, strings.size()));

@@ -19,7 +19,7 @@ public final class Nearest {
   public static String to(String written, Collection<String> known) {
     return known.stream()
         .min(Comparator.comparingInt(word -> typos(written, word)))
-        .orElseThrow(() -> new IllegalArgumentException("nothing is known"));
+        .orElseThrow(() -> new IllegalArgumentException("no known words to compare with"));
   }
 
   /** Whether {@code written} differs from {@code meant} by a letter or two. */

@@ -84,12 +84,12 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
   private static Optional<String> unknown(UnknownFieldSet fields) {
     if (fields.getSerializedSize() > UNKNOWN_BYTES_MAX) {
       return Optional.of(
-          "the message has %d bytes in fields that are not known here: at most %d are taken"
+          "the message has %d bytes in unknown fields: at most %d are allowed"
               .formatted(fields.getSerializedSize(), UNKNOWN_BYTES_MAX));
     }
     return fields.asMap().values().stream().allMatch(field -> field.getGroupList().isEmpty())
         ? Optional.empty()
-        : Optional.of("the message has groups, which are not known here");
+        : Optional.of("the message has protobuf groups, which are not supported");
   }
 
   private Optional<String> problem(FieldDescriptor field, Object value) {
@@ -99,7 +99,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
     }
     if (elements.size() > limit.elementsMax) {
       return Optional.of(
-          "%s has %d elements: at most %d are taken"
+          "%s has %d elements: at most %d are allowed"
               .formatted(name(field), elements.size(), limit.elementsMax));
     }
     for (Object element : elements) {
@@ -121,9 +121,10 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
     return switch (value) {
       case String text -> size(field, Excerpt.bytes(text), bytesMax);
       case ByteString bytes -> size(field, bytes.size(), bytesMax);
-      case Timestamp time when !Durations.isValid(time) -> Optional.of(name(field) + " is no time");
+      case Timestamp time when !Durations.isValid(time) ->
+          Optional.of(name(field) + " is not a valid timestamp");
       case Duration time when !Durations.isValid(time) ->
-          Optional.of(name(field) + " is no length of time");
+          Optional.of(name(field) + " is not a valid duration");
       case Message message ->
           size(field, message.getSerializedSize(), bytesMax).or(() -> nested(field, message));
       default -> Optional.empty();
@@ -141,7 +142,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
     return bytes <= bytesMax
         ? Optional.empty()
         : Optional.of(
-            "%s has %d bytes: at most %d are taken".formatted(name(field), bytes, bytesMax));
+            "%s has %d bytes: at most %d are allowed".formatted(name(field), bytes, bytesMax));
   }
 
   private static String name(FieldDescriptor field) {

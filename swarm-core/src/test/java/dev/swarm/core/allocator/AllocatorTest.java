@@ -174,7 +174,7 @@ class AllocatorTest {
     stage.settle();
     assertEquals(
         "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " nodes of Swarm's own without gossip, which 1 stock node cannot reach)",
+            + " native nodes without gossip, which 1 Docker Engine node cannot reach)",
         waiting(web).getFirst().status().err());
     assertEquals(Set.of(stock), nodes(other), "ours can take none now");
 
@@ -185,7 +185,7 @@ class AllocatorTest {
     assertEquals(List.of(), waiting(web));
     assertEquals(
         "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " stock nodes, which 1 node of Swarm's own without gossip cannot reach)",
+            + " Docker Engine nodes, which 1 native node without gossip cannot reach)",
         waiting(other).getFirst().status().err());
 
     ServiceId both =
@@ -211,8 +211,8 @@ class AllocatorTest {
     ServiceId web = stage.service(on(stage.network(secret.build()).orElseThrow(), 2));
     stage.settle();
     assertEquals(
-        "no suitable node (the task's networks are encrypted, which 1 node of Swarm's own cannot"
-            + " do yet)",
+        "no suitable node (the task's networks are encrypted, which is not supported yet on 1"
+            + " native node)",
         waiting(web).getFirst().status().err());
 
     NodeId stock = stage.stock(stage.node("stock"));
@@ -439,8 +439,8 @@ class AllocatorTest {
     ServiceId again = stage.service(on(network("net", "10.7.0.0/24"), 1));
     stage.settle();
     assertEquals(
-        "no suitable node (a removed network whose tasks have not stopped yet is in the way on"
-            + " 1 node)",
+        "no suitable node (a conflicting removed network still has tasks that have not stopped on 1"
+            + " node)",
         stage.only(stage.wanted(again)).status().err());
     ServiceId other = stage.service(on(network("other", ""), 1));
     stage.settle();
@@ -463,8 +463,8 @@ class AllocatorTest {
     ServiceId other = stage.service(on(network("other", ""), 1));
     stage.settle();
     assertEquals(
-        "no suitable node (a removed network whose tasks have not stopped yet is in the way on"
-            + " 1 node)",
+        "no suitable node (a conflicting removed network still has tasks that have not stopped on 1"
+            + " node)",
         stage.only(stage.wanted(again)).status().err());
     assertEquals(TaskState.ASSIGNED, stage.only(stage.wanted(other)).state());
     stage.stock(stage.node("m"));

@@ -91,7 +91,8 @@ class ServiceHealthTest {
     assertHealthy();
     stage.pass(Duration.ofSeconds(1));
     assertOnlyProblem(
-        "service web stays below its replicas, with 1 of 3 tasks running (the task is assigned)",
+        "service web stays below its desired replica count, with 1 of 3 tasks running (the task is"
+            + " assigned)",
         "swarm service ps --no-trunc web");
     stage.run();
     assertHealthy();

@@ -32,16 +32,16 @@ class PlanSummaryTest {
   void saysWhatIsDoneAndWhy() {
     ServiceSpec spec = Specs.replicated("web", 2);
     ServiceId id = stage.service(spec);
-    assertEquals("service web: 2 made (the service asks for it)", line(new ServiceKey(id)));
+    assertEquals("service web: 2 created (required by the service)", line(new ServiceKey(id)));
     NodeId a = stage.node("a");
     stage.run();
     stage.availability(a, Availability.DRAIN);
     assertEquals(
-        "slot 1 of service web: 1 called off, 1 made (node drained: a)",
+        "slot 1 of service web: 1 marked for shutdown, 1 created (node drained: a)",
         line(new SlotKey(id, new Slot.Replica(1))));
     stage.availability(a, Availability.ACTIVE);
     stage.update(id, Specs.replicas(spec, 1));
-    assertEquals("service web: 1 called off (scaled down to 1)", line(new ServiceKey(id)));
+    assertEquals("service web: 1 marked for shutdown (scaled down to 1)", line(new ServiceKey(id)));
   }
 
   @Test
@@ -55,8 +55,9 @@ class PlanSummaryTest {
                         new TaskId("t" + code), TaskState.SHUTDOWN, new Cause.Exited(code)))
             .toList();
     assertEquals(
-        "service web: 1 called off (exited with 0); 1 called off (exited with 1);"
-            + " 1 called off (exited with 2); 1 called off (exited with 3); 5 more causes",
+        "service web: 1 marked for shutdown (exited with 0); 1 marked for shutdown (exited with 1);"
+            + " 1 marked for shutdown (exited with 2); 1 marked for shutdown (exited with 3); 5"
+            + " more causes",
         PlanSummary.of(new ServiceKey(id), many, stage.snapshot()));
   }
 }

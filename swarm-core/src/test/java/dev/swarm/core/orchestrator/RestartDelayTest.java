@@ -262,7 +262,7 @@ class RestartDelayTest {
     tries(id, TaskState.REJECTED, Duration.ofSeconds(30));
     Task held = stage.only(stage.wanted(id));
     assertTrue(told(held).startsWith("next try at 00:0"), told(held));
-    assertTrue(told(held).endsWith(" UTC, after 3 failures in a row"), told(held));
+    assertTrue(told(held).endsWith(" UTC, after 3 consecutive failures"), told(held));
     stage.pass(RestartDelay.MAX);
     assertEquals("", told(stage.task(held.id())));
   }

@@ -99,7 +99,7 @@ class SchedulerTest {
     assertEquals(TaskState.RUNNING, stage.only(stage.wanted(old)).state());
     assertEquals(node, stage.only(stage.wanted(old)).node());
     assertEquals(
-        "no suitable node (the engine does not answer on 1 node)",
+        "no suitable node (container engine not responding on 1 node)",
         stage.only(stage.wanted(id)).status().err());
     stage.runtimes(node, "container");
     stage.settle();

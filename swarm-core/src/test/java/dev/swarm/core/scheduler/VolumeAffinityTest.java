@@ -139,7 +139,7 @@ class VolumeAffinityTest {
     stage.run();
     stage.failOver();
     assertEquals(
-        "in place of another: node drained: home; volume pgdata stayed behind on node home",
+        "replaces a task: node drained: home; volume pgdata stayed behind on node home",
         stage.shown(current(id).id()).getReason());
     stage.availability(home, Availability.ACTIVE);
     crash(id);

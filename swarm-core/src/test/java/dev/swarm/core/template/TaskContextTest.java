@@ -97,7 +97,7 @@ class TaskContextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{{.Service.Nmae}} | 1:11: no field \"Nmae\"; there are",
+        "{{.Service.Nmae}} | 1:11: no field \"Nmae\"; available fields are",
         "{{.Node.Hostname.X}} | 1:17: can't take field \"X\" of h1",
         "{{.Service.Labels.none}} | 1:18: no field \"none\"",
         "{{env \"PATH\"}} | 1:3: function \"env\" not defined",

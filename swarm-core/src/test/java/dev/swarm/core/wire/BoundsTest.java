@@ -31,7 +31,7 @@ class BoundsTest {
     assertEquals(Optional.empty(), problem(request));
     description.setHostname("é".repeat(128));
     assertEquals(
-        Optional.of("hostname of NodeDescription has 256 bytes: at most 255 are taken"),
+        Optional.of("hostname of NodeDescription has 256 bytes: at most 255 are allowed"),
         problem(request));
   }
 
@@ -42,7 +42,7 @@ class BoundsTest {
       request.getDescriptionBuilder().getEngineBuilder().putLabels("l" + i, "");
     }
     assertEquals(
-        Optional.of("labels of EngineDescription has 1001 elements: at most 1000 are taken"),
+        Optional.of("labels of EngineDescription has 1001 elements: at most 1000 are allowed"),
         problem(request));
     request.clear();
     for (int i = 0; i < 30; i++) {
@@ -58,7 +58,7 @@ class BoundsTest {
     assertEquals(Optional.empty(), Bounds.OF_NODES.problem(output.build()));
     output.addMessagesBuilder().addAttrsBuilder().setKey("TRUST").setValue("v".repeat(200_000));
     assertEquals(
-        Optional.of("value of LogAttr has 200000 bytes: at most 131072 are taken"),
+        Optional.of("value of LogAttr has 200000 bytes: at most 131072 are allowed"),
         Bounds.OF_NODES.problem(output.build()));
   }
 
@@ -70,7 +70,7 @@ class BoundsTest {
         .getStatusBuilder()
         .setTimestamp(Timestamp.newBuilder().setSeconds(31_556_889_864_403_199L));
     assertEquals(
-        Optional.of("timestamp of TaskStatus is no time"),
+        Optional.of("timestamp of TaskStatus is not a valid timestamp"),
         Bounds.OF_NODES.problem(request.build()));
   }
 
@@ -86,12 +86,13 @@ class BoundsTest {
     UnknownFieldSet.Field group =
         UnknownFieldSet.Field.newBuilder().addGroup(UnknownFieldSet.getDefaultInstance()).build();
     request.setUnknownFields(UnknownFieldSet.newBuilder().addField(999, group).build());
-    assertEquals(Optional.of("the message has groups, which are not known here"), problem(request));
+    assertEquals(
+        Optional.of("the message has protobuf groups, which are not supported"), problem(request));
     UnknownFieldSet.Builder much = UnknownFieldSet.newBuilder();
     for (int i = 1000; i < 1020; i++) {
       much.addField(i, few);
     }
     request.setUnknownFields(much.build());
-    assertTrue(problem(request).orElse("").contains("in fields that are not known here"));
+    assertTrue(problem(request).orElse("").contains("in unknown fields"));
   }
 }

@@ -283,7 +283,8 @@ class JoiningTest {
     assertEquals(Map.of("zone", "a"), node(id).spec().getAnnotations().getLabelsMap());
 
     String usedUp = join(asking(csr, token)).refusal(Status.Code.INVALID_ARGUMENT);
-    assertTrue(usedUp.startsWith("this join token is used up: one node has joined by it"), usedUp);
+    assertTrue(
+        usedUp.startsWith("this join token is used up: one node has joined with it"), usedUp);
   }
 
   @Test

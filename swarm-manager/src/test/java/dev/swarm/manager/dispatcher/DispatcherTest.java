@@ -214,7 +214,7 @@ class DispatcherTest {
         .setName(Node.ENGINE_AWAY);
     register(NODE, SessionRequest.newBuilder().setDescription(away).build());
     assertTrue(isReady(NODE));
-    assertTrue(message(NODE).contains("does not answer"), message(NODE));
+    assertTrue(message(NODE).contains("does not respond"), message(NODE));
     register(NODE);
     assertEquals("", message(NODE));
   }

@@ -160,7 +160,7 @@ class ReceivedMessagesTest {
     Status status = publish(GOOD, much, GOOD);
     assertEquals(Status.Code.INVALID_ARGUMENT, status.getCode(), status.toString());
     assertEquals(
-        "subscription_id of PublishLogsMessage has 5000 bytes: at most 4096 are taken",
+        "subscription_id of PublishLogsMessage has 5000 bytes: at most 4096 are allowed",
         status.getDescription());
     assertTrue(cancelled.orTimeout(30, TimeUnit.SECONDS).join(), "the service is told");
   }

@@ -61,7 +61,7 @@ class BackupTest {
         new CommandRun(folder, request -> FakeDaemon.ok("{}"))
             .run("backup", target.resolve("swarm.backup").toString());
     assertEquals(1, outcome.code());
-    assertTrue(outcome.err().contains("no backup"), outcome.err());
+    assertTrue(outcome.err().contains("not a swarm backup"), outcome.err());
     try (Stream<Path> files = Files.list(target)) {
       assertEquals(List.of(), files.toList());
     }
@@ -74,7 +74,8 @@ class BackupTest {
 
     Outcome outcome = backupTo(directory, FakeDaemon.reply("200 OK", "{}"));
 
-    assertTrue(outcome.err().contains("no backup"), "the download was read: " + outcome.err());
+    assertTrue(
+        outcome.err().contains("not a swarm backup"), "the download was read: " + outcome.err());
     assertEquals("rwx------", mode(directory));
     assertEquals("rwx------", mode(folder.resolve("backups")));
     assertEquals("rwxr-xr-x", mode(folder));
@@ -121,6 +122,6 @@ class BackupTest {
         new CommandRun(folder, request -> FakeDaemon.ok("{}"))
             .run("backup", "inspect", file.toString());
     assertEquals(1, outcome.code());
-    assertTrue(outcome.err().contains("no backup"), outcome.err());
+    assertTrue(outcome.err().contains("not a swarm backup"), outcome.err());
   }
 }

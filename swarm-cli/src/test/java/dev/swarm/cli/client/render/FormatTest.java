@@ -75,7 +75,7 @@ class FormatTest {
     return Stream.of(
         Arguments.of("{{.ID", "1:1: unclosed action"),
         Arguments.of("ab\n {{foo .ID}}", "2:4: function \"foo\" not defined"),
-        Arguments.of("{{.Nmae}}", "1:3: no field \"Nmae\"; there are ID, Name"),
+        Arguments.of("{{.Nmae}}", "1:3: no field \"Nmae\"; available fields are ID, Name"),
         Arguments.of("{{.ID.Foo}}", "1:6: can't take field \"Foo\" of n1"),
         Arguments.of("{{.UpdateStatus.State}}", "1:16: can't take field \"State\" of nothing"),
         Arguments.of("{{if .ID}}x", "1:12: missing {{end}}"),

@@ -92,7 +92,7 @@ class ExpiredNodeTest {
       String wrong = manager.token(NodeRole.WORKER);
       ApiRejection refused =
           assertThrows(ApiRejection.class, () -> worker.node().rejoin(there, wrong));
-      assertTrue(refused.sentence().contains("lets no node back in"), refused.sentence());
+      assertTrue(refused.sentence().contains("invalid readmission token"), refused.sentence());
       assertEquals(error, worker.node().status().error());
 
       String token = readmit(manager, id);

@@ -180,7 +180,7 @@ class RestoreTest {
     String other = Kept.of(manager).key();
     assertTrue(refusal(outside, new Kept(other, backup.file())).contains("not the key"));
     assertTrue(refusal(outside, new Kept("", backup.file())).contains("SWMBKP-1-"));
-    assertTrue(refusal(outside, new Kept(other, new byte[100])).contains("no backup"));
+    assertTrue(refusal(outside, new Kept(other, new byte[100])).contains("not a swarm backup"));
     byte[] damaged = backup.file().clone();
     damaged[damaged.length / 2]++;
     assertTrue(refusal(outside, new Kept(backup.key(), damaged)).contains("damaged"));

@@ -52,7 +52,7 @@ final class ClusterRules {
             () ->
                 Checks.refuseIf(
                     spec.getCaConfig().getExternalCasCount() > EXTERNAL_MAX,
-                    "at most " + EXTERNAL_MAX + " external CAs"))
+                    "a cluster can have at most " + EXTERNAL_MAX + " external CAs"))
         .or(() -> Checks.each(spec.getCaConfig().getExternalCasList(), ClusterRules::external));
   }
 
@@ -73,7 +73,7 @@ final class ClusterRules {
     long heartbeat = Integer.toUnsignedLong(raft.getHeartbeatTick());
     return Checks.refuseIf(
             election != 0 && heartbeat != 0 && election <= heartbeat,
-            "the election tick of raft must be greater than its heartbeat tick")
+            "the Raft election tick must be greater than the heartbeat tick")
         .or(() -> count(raft.getSnapshotInterval(), "snapshot interval"))
         .or(() -> count(raft.getKeepOldSnapshots(), "number of old snapshots to keep"))
         .or(
@@ -102,7 +102,7 @@ final class ClusterRules {
   private static Optional<Rejection> external(ExternalCA authority) {
     return Checks.refuseIf(
             authority.getProtocol() != ExternalCA.CAProtocol.CFSSL,
-            "the only protocol of an external CA is cfssl")
+            "the protocol of an external CA must be cfssl")
         .or(
             () ->
                 Checks.refuseIf(

@@ -67,9 +67,9 @@ public final class FeatureLevels {
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(
-                "the managers of this swarm write at feature level %d, and the program on that node"
+                "this swarm is at feature level %d, but the version on that node"
                         .formatted(snapshot.featureLevel())
-                    + " knows no higher one than %d: install a newer program there first"
+                    + " supports only levels up to %d: upgrade the node first"
                         .formatted(FeatureLevel.said(known))));
   }
 
@@ -80,8 +80,8 @@ public final class FeatureLevels {
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(
-                "the feature level is %d already and cannot be lowered: older programs could not read"
+                "the feature level is already %d and cannot be lowered: older versions could not read"
                         .formatted(cluster.featureLevel())
-                    + " what has been written"));
+                    + " the stored data"));
   }
 }

@@ -42,7 +42,7 @@ public final class RootRotations {
     ByteString cert = config.getSigningCaCert();
     ByteString key = config.getSigningCaKey();
     if (cert.isEmpty() && !key.isEmpty()) {
-      return refused("a signing key needs the root certificate that it belongs to");
+      return refused("a signing CA key requires the matching root certificate");
     }
     if (cert.isEmpty()) {
       boolean forced = config.getForceRotate() != old.getLastForcedRotation();
@@ -113,7 +113,7 @@ public final class RootRotations {
     try {
       return RootCertificate.parse(rotation.getCaCert().toByteArray());
     } catch (CredentialException e) {
-      throw new IllegalStateException("a root was accepted that is none", e);
+      throw new IllegalStateException("the stored root rotation has an invalid CA certificate", e);
     }
   }
 

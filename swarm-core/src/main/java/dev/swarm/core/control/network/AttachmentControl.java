@@ -75,17 +75,17 @@ public final class AttachmentControl {
 
   private static String notToBeHad(String address, Network network, AddressBook book) {
     return book.covers(network, address)
-        ? "address %s is taken on network %s".formatted(address, network.name())
-        : "address %s is in no subnet of network %s".formatted(address, network.name());
+        ? "address %s is already in use on network %s".formatted(address, network.name())
+        : "address %s is not in any subnet of network %s".formatted(address, network.name());
   }
 
   private static String outOfReach(Network network, Node node) {
     if (!node.carriesOverlays()) {
-      return "this node cannot be on network %s: it carries no networks that span nodes"
+      return "cannot attach to network %s: overlay networking is not available on this node"
           .formatted(network.name());
     }
     if (network.isEncrypted()) {
-      return "network %s is encrypted, which Swarm's own nodes cannot do yet"
+      return "network %s is encrypted, which native nodes do not support yet"
           .formatted(network.name());
     }
     return ("cannot attach to network %s: Docker Engine nodes can share a network only with native"
@@ -134,7 +134,7 @@ public final class AttachmentControl {
       }
       Task task = found.get();
       if (!task.node().equals(node) || !task.template().spec().hasAttachment()) {
-        return Verdict.reject(Refuse.denied("attachment " + id + " is not this node's"));
+        return Verdict.reject(Refuse.denied("attachment " + id + " does not belong to this node"));
       }
       return Verdict.accept(
           List.of(new Change.RemoveTask(id)),

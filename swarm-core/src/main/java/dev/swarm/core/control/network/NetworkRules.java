@@ -40,7 +40,7 @@ final class NetworkRules {
                 spec.getAnnotations().containsLabels(Network.PREDEFINED_LABEL)
                     ? Optional.of(
                         Refuse.denied(
-                            "label %s is for networks the swarm makes itself"
+                            "label %s is reserved for predefined networks"
                                 .formatted(Network.PREDEFINED_LABEL)))
                     : Checks.OK)
         .or(
@@ -62,7 +62,7 @@ final class NetworkRules {
   private static Optional<Rejection> packets(String bytes) {
     return Checks.refuseIf(
         !bytes.isEmpty() && Network.mtu(bytes).isEmpty(),
-        "%s '%s' is invalid: write how many bytes a packet may have, like 1400"
+        "%s '%s' is invalid: specify the MTU in bytes, such as 1400"
             .formatted(Network.MTU_OPTION, bytes));
   }
 
@@ -97,7 +97,7 @@ final class NetworkRules {
     }
     return Checks.refuseIf(
         Subnet.parse(range).filter(subnet::contains).isEmpty(),
-        "ip range '%s' is invalid: it must be a part of subnet %s".formatted(range, subnet));
+        "ip range '%s' is invalid: it must be within subnet %s".formatted(range, subnet));
   }
 
   private static Optional<Rejection> address(Subnet subnet, String what, String text) {
@@ -117,7 +117,8 @@ final class NetworkRules {
         subnet -> {
           boolean overlaps = seen.stream().anyMatch(subnet::overlaps);
           seen.add(subnet);
-          return Checks.refuseIf(overlaps, "subnet " + subnet + " overlaps another one");
+          return Checks.refuseIf(
+              overlaps, "subnet " + subnet + " overlaps another subnet of the network");
         });
   }
 }

@@ -40,7 +40,8 @@ public final class InvitationControl {
   static final Duration REMEMBERED = Duration.ofDays(7);
 
   private static final String KIND = "join token";
-  private static final String NEW_ONE = "; 'swarm join-token create' makes a new one, on a manager";
+  private static final String NEW_ONE =
+      "; run 'swarm join-token create' on a manager to get a new one";
 
   private InvitationControl() {}
 
@@ -56,7 +57,8 @@ public final class InvitationControl {
             .or(
                 () ->
                     Checks.refuseIf(
-                        request.getUsesMax() < 0, "a join token has too many uses: use 0 for any"))
+                        request.getUsesMax() < 0,
+                        "the use limit of the join token is out of range: use 0 for unlimited"))
             .or(() -> NodeControl.check(request.hasNode(), request.getNode()))
             .or(
                 () ->
@@ -80,11 +82,11 @@ public final class InvitationControl {
     if (draft.featureLevel() < FeatureLevel.INVITATIONS) {
       return Verdict.reject(
           Refuse.precondition(
-              "join tokens with limits need feature level %d, and the managers write at %d: %s"
+              "join tokens with limits need feature level %d, but the swarm is at level %d: %s"
                   .formatted(
                       FeatureLevel.INVITATIONS,
                       draft.featureLevel(),
-                      "'swarm node upgrade-order' says which node lacks a newer program")));
+                      "run 'swarm node upgrade-order' to see which nodes need an upgrade")));
     }
     List<Change> changes = new ArrayList<>();
     String current = digest(draft);
@@ -94,7 +96,7 @@ public final class InvitationControl {
     if (draft.invitations().size() - changes.size() >= INVITATIONS_MAX) {
       return Verdict.reject(
           Refuse.precondition(
-              "there are %d join tokens with limits already: remove some with 'swarm join-token rm'"
+              "the swarm already has the maximum of %d join tokens with limits: remove some with 'swarm join-token rm'"
                   .formatted(INVITATIONS_MAX)));
     }
     JoinToken token = parsed(secrets.joinToken(root.get()));
@@ -193,7 +195,7 @@ public final class InvitationControl {
               true,
               "this join token is used up: "
                   + (known.usesMax() == 1 ? "one node has" : known.usesMax() + " nodes have")
-                  + " joined by it, as many as may"
+                  + " joined with it, which is its limit"
                   + NEW_ONE);
       case EXPIRED ->
           Checks.refuseIf(
@@ -204,7 +206,8 @@ public final class InvitationControl {
       case OUTDATED ->
           Checks.refuseIf(
               true,
-              "this join token is from before the swarm's root certificate was changed" + NEW_ONE);
+              "this join token was created before the swarm's root certificate was rotated"
+                  + NEW_ONE);
     };
   }
 

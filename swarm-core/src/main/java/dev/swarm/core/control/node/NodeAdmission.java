@@ -79,7 +79,9 @@ public final class NodeAdmission {
           ? Verdict.reject(
               new Rejection(
                   Rejection.Kind.UNAVAILABLE,
-                  "the role of node " + id + " changed while its certificate was made; ask again"))
+                  "the role of node "
+                      + id
+                      + " changed while its certificate was being issued; try again"))
           : Verdict.accept(
               List.of(new Change.PutNode(node.withCertificate(certificate))), snapshot -> id);
     };

@@ -112,7 +112,7 @@ public final class NodeControl {
           ? FeatureLevels.refusalOfManager(draft, old.description().getFeatureLevel())
           : Optional.of(
               Refuse.precondition(
-                  "node %s cannot become a manager: only nodes that run this program can"
+                  "node %s cannot become a manager: only nodes that run this program (swarm daemon) can be promoted, not Docker Engine nodes"
                       .formatted(old.id())));
     }
     return Checks.OK;
@@ -164,7 +164,7 @@ public final class NodeControl {
     return maybeAlive && !force
         ? Optional.of(
             Refuse.precondition(
-                "node %s is not down and can't be removed: stop it first, or use force"
+                "node %s is not down and can't be removed: stop it first, or use --force"
                     .formatted(node.name())))
         : Checks.OK;
   }

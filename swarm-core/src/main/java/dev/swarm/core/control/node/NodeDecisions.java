@@ -26,7 +26,8 @@ import java.util.Optional;
 /** The dispatcher's decisions on the state of nodes: registered and ready, down, or unknown. */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
-      "the engine of this node does not answer: the node gets no new tasks until it does";
+      "the container engine of this node does not respond: the node gets no new tasks until it"
+          + " does";
 
   /** Time for the dispatcher to notice a suspect's timeout and commit it. */
   private static final Duration VERDICT_MARGIN = Duration.ofSeconds(1);
@@ -180,7 +181,7 @@ public final class NodeDecisions {
                       node.withStatus(
                           new Node.Status(
                               Node.State.DISCONNECTED,
-                              "its program was stopped and is to be back soon",
+                              "the daemon was stopped gracefully and is expected to restart soon",
                               node.status().addr(),
                               context.now())));
       return Verdict.accept(

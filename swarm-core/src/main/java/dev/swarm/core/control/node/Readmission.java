@@ -38,12 +38,13 @@ public final class Readmission {
     Node node = found.get();
     if (node.isReady()) {
       return Verdict.reject(
-          Refuse.precondition("node %s is here: it needs no token to come back".formatted(id)));
+          Refuse.precondition(
+              "node %s is already connected: it needs no readmission token".formatted(id)));
     }
     if (node.description().getFeatureLevel() == 0) {
       return Verdict.reject(
           Refuse.precondition(
-              "node %s does not run this program: let it leave the swarm and join again"
+              "node %s is not a native node and cannot be readmitted: make it leave the swarm and join again"
                   .formatted(id)));
     }
     try {
@@ -97,7 +98,7 @@ public final class Readmission {
 
   public static Rejection refusal() {
     return Rejection.invalid(
-        "this token lets no node back in: it is another node's, too old, or used; \"swarm node"
-            + " readmit\" on a manager makes a new one");
+        "invalid readmission token: it belongs to another node, has expired or was already used;"
+            + " run \"swarm node readmit\" on a manager to get a new one");
   }
 }

@@ -26,7 +26,7 @@ public final class Restoration {
   /** Of some 200 bytes each; an entry has 2 MiB. */
   private static final int CHANGES_MAX = 4000;
 
-  private static final String AWAITED = "has not come back since the swarm was restored";
+  private static final String AWAITED = "has not reconnected since the swarm was restored";
 
   private Restoration() {}
 
@@ -89,7 +89,8 @@ public final class Restoration {
       if (!draft.holdsStill()) {
         return Verdict.reject(
             Rejection.invalid(
-                "there is nothing to finish: this swarm was not restored, or has gone on since"));
+                "there is nothing to finish: this swarm was not restored from a backup, or the"
+                    + " restore is already finished"));
       }
       List<Change> gone = gone(draft, nodes, context.now());
       List<Change> changes = new ArrayList<>(gone.subList(0, Math.min(gone.size(), CHANGES_MAX)));

@@ -84,7 +84,7 @@ public record Returned(NodeId node, List<Told> tasks) {
     Service service = snapshot.services().get(task.service());
     Node self = snapshot.nodes().get(node);
     if (service == null || self == null) {
-      return Optional.of("the backup does not know its service");
+      return Optional.of("its service is not in the backup");
     }
     if (service.template().specVersion() != task.specVersion()) {
       return Optional.of("the backup has another version of its service");
@@ -97,11 +97,12 @@ public record Returned(NodeId node, List<Told> tasks) {
     }
     for (Constraint constraint : service.template().policy().constraints()) {
       if (!constraint.matches(self)) {
-        return Optional.of("its service is not for this node: " + constraint.text());
+        return Optional.of(
+            "this node does not meet a constraint of its service: " + constraint.text());
       }
     }
     if (service.mode().isGlobal() != (task.slot() == 0)) {
-      return Optional.of("it has no place in its service");
+      return Optional.of("its slot does not match the mode of its service");
     }
     return task.networks().stream()
         .flatMap(place -> objection(snapshot, place).stream())
@@ -110,14 +111,14 @@ public record Returned(NodeId node, List<Told> tasks) {
 
   private static Optional<String> objection(Snapshot snapshot, Attachment place) {
     if (snapshot.networks().get(place.network()) == null) {
-      return Optional.of("the backup does not know its network");
+      return Optional.of("its network is not in the backup");
     }
     Addresses known = snapshot.addresses().getOrDefault(place.network(), Addresses.NONE);
     return place.addresses().stream()
         .map(Addresses::bare)
         .filter(address -> known.taken().get(address) != null)
         .findFirst()
-        .map(address -> "the backup has given its address " + address + " to another task");
+        .map(address -> "the backup assigns its address " + address + " to another task");
   }
 
   /** Makes {@code task} what the state has in its slot. */

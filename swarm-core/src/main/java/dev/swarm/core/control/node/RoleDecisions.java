@@ -69,7 +69,7 @@ public final class RoleDecisions {
         : Optional.of(
             new Rejection(
                 Rejection.Kind.PERMISSION_DENIED,
-                "node " + id + " is not to be a manager of this swarm"));
+                "node " + id + " does not have the manager role in this swarm"));
   }
 
   /** Records that a node is in a role, if that is still what is wished; says whether. */

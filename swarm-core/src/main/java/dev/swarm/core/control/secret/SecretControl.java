@@ -94,7 +94,8 @@ public final class SecretControl {
   private static Optional<Rejection> data(Secret asked) {
     return asked.object().getSpec().hasDriver()
         ? Optional.of(
-            Refuse.unimplemented("secret drivers are not available yet: give the secret its data"))
+            Refuse.unimplemented(
+                "secret drivers are not supported yet: provide the secret's data directly"))
         : PayloadRules.data("secret", asked.data().size(), DATA_BYTES_LIMIT);
   }
 

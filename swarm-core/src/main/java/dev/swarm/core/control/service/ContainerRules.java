@@ -85,7 +85,9 @@ final class ContainerRules {
                   flaw ->
                       Refuse.invalid("the image mount at '" + mount.getTarget() + "': " + flaw));
       case CLUSTER ->
-          Optional.of(Refuse.unimplemented("cluster volumes are not available yet: use a volume"));
+          Optional.of(
+              Refuse.unimplemented(
+                  "cluster volumes are not supported yet: use a mount of type volume"));
       case UNRECOGNIZED ->
           Checks.refuseIf(true, "a mount must be of type bind, volume, tmpfs, image or npipe");
     };
@@ -149,7 +151,7 @@ final class ContainerRules {
   private static Optional<Rejection> reference(
       String what, String id, String name, boolean target) {
     return Checks.refuseIf(
-            id.isEmpty() || name.isEmpty(), "a " + what + " is named by its id and its name")
+            id.isEmpty() || name.isEmpty(), "a " + what + " reference needs both an ID and a name")
         .or(() -> Checks.refuseIf(!target, "%s '%s' needs a target".formatted(what, name)));
   }
 

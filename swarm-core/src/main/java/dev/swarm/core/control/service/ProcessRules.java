@@ -28,7 +28,11 @@ final class ProcessRules {
     SpecField<TaskSpec> task = spec.at(ServiceSpec::getTask);
     return spec.checkEach(
             all -> References.networks(all).toList(),
-            _ -> Checks.refuseIf(true, "a process has no networks of its own: it uses its node's"))
+            _ ->
+                Checks.refuseIf(
+                    true,
+                    "the process runtime does not support networks: a process uses the network of"
+                        + " its node"))
         .or(() -> limits(task.at(TaskSpec::getResources)))
         .or(
             () ->
@@ -37,7 +41,8 @@ final class ProcessRules {
                     driver ->
                         Checks.refuseIf(
                             driver.isPresent(),
-                            "the output of a process is kept by its node, no log driver gets it")))
+                            "the process runtime does not support log drivers: the node stores the"
+                                + " output of a process")))
         .or(
             () ->
                 spec.at(ServiceSpec::getEndpoint)
@@ -59,7 +64,9 @@ final class ProcessRules {
 
   private static Optional<Rejection> noLimit(boolean limited) {
     return Checks.refuseIf(
-        limited, "a process is not limited by its node: reserve what it needs, or run a container");
+        limited,
+        "the process runtime does not support resource limits: use reservations, or run a"
+            + " container");
   }
 
   /** The program itself listens; what is published says where, so that a node has one such task. */
@@ -67,8 +74,7 @@ final class ProcessRules {
     return Checks.refuseIf(
         port.getPublishMode() != PortConfig.PublishMode.HOST
             || port.getPublishedPort() != port.getTargetPort(),
-        "no port is forwarded to a process, it listens on its node itself: publish"
-            + " mode=host,target=%1$s,published=%1$s to have a node run one task of that port"
-                .formatted(Integer.toUnsignedString(port.getTargetPort())));
+        "the process runtime does not forward ports, because a process listens directly on its node: publish mode=host,target=%1$s,published=%1$s to reserve the port for one task per node"
+            .formatted(Integer.toUnsignedString(port.getTargetPort())));
   }
 }

@@ -182,13 +182,13 @@ public final class ServiceControl {
     if (!old.getAnnotations().getName().equals(spec.getAnnotations().getName())) {
       return Optional.of(
           Refuse.unimplemented(
-              "renaming services is not supported: remove the service and create it anew"));
+              "renaming services is not supported: remove the service and create it again"));
     }
     return ServiceMode.parse(old).isLike(ServiceMode.parse(spec))
         ? Checks.OK
         : Optional.of(
             Refuse.unimplemented(
-                "service mode change is not allowed: remove the service and create it anew"));
+                "service mode change is not allowed: remove the service and create it again"));
   }
 
   private static JobStatus run(long iteration, Instant at) {
@@ -231,7 +231,7 @@ public final class ServiceControl {
                         ? Checks.OK
                         : Optional.of(
                             Refuse.precondition(
-                                "every port from %d to %d is in use: say which port to publish"
+                                "every port from %d to %d is in use: specify the published port"
                                     .formatted(
                                         PublishedPorts.DYNAMIC_MIN, PublishedPorts.DYNAMIC_MAX)))));
   }

@@ -73,7 +73,8 @@ public final class ServiceQueries {
       Snapshot snapshot, ListServiceStatusesRequest request) {
     if (request.getServicesCount() > STATUSES_MAX) {
       return Verdict.reject(
-          Refuse.invalid("at most %d services can be asked for at once".formatted(STATUSES_MAX)));
+          Refuse.invalid(
+              "at most %d services can be queried in one request".formatted(STATUSES_MAX)));
     }
     ListServiceStatusesResponse.Builder response = ListServiceStatusesResponse.newBuilder();
     for (String id : request.getServicesList()) {

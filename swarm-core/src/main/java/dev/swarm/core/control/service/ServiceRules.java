@@ -106,7 +106,7 @@ final class ServiceRules {
   private static Optional<Rejection> job(ServiceSpec spec) {
     return Checks.refuseIf(
         spec.hasUpdate() || spec.hasRollback(),
-        "jobs may not have an update config: an update of a job runs it again as a whole");
+        "jobs may not have an update config: updating a job runs the whole job again");
   }
 
   private static Optional<Rejection> update(String what, UpdateConfig config) {
@@ -157,7 +157,7 @@ final class ServiceRules {
             () ->
                 Checks.refuseIf(
                     port.getPublishMode() == PortConfig.PublishMode.UNRECOGNIZED,
-                    "a port is published in mode ingress or host"))
+                    "the publish mode of a port must be ingress or host"))
         .or(
             () ->
                 Checks.refuseIf(

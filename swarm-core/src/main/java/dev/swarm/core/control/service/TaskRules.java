@@ -49,9 +49,10 @@ final class TaskRules {
       case ATTACHMENT ->
           Optional.of(
               Refuse.unimplemented(
-                  "a service cannot attach a network to a container: run a container instead"));
+                  "a service cannot use the network attachment runtime: specify a container"
+                      + " instead"));
       case RUNTIME_NOT_SET ->
-          Checks.refuseIf(true, "the service's task does not say what to run: give it a container");
+          Checks.refuseIf(true, "the service's task template has no runtime: specify a container");
     };
   }
 
@@ -107,17 +108,17 @@ final class TaskRules {
   private static Optional<Rejection> generic(String what, GenericResource resource) {
     DiscreteGenericResource wanted = resource.getDiscreteResourceSpec();
     return Checks.refuseIf(
-            what.equals("limit"), "generic resources have no limit: reserve them instead")
+            what.equals("limit"), "generic resources cannot have a limit: reserve them instead")
         .or(
             () ->
                 Checks.refuseIf(
                     !resource.hasDiscreteResourceSpec(),
-                    "generic resources are reserved by number: write KIND=NUMBER"))
+                    "generic resources must be reserved by number: write KIND=NUMBER"))
         .or(
             () ->
                 Checks.refuseIf(
                     !GENERIC_KIND.matcher(wanted.getKind()).matches(),
-                    "'%s' is no kind of generic resource: use up to 63 letters, digits, '-', '_', '.'"
+                    "'%s' is not a valid generic resource kind: use up to 63 letters, digits, '-', '_', '.'"
                         .formatted(wanted.getKind())))
         .or(
             () ->
@@ -162,7 +163,7 @@ final class TaskRules {
     if (text.length() > CONSTRAINT_CHARS_MAX || text.chars().anyMatch(Character::isISOControl)) {
       return Checks.refuseIf( // so that reading the rest takes no time to speak of
           true,
-          "a constraint is one line of at most %d characters".formatted(CONSTRAINT_CHARS_MAX));
+          "a constraint must be one line of at most %d characters".formatted(CONSTRAINT_CHARS_MAX));
     }
     try {
       Constraint.parse(text);
@@ -176,7 +177,7 @@ final class TaskRules {
     String over = preference.getSpread().getSpreadDescriptor();
     return Checks.refuseIf(
         over.length() > CONSTRAINT_CHARS_MAX || over.chars().anyMatch(Character::isISOControl),
-        "a placement preference is one line of at most %d characters"
+        "a placement preference must be one line of at most %d characters"
             .formatted(CONSTRAINT_CHARS_MAX));
   }
 }

@@ -58,7 +58,7 @@ public final class TaskViews {
     String words = cause.words(snapshot::nodeName);
     boolean ofPredecessor =
         task.isRunnable() && cause != Cause.Plain.NONE && cause != Cause.Plain.ASKED_FOR;
-    String reason = ofPredecessor ? "in place of another: " + words : words;
+    String reason = ofPredecessor ? "replaces a task: " + words : words;
     NodeId left = task.attempt().volumeLeftOn();
     return left.isNone()
         ? reason
@@ -113,7 +113,7 @@ public final class TaskViews {
     int failures = task.attempt().failures();
     return "next try at "
         + when
-        + (failures > 1 ? ", after " + failures + " failures in a row" : "");
+        + (failures > 1 ? ", after " + failures + " consecutive failures" : "");
   }
 
   /** What logs, filters and containers call a task: {@code web.1.<id>}. */

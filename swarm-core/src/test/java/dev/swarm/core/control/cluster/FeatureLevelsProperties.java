@@ -90,7 +90,7 @@ class FeatureLevelsProperties {
         assertThrows(
             IOException.class,
             () -> ImageReader.read(new ByteArrayInputStream(image.toByteArray())));
-    assertTrue(refused.toString().contains("start a newer one"), refused.toString());
+    assertTrue(refused.toString().contains("run a newer version"), refused.toString());
     byte[] entry = EntryCodec.encode(newer, 2, Instant.EPOCH, List.of());
     var stopped =
         assertThrows(EntryCodec.UnreadableEntryException.class, () -> EntryCodec.decode(entry));

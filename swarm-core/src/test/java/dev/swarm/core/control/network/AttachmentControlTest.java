@@ -69,11 +69,13 @@ class AttachmentControlTest {
     assertEquals("10.0.0.77/24", address(attach(request.build())));
     assertEquals("10.0.0.79/24", address(attach(request("open"))), "the node has one, too");
     assertEquals(
-        new Rejection(Kind.FAILED_PRECONDITION, "address 10.0.0.77 is taken on network open"),
+        new Rejection(
+            Kind.FAILED_PRECONDITION, "address 10.0.0.77 is already in use on network open"),
         swarm.reject(AttachmentControl.attach(node, request.build())));
     request.getConfigBuilder().setAddresses(0, "10.0.1.1");
     assertEquals(
-        new Rejection(Kind.FAILED_PRECONDITION, "address 10.0.1.1 is in no subnet of network open"),
+        new Rejection(
+            Kind.FAILED_PRECONDITION, "address 10.0.1.1 is not in any subnet of network open"),
         swarm.reject(AttachmentControl.attach(node, request.build())));
   }
 
@@ -116,7 +118,7 @@ class AttachmentControlTest {
     swarm.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
     network("open", true);
     assertEquals(
-        "this node cannot be on network open: it carries no networks that span nodes",
+        "cannot attach to network open: overlay networking is not available on this node",
         swarm.reject(AttachmentControl.attach(other, request("open"))).message());
   }
 

@@ -166,13 +166,16 @@ class NetworkControlTest {
 
   static Stream<Arguments> badSpecs() {
     return Stream.of(
-        bad("cannot name", Kind.INVALID, s -> s.getAnnotationsBuilder().setName("a b")),
+        bad(
+            "is not a valid network name",
+            Kind.INVALID,
+            s -> s.getAnnotationsBuilder().setName("a b")),
         bad("already exists", Kind.ALREADY_EXISTS, s -> s.getAnnotationsBuilder().setName("Taken")),
         bad("attachable", Kind.INVALID, s -> s.setIngress(true).setAttachable(true)),
         bad("use overlay", Kind.INVALID, s -> s.getDriverConfigBuilder().setName("weave")),
         bad("ipam driver", Kind.INVALID, s -> s.getIpamBuilder().getDriverBuilder().setName("x")),
         bad(
-            "makes itself",
+            "is reserved for predefined networks",
             Kind.PERMISSION_DENIED,
             s -> s.getAnnotationsBuilder().putLabels("com.docker.swarm.predefined", "true")),
         badSubnet("10.0.0.0", "", ""),

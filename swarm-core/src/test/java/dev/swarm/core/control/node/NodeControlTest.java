@@ -147,7 +147,7 @@ class NodeControlTest {
     for (NodeId id : List.of(ready, unknown)) {
       String name = id.equals(ready) ? "n1" : "n2";
       assertEquals(
-          "node host-" + name + " is not down and can't be removed: stop it first, or use force",
+          "node host-" + name + " is not down and can't be removed: stop it first, or use --force",
           swarm.reject(NodeControl.remove(remove(id, false))).message());
       swarm.accept(NodeControl.remove(remove(id, true)));
     }

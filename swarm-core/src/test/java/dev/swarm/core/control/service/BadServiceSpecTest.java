@@ -75,18 +75,20 @@ class BadServiceSpecTest {
             "--reschedule-after",
             s -> s.getAnnotationsBuilder().putLabels("dev.swarm.reschedule-after", "soon")),
         bad("needs a name", s -> s.getAnnotationsBuilder().setName("")),
-        bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("-web")),
-        bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("web\nserver")),
-        bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("a b")),
-        bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("wéb")),
-        bad("cannot name a service", s -> s.getAnnotationsBuilder().setName("a".repeat(62) + "!")),
+        bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("-web")),
+        bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("web\nserver")),
+        bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("a b")),
+        bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("wéb")),
+        bad(
+            "is not a valid service name",
+            s -> s.getAnnotationsBuilder().setName("a".repeat(62) + "!")),
         bad("at most 63", s -> s.getAnnotationsBuilder().setName("a".repeat(64))),
         bad(
             "service web already exists",
             Kind.ALREADY_EXISTS,
             s -> s.getAnnotationsBuilder().setName("web")),
         bad(
-            "it may have at most",
+            "bytes, and the maximum is",
             s -> s.getAnnotationsBuilder().putLabels("a", "b".repeat(600_000))));
   }
 
@@ -104,16 +106,22 @@ class BadServiceSpecTest {
   /** What a process cannot have is refused, not taken and left out. */
   private static Stream<Arguments> processes() {
     return Stream.of(
-        badProcess("no port is forwarded to a process", s -> port(s, PublishMode.INGRESS, 80, 80)),
-        badProcess("mode=host,target=80,published=80", s -> port(s, PublishMode.HOST, 8080, 80)),
-        badProcess("listens on its node itself", s -> port(s, PublishMode.HOST, 0, 80)),
-        badProcess("no networks", s -> s.getTaskBuilder().addNetworksBuilder().setTarget("bridge")),
-        badProcess("not limited", s -> limits(s).setMemoryBytes(64 << 20)),
-        badProcess("not limited", s -> limits(s).setNanoCpus(1_000_000_000)),
         badProcess(
-            "not limited",
+            "the process runtime does not forward ports",
+            s -> port(s, PublishMode.INGRESS, 80, 80)),
+        badProcess("mode=host,target=80,published=80", s -> port(s, PublishMode.HOST, 8080, 80)),
+        badProcess("listens directly on its node", s -> port(s, PublishMode.HOST, 0, 80)),
+        badProcess(
+            "does not support networks",
+            s -> s.getTaskBuilder().addNetworksBuilder().setTarget("bridge")),
+        badProcess("does not support resource limits", s -> limits(s).setMemoryBytes(64 << 20)),
+        badProcess("does not support resource limits", s -> limits(s).setNanoCpus(1_000_000_000)),
+        badProcess(
+            "does not support resource limits",
             s -> s.getTaskBuilder().getResourcesBuilder().getMemorySwappinessBuilder().setValue(7)),
-        badProcess("no log driver", s -> s.getTaskBuilder().getLogDriverBuilder().setName("none")));
+        badProcess(
+            "does not support log drivers",
+            s -> s.getTaskBuilder().getLogDriverBuilder().setName("none")));
   }
 
   private static Resources.Builder limits(ServiceSpec.Builder spec) {
@@ -200,8 +208,8 @@ class BadServiceSpecTest {
                     .getResourcesBuilder()
                     .getReservationsBuilder()
                     .addGenericBuilder()),
-        bad("no kind of generic resource", s -> reserve(s, "", 1)),
-        bad("no kind of generic resource", s -> reserve(s, "a b", 1)),
+        bad("not a valid generic resource kind", s -> reserve(s, "", 1)),
+        bad("not a valid generic resource kind", s -> reserve(s, "a b", 1)),
         bad("number of generic resource 'gpu'", s -> reserve(s, "gpu", 0)),
         bad("number of generic resource 'gpu'", s -> reserve(s, "gpu", -1)),
         bad(
@@ -211,7 +219,7 @@ class BadServiceSpecTest {
               reserve(s, "gpu", 2);
             }),
         bad(
-            "have no limit",
+            "cannot have a limit",
             s ->
                 s.getTaskBuilder()
                     .getResourcesBuilder()
@@ -257,20 +265,22 @@ class BadServiceSpecTest {
 
   private static Stream<Arguments> containers() {
     return Stream.of(
-        bad("what to run", s -> s.getTaskBuilder().clearContainer()),
+        bad("has no runtime", s -> s.getTaskBuilder().clearContainer()),
         bad(
-            "cannot attach",
+            "cannot use the network attachment runtime",
             Kind.UNIMPLEMENTED,
             s -> s.getTaskBuilder().setAttachment(NetworkAttachmentSpec.getDefaultInstance())),
         bad("reserved", s -> s.getTaskBuilder().getGenericBuilder().setKind("Container")),
-        bad("cannot name a runtime", s -> s.getTaskBuilder().getGenericBuilder().setKind("a/b c")),
+        bad(
+            "is not a valid runtime name",
+            s -> s.getTaskBuilder().getGenericBuilder().setKind("a/b c")),
         bad("needs a payload", s -> s.getTaskBuilder().getGenericBuilder().setKind("process")),
         badContainer("needs an image", c -> c.setImage("")),
         badContainer("must be lower case", c -> c.setImage("nginx/Web")),
         badContainer("not a valid image", c -> c.setImage("nginx:")),
         badContainer("not a valid image", c -> c.setImage("http://nginx")),
         badContainer("not a valid image", c -> c.setImage("nginx@sha256:abc")),
-        badContainer("one machine only", c -> c.setImage("a".repeat(64))),
+        badContainer("local to one node", c -> c.setImage("a".repeat(64))),
         badContainer("at most 600", c -> c.setImage("a/".repeat(400) + "a")),
         badContainer("has no name", c -> c.addEnv("=x")),
         badContainer("stop-grace-period", c -> c.setStopGracePeriod(NEGATIVE)),
@@ -292,7 +302,7 @@ class BadServiceSpecTest {
         badContainer(
             "two secrets", c -> c.addSecrets(secret("a", "x")).addSecrets(secret("b", "x"))),
         badContainer("needs a target", c -> c.addSecrets(secret("a", ""))),
-        badContainer("its id and its name", c -> c.addSecrets(SecretReference.newBuilder())),
+        badContainer("both an ID and a name", c -> c.addSecrets(SecretReference.newBuilder())),
         badContainer(
             "config not found: app",
             c ->
@@ -333,7 +343,7 @@ class BadServiceSpecTest {
             "tcp, udp or sctp",
             s -> s.getEndpointBuilder().addPortsBuilder().setTargetPort(1).setProtocolValue(9)),
         bad(
-            "mode ingress or host",
+            "must be ingress or host",
             s -> s.getEndpointBuilder().addPortsBuilder().setTargetPort(1).setPublishModeValue(9)),
         bad(
             "dnsrr",

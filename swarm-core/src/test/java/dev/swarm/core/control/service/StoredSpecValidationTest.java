@@ -70,8 +70,8 @@ class StoredSpecValidationTest {
   void aChangedOrAddedValueIsStillValidated() {
     store(s -> limits(publish(process(s), 80)).setMemoryBytes(64 << 20));
 
-    reject("not limited", s -> limits(s).setMemoryBytes(128 << 20));
-    reject("not limited", s -> limits(s).setNanoCpus(1_000_000_000));
+    reject("does not support resource limits", s -> limits(s).setMemoryBytes(128 << 20));
+    reject("does not support resource limits", s -> limits(s).setNanoCpus(1_000_000_000));
     reject("target=81", s -> publish(s, 81));
     reject("number of replicas", s -> s.getReplicatedBuilder().setReplicas(-1));
   }
@@ -90,7 +90,7 @@ class StoredSpecValidationTest {
   void aContainerServiceThatBecomesAProcessIsValidatedInFull() {
     store(s -> publish(s, 80));
 
-    reject("no port is forwarded to a process", StoredSpecValidationTest::process);
+    reject("the process runtime does not forward ports", StoredSpecValidationTest::process);
   }
 
   /** Stores a spec without validation, as an earlier release with fewer rules did. */
