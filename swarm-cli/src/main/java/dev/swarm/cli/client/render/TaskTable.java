@@ -99,14 +99,17 @@ public final class TaskTable {
   }
 
   /**
-   * What is wrong with it. The usual table, uncut, also says why a task was called off that had
-   * nothing wrong with it: that is for people, who find it nowhere else.
+   * The task's error. Without one, the default table with --no-trunc shows why the task was shut
+   * down, or that it started without its volume.
    */
   private String errorOf(JsonNode task) {
     String error = task.path("Status").path("Err").asText();
-    boolean calledOff = CALLED_OFF.contains(task.path("DesiredState").asText());
-    return error.isEmpty() && options.full() && options.format().isEmpty() && calledOff
-        ? task.path("Reason").asText()
+    String reason = task.path("Reason").asText();
+    boolean notable =
+        CALLED_OFF.contains(task.path("DesiredState").asText())
+            || reason.contains(" stayed behind ");
+    return error.isEmpty() && options.full() && options.format().isEmpty() && notable
+        ? reason
         : error;
   }
 

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.render;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.Json;
@@ -154,6 +155,20 @@ class ListingsTest {
             .count());
     assertFalse(TaskTable.render(tasks, options("", false)).contains("drained"));
     assertFalse(TaskTable.render(tasks, options("{{.ID}} {{.Error}}", true)).contains("drained"));
+  }
+
+  @Test
+  void theFullTableSaysThatARunningTaskLeftItsVolumeBehind() {
+    String reason = "node down: worker0; volume data stayed behind on node worker0";
+    Iterable<JsonNode> tasks =
+        json(
+            """
+            [{'ID':'new','ServiceID':'s1','Slot':1,'NodeID':'n2','DesiredState':'running','Reason':'%s',
+              'Status':{'State':'running','Timestamp':'2026-03-01T11:59:29Z'}}]
+            """
+                .formatted(reason));
+
+    assertTrue(TaskTable.render(tasks, options("", true)).contains(reason));
   }
 
   @Test
