@@ -54,23 +54,25 @@ final class Backup {
         throw UsageError.conflict("'swarm backup' takes one file");
       }
       if (flags.has("key-file")) {
-        throw UsageError.conflict("'swarm backup inspect' needs no key, and checks none");
+        throw UsageError.conflict(
+            "'swarm backup inspect' does not accept --key-file: it neither needs nor checks the"
+                + " key");
       }
       return inspect(context, Path.of(operands.getLast()));
     }
     if (operands.equals(List.of(INSPECT))) {
-      throw UsageError.conflict("'swarm backup inspect' takes the file of a backup");
+      throw UsageError.conflict("'swarm backup inspect' requires a backup file");
     }
     if (operands.isEmpty() != flags.has("to")) {
       throw UsageError.conflict("'swarm backup' takes either a file or --to with a directory");
     }
     if (flags.has("keep") && !flags.has("to")) {
-      throw UsageError.conflict("--keep is for --to only");
+      throw UsageError.conflict("--keep requires --to");
     }
     if (flags.has("to") && !flags.has("key-file")) {
       throw UsageError.conflict(
-          "--to needs --key-file, so that one key opens all backups there; where the file is not"
-              + " there, it is made");
+          "--to needs --key-file, so that all backups in the directory use the same key; the key"
+              + " file is created if it does not exist");
     }
     Optional<Long> keep = flags.value("keep", Backup::atLeastOne);
     Optional<Path> keyFile =
@@ -100,7 +102,8 @@ final class Backup {
       if (keep.isPresent()) {
         BackupFiles.removeOld(made, head, keep.get());
       }
-      context.line(made + " has the swarm as of version " + head.fact(BackupHead.VERSION) + ".");
+      context.line(
+          made + " contains the swarm state as of version " + head.fact(BackupHead.VERSION) + ".");
       if (!key.isEmpty()) {
         context.print("\n" + BackupKeys.advice(key, keyFile));
       }

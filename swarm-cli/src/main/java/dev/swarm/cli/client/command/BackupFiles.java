@@ -44,13 +44,14 @@ final class BackupFiles {
   /** A backup takes the place of an older one or of an empty file, and of nothing else. */
   static void requireFree(Path file, Optional<Path> keyFile) throws IOException {
     if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
-      throw new IOException(file + " cannot hold the backup and its key: name two files");
+      throw new IOException(
+          file + " cannot hold the backup and its key: specify two different files");
     }
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory: name a file in it, or use --to");
+      throw new IOException(file + " is a directory: specify a file in it, or use --to");
     }
     if (Files.exists(file) && !(Files.isRegularFile(file) && isEmptyOrBackup(file))) {
-      throw new IOException(file + " is there already and is no backup: name another file");
+      throw new IOException(file + " already exists and is not a backup: specify another file");
     }
   }
 
@@ -65,7 +66,7 @@ final class BackupFiles {
       return true;
     } catch (AccessDeniedException e) {
       throw new IOException(
-          file + " is there already and you may not read it: name another file", e);
+          file + " already exists and cannot be read (permission denied): specify another file", e);
     } catch (IOException noBackup) {
       return Files.size(file) == 0;
     }
@@ -99,7 +100,7 @@ final class BackupFiles {
     try {
       unfinished = Files.createTempFile(directory, UNFINISHED, DurableFiles.UNFINISHED);
     } catch (IOException e) {
-      throw new IOException("no file can be made in " + directory + ": " + Reason.of(e), e);
+      throw new IOException("cannot create a file in " + directory + ": " + Reason.of(e), e);
     }
     try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
       BackupHead head = read(new Copying(from, Channels.newOutputStream(channel)));

@@ -24,7 +24,7 @@ final class BackupKeys {
     try {
       return Files.newInputStream(file);
     } catch (NoSuchFileException e) {
-      throw new IOException("there is no file " + file, e);
+      throw new IOException("no such file: " + file, e);
     } catch (IOException e) {
       throw new IOException(file + " cannot be read: " + Reason.of(e), e);
     }
@@ -35,7 +35,7 @@ final class BackupKeys {
     try (InputStream in = open(file)) {
       String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
       if (key.isEmpty()) {
-        throw new IOException("there is no key in " + file);
+        throw new IOException("no key found in " + file);
       }
       return key;
     }
@@ -44,11 +44,12 @@ final class BackupKeys {
   /** The key that somebody types, or pipes in. */
   static String ask(Context context) throws IOException {
     if (context.surroundings().terminal()) {
-      context.print("Enter the key of the backup: ");
+      context.print("Enter the backup key: ");
     }
     String key = TextDecoder.firstNonBlankLine(context.surroundings().in(), "the key", BYTES_MAX);
     if (key.isEmpty()) {
-      throw new IOException("a backup needs its key: type it, or name its file by --key-file");
+      throw new IOException(
+          "the backup key is required: enter it on standard input, or use --key-file");
     }
     return key;
   }
@@ -58,7 +59,7 @@ final class BackupKeys {
     try {
       DurableFiles.replace(file, (key + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new IOException("the key cannot be kept in " + file + ": " + Reason.of(e), e);
+      throw new IOException("cannot write the key to " + file + ": " + Reason.of(e), e);
     }
   }
 
@@ -66,13 +67,14 @@ final class BackupKeys {
   static String advice(String key, Optional<Path> file) {
     return file.map(
             kept ->
-                "Its key is new, and is in "
+                "Its key is new and was saved to "
                     + kept
-                    + ". Nothing else opens the backup: keep a copy of it elsewhere, apart from"
-                    + " backups.\n")
+                    + ". The backup cannot be restored without this key: store a copy elsewhere,"
+                    + " separately from the backups.\n")
         .orElse(
-            "Its key is shown this once, and nothing else opens the backup. Keep it apart from the"
-                + " file:\n\n    "
+            "The key is shown only once, and the backup cannot be restored without it. Store it"
+                + " separately from the backup:\n\n"
+                + "    "
                 + key
                 + "\n");
   }

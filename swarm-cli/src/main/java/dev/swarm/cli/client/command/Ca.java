@@ -46,7 +46,7 @@ final class Ca {
     if (!flags.on("rotate")) {
       for (String name : ROTATING) {
         if (flags.has(name)) {
-          throw UsageError.conflict("--" + name + " is for --rotate only");
+          throw UsageError.conflict("--" + name + " requires --rotate");
         }
       }
       showRoot(context, swarm);
@@ -61,8 +61,8 @@ final class Ca {
   private static void check(Flags flags) {
     if (flags.has("external-ca") && !flags.has("ca-cert")) {
       throw UsageError.conflict(
-          "--external-ca needs --ca-cert with the certificate that it signs with; to add one that"
-              + " signs with the present root, use 'swarm update --external-ca'");
+          "--external-ca needs --ca-cert with the external CA's signing certificate; to add an"
+              + " external CA for the current root certificate, use 'swarm update --external-ca'");
     }
     if (flags.has("ca-cert") && !flags.has("external-ca") && !flags.has("ca-key")) {
       throw UsageError.conflict("--ca-cert needs --ca-key or --external-ca as well");
@@ -86,7 +86,7 @@ final class Ca {
             : context.surroundings().terminal() ? Screen.Kind.TERMINAL : Screen.Kind.PLAIN;
     Screen screen = new Screen(context.out(), kind);
     try (Interrupt _ =
-        Interrupt.says(context.out(), () -> "\nThe rotation goes on in the background.\n")) {
+        Interrupt.says(context.out(), () -> "\nThe rotation continues in the background.\n")) {
       while (true) {
         JsonNode swarm = context.swarm();
         if (look(context, screen, swarm)) {

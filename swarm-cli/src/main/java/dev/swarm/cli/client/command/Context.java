@@ -130,7 +130,7 @@ public final class Context {
     if (id.isEmpty()) {
       // Asks what every node command asks first: a manager says who it is, others say why not.
       api.get(Target.of("nodes"));
-      throw new IOException("this node is in no swarm");
+      throw new IOException("this node is not part of a swarm");
     }
     return id;
   }

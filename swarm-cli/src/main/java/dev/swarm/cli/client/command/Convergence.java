@@ -297,9 +297,9 @@ final class Convergence {
         .err()
         .print(
             """
-            Tasks of service %s fail again and again, and are tried on. 'swarm service ps --no-trunc %s' \
-            and 'swarm service logs %s' show why; mend it with 'swarm service update', or give it up \
-            with 'swarm service rm %s'. Ctrl-C ends this wait only.
+            Tasks of service %s are failing repeatedly and being restarted. Run 'swarm service ps --no-trunc %s' \
+            and 'swarm service logs %s' for the cause. Fix the service with 'swarm service update', or remove it \
+            with 'swarm service rm %s'. Ctrl-C stops waiting and does not affect the service.
             """
                 .formatted(name, name, name, name));
   }

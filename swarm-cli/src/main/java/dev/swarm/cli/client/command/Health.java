@@ -64,7 +64,7 @@ final class Health {
       JsonNode managers = context.info().path("Swarm").path("RemoteManagers");
       if (!managers.isEmpty()) {
         context.warn(
-            "Managers that this node knows: "
+            "Managers known to this node: "
                 + StreamSupport.stream(managers.spliterator(), false)
                     .map(manager -> manager.path("Addr").asText())
                     .collect(Collectors.joining(", ")));

@@ -74,8 +74,8 @@ final class ImageDigest {
   }
 
   private static String warning(String image, DaemonRejection why) {
-    return ("the digest of image %s is not recorded, for its registry did not tell it (%s): each"
-            + " node asks for itself, and they may come to run different versions")
+    return ("the digest of image %s is not recorded because the registry lookup failed (%s): each"
+            + " node resolves the tag itself, so nodes may run different versions")
         .formatted(image, why.getMessage());
   }
 

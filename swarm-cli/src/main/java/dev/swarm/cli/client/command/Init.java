@@ -17,8 +17,8 @@ import java.util.List;
 final class Init {
   private static final String OTHER_MANAGERS =
       """
-      The managers that were lost are workers of this swarm now. Run 'swarm leave --force' on each that
-      comes back, and join it anew: most of them together could lead the old swarm beside this one.\
+      The lost managers are now workers of this swarm. If one comes back, run 'swarm leave --force' on it
+      and join it again. Otherwise, a majority of them could keep running the old swarm alongside this one.\
       """;
 
   private Init() {}

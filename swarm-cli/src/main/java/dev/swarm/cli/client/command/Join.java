@@ -61,7 +61,7 @@ final class Join {
         .put("JoinToken", flags.text("token"))
         .put("Availability", SwarmSpecFlags.availability(flags));
     if (context.surroundings().terminal()) {
-      context.warn("Asking " + operands.getFirst() + " to let this node in …");
+      context.warn("Joining the swarm at " + operands.getFirst() + " …");
     }
     try {
       context.api().post(Target.of("swarm", "join"), request);
@@ -77,12 +77,13 @@ final class Join {
       throws IOException {
     if (flags.hasAny("advertise-addr", "availability", "data-path-addr", "listen-addr")) {
       throw UsageError.conflict(
-          "--rejoin goes with no other flag but --token: this node stays what it is in its swarm");
+          "--rejoin cannot be combined with any flag except --token: the node keeps its role and"
+              + " settings");
     }
     ObjectNode request = Json.object().put("JoinToken", flags.text("token"));
     request.set("RemoteAddrs", Json.strings(operands));
     context.api().post(Target.of("swarm", "rejoin"), request);
-    context.line("This node is back in its swarm, and its tasks have gone on.");
+    context.line("This node rejoined its swarm. Its tasks were not interrupted.");
     return 0;
   }
 }

@@ -34,7 +34,8 @@ final class JoinToken {
   /** {@code worker} or {@code manager}. */
   static String role(String operand) {
     if (!operand.equals("worker") && !operand.equals("manager")) {
-      throw UsageError.conflict("it is 'worker' or 'manager', not " + Words.quoted(operand));
+      throw UsageError.conflict(
+          "the role must be 'worker' or 'manager', not " + Words.quoted(operand));
     }
     return operand;
   }

@@ -100,14 +100,14 @@ final class JoinTokenCreate {
     ObjectNode labels = request.putObject("Labels");
     Words.map(flags.all("label")).forEach(labels::put);
     if (labels.has("")) {
-      throw UsageError.conflict("--label needs a name, as in zone=a");
+      throw UsageError.conflict("--label needs a key, as in zone=a");
     }
   }
 
   private static long uses(String text) {
     long uses = Numbers.uint(text);
     if (uses > Integer.MAX_VALUE) {
-      throw new Unexpected("a number of nodes, 0 for any", text);
+      throw new Unexpected("a number of nodes, 0 for unlimited", text);
     }
     return uses;
   }

@@ -40,7 +40,7 @@ record MachineData(String format, Optional<String> packageUrl) {
 
   static boolean isWanted(Flags flags) {
     if (flags.has("package") && !flags.has("user-data")) {
-      throw UsageError.conflict("--package goes with --user-data cloud-init");
+      throw UsageError.conflict("--package requires --user-data cloud-init");
     }
     return flags.has("user-data");
   }
@@ -52,12 +52,12 @@ record MachineData(String format, Optional<String> packageUrl) {
     MachineData data =
         new MachineData(flags.text("user-data"), flags.value("package", MachineData::url));
     if (data.packageUrl().isPresent() && !data.format().equals(CLOUD_INIT)) {
-      throw UsageError.conflict("--package goes with --user-data cloud-init");
+      throw UsageError.conflict("--package requires --user-data cloud-init");
     }
     if (data.packageUrl().isEmpty() && role.equals("manager")) {
       throw UsageError.conflict(
-          "a Docker Engine joins as a worker only: for a manager, --user-data cloud-init and"
-              + " --package say where the machine gets this program");
+          "a Docker Engine joins as a worker only: for a manager, use --user-data cloud-init and"
+              + " --package with the URL of the Swarm package");
     }
     return data;
   }

@@ -11,7 +11,7 @@ import java.util.List;
 /** {@code swarm network rm}. */
 final class NetworkRm {
   private static final String INGRESS_WARNING =
-      "WARNING! Without its routing-mesh network the swarm publishes no ports in ingress mode.\n"
+      "WARNING! Without the routing-mesh network, services cannot publish ports in ingress mode.\n"
           + "Are you sure you want to continue?";
 
   private NetworkRm() {}

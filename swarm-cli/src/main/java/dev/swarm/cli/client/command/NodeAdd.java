@@ -102,18 +102,19 @@ final class NodeAdd {
                 - context.surroundings().clock().instant().getEpochSecond());
     if (ahead.abs().compareTo(CLOCK_OFF_MAX) > 0) {
       throw new IOException(
-          "the clock of %s is %d s %s: set it first, as by 'timedatectl set-ntp true'"
+          "the clock of %s is %d s %s: synchronize it first, for example with 'timedatectl set-ntp true'"
               .formatted(target, ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead"));
     }
     there.answer("checked");
-    context.line("Copying this program to /opt/swarm there …");
+    context.line("Copying Swarm to /opt/swarm on the machine …");
     there.tell("install");
     copy(there);
     there.answer("installed");
     context.line(
         there.answer("started").equals("systemd")
             ? "Started the service swarm.service."
-            : "Started 'swarm daemon': without systemd there, it will not start with the machine.");
+            : "Started 'swarm daemon'. The machine does not run systemd, so the daemon will not"
+                + " start at boot.");
   }
 
   /** All of the distribution that this program runs from. */
@@ -135,8 +136,8 @@ final class NodeAdd {
     Path home = Path.of(System.getProperty("swarm.home", "")).toRealPath();
     if (!Files.isExecutable(home.resolve("bin/swarm")) || !Files.exists(home.resolve("systemd"))) {
       throw new IOException(
-          "this program does not run from an installation that could be copied: install the package"
-              + " or the archive here");
+          "cannot copy Swarm: this client is not running from a complete installation; install the"
+              + " package or the archive on this machine");
     }
     return home;
   }
@@ -144,7 +145,7 @@ final class NodeAdd {
   private static String script() throws IOException {
     try (InputStream script = NodeAdd.class.getResourceAsStream(SCRIPT)) {
       if (script == null) {
-        throw new IllegalStateException("the program lacks " + SCRIPT);
+        throw new IllegalStateException("missing resource: " + SCRIPT);
       }
       return new String(script.readAllBytes(), StandardCharsets.UTF_8);
     }
@@ -170,7 +171,7 @@ final class NodeAdd {
 
   /** Nobody leaves as a manager, so it becomes one only when all else has gone well. */
   private void promote() throws IOException {
-    context.line("Making it a manager …");
+    context.line("Promoting the node to manager …");
     try {
       NodeUpdate.change(context, id, context.node(id), spec -> spec.put("Role", "manager"));
       await(
@@ -216,7 +217,8 @@ final class NodeAdd {
     static Machine of(String text) throws IOException {
       String[] words = text.split(" ", 3);
       if (words.length < 3) {
-        throw new IOException("the machine does not say what it is: " + Words.quoted(text));
+        throw new IOException(
+            "cannot detect the machine's platform: unexpected uname output " + Words.quoted(text));
       }
       return new Machine(words[0], words[1], words[2]);
     }
@@ -232,14 +234,14 @@ final class NodeAdd {
     void requireLike(Machine own) throws IOException {
       if (!system.equals(own.system) || !processor.equals(own.processor)) {
         throw new IOException(
-            "it runs %s on %s, and this program is for %s on %s: install the one for it there"
+            "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
                 .formatted(system, processor, own.system, own.processor));
       }
       String[] version = release.split("[^0-9]+", 3);
       int major = number(version, 0);
       if (major < KERNEL_MAJOR || (major == KERNEL_MAJOR && number(version, 1) < KERNEL_MINOR)) {
         throw new IOException(
-            "its kernel is Linux %s: networks need %d.%d or newer"
+            "the machine's kernel is Linux %s: swarm networks need %d.%d or newer"
                 .formatted(release, KERNEL_MAJOR, KERNEL_MINOR));
       }
     }

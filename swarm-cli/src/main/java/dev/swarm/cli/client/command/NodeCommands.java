@@ -58,7 +58,7 @@ public final class NodeCommands {
         summary,
         flags,
         (context, given, operands) -> {
-          throw new IllegalStateException(path + " is the launcher's to start");
+          throw new IllegalStateException(path + " must be started by the launcher");
         });
   }
 }

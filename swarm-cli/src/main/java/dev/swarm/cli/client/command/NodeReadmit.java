@@ -32,7 +32,7 @@ final class NodeReadmit {
     String self = context.info().path("Swarm").path("NodeID").asText();
     context.print(
         """
-        To bring %s back with its tasks, run the following command there within 15 minutes:
+        To rejoin %s with its tasks, run the following command on that node within 15 minutes:
 
             swarm join --rejoin --token %s %s
 

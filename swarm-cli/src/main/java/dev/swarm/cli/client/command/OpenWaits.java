@@ -22,9 +22,9 @@ final class OpenWaits {
     for (Watched service : open) {
       text.append("Service ")
           .append(service.name())
-          .append(" goes on in the background; 'swarm service ps ")
+          .append(" continues in the background; run 'swarm service ps ")
           .append(service.name())
-          .append("' shows how it is.\n");
+          .append("' to check its progress.\n");
     }
     return text.toString();
   }

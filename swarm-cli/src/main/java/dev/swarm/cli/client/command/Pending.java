@@ -25,10 +25,10 @@ final class Pending {
     }
     String error = OwnWords.of(swarm.path("Error").asText());
     return new IOException(
-        (timedOut ? "this node was not let in yet" : "this node is on its way into a swarm already")
+        (timedOut ? "this node was not let in yet" : "this node is already joining a swarm")
             + (error.isEmpty() ? "" : " (" + error + ")")
-            + (timedOut ? ", and goes on trying in the background" : "")
-            + ": 'swarm info' shows how far it is, 'swarm leave' gives up",
+            + (timedOut ? " and keeps trying in the background" : "")
+            + ": run 'swarm info' to check progress, or 'swarm leave' to cancel",
         e);
   }
 }

@@ -120,7 +120,7 @@ public final class Program {
       }
       String hint =
           first.equals("swarm")
-              ? ": it is 'swarm init', 'swarm join' and so on"
+              ? ": omit the second 'swarm', as in 'swarm init' or 'swarm join'"
               : DidYouMean.hint(path);
       throw UsageError.conflict("unknown command: swarm " + path + hint);
     }
@@ -227,7 +227,11 @@ public final class Program {
     int checked = command.flagsFirst() ? Math.min(1, operands.size()) : operands.size();
     if (operands.subList(0, checked).stream().anyMatch(String::isBlank)) {
       throw UsageError.conflict(
-          "'swarm " + command.path() + "' takes " + command.operands() + ", and one is empty");
+          "'swarm "
+              + command.path()
+              + "' takes "
+              + command.operands()
+              + ", but an argument is empty");
     }
   }
 

@@ -55,12 +55,13 @@ final class Restore {
     if (flags.on("finish")) {
       if (!operands.isEmpty()
           || flags.hasAny("advertise-addr", "data-path-addr", "key-file", "listen-addr")) {
-        throw UsageError.conflict("--finish takes no backup, and only --force with it");
+        throw UsageError.conflict("--finish takes no backup file and no other flag except --force");
       }
       return finish(context, flags);
     }
     if (operands.isEmpty()) {
-      throw UsageError.conflict("'swarm restore' takes a backup, or --finish after that");
+      throw UsageError.conflict(
+          "'swarm restore' requires a backup file, or --finish to complete a restore");
     }
     Path file = Path.of(operands.getFirst());
     try (InputStream backup = BackupKeys.open(file)) {
@@ -84,15 +85,15 @@ final class Restore {
     String address = context.node(id).path("ManagerStatus").path("Addr").asText();
     context.print(
         """
-        Swarm restored: this node (%s) is its only manager now. Until you say so, nothing is started,
-        stopped or moved, and all that runs goes on.
+        Swarm restored: this node (%s) is now its only manager. Orchestration is paused: no tasks are
+        started, stopped or moved, and running tasks keep running.
 
-        Workers that know a manager at %s come back by themselves. On every other worker run
+        Workers that already use the manager address %s reconnect automatically. On every other worker, run
 
             swarm join --rejoin %s
 
-        On what is left of the old managers run 'swarm leave --force', and join them anew.
-        'swarm node ls' shows who is back. When all that are left are, run 'swarm restore --finish'.
+        On any remaining old managers, run 'swarm leave --force' and join them again.
+        When 'swarm node ls' shows all surviving nodes as Ready, run 'swarm restore --finish'.
         """
             .formatted(id, address, address));
   }
@@ -115,7 +116,9 @@ final class Restore {
           .append("Not back yet: ")
           .append(String.join(", ", missing))
           .append(
-              ".\nTheir tasks are started elsewhere, and run twice if these nodes are alive.\n");
+              ".\n"
+                  + "Their tasks will be rescheduled on other nodes, and will run twice if these"
+                  + " nodes are still running.\n");
     }
     for (JsonNode task : context.api().get(Target.of("swarm", "restore")).path("UnknownTasks")) {
       String node = task.path("NodeID").asText();
@@ -134,11 +137,11 @@ final class Restore {
     if (!losses.isEmpty() && !flags.on("force")) {
       context.print(losses);
       if (!Confirmation.given(context, "Are you sure you want to continue?")) {
-        throw new IOException("the swarm still holds still");
+        throw new IOException("cancelled: orchestration is still paused");
       }
     }
     context.api().post(Target.of("swarm", "restore", "finish"), null);
-    context.line("The swarm goes on.");
+    context.line("Restore finished: orchestration has resumed.");
     return 0;
   }
 }

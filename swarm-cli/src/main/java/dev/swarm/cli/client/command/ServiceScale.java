@@ -62,7 +62,7 @@ final class ServiceScale {
     try {
       replicas = Numbers.uint(count);
     } catch (Unexpected e) {
-      throw new IllegalArgumentException("the number of replicas is " + e.getMessage(), e);
+      throw new IllegalArgumentException("the number of replicas must be " + e.getMessage(), e);
     }
     VersionedEdit scaling =
         new VersionedEdit(

@@ -35,7 +35,7 @@ final class ServiceUpdate {
     if (flags.on("rollback")) {
       for (String name : flags.names()) {
         if (!BESIDE_ROLLBACK.contains(name)) {
-          throw UsageError.conflict("--rollback does not go together with --" + name);
+          throw UsageError.conflict("--rollback cannot be combined with --" + name);
         }
       }
       return ServiceRollback.rollback(context, flags, reference, service);

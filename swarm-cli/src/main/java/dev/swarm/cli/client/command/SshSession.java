@@ -46,7 +46,7 @@ final class SshSession implements Closeable {
               .redirectError(Redirect.INHERIT)
               .start();
     } catch (IOException e) {
-      throw new IOException("there is no ssh client here: install openssh-client", e);
+      throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }
     SshSession session = new SshSession(target, ssh);
     session.write(bytes, bytes.length);
@@ -89,13 +89,13 @@ final class SshSession implements Closeable {
   String answer(String word) throws IOException {
     String line = from.readLine();
     if (line == null) {
-      throw new IOException("the connection to " + target + " has ended");
+      throw new IOException("the connection to " + target + " was closed");
     }
     if (line.startsWith(FAILED)) {
       throw new IOException(target + ": " + Printable.of(line.substring(FAILED.length())));
     }
     if (!line.equals(word) && !line.startsWith(word + " ")) {
-      throw new IOException(target + " said what was not expected: " + Printable.of(line));
+      throw new IOException(target + " sent an unexpected response: " + Printable.of(line));
     }
     return line.substring(word.length()).strip();
   }
@@ -107,7 +107,7 @@ final class SshSession implements Closeable {
       note(line);
     }
     return new IOException(
-        why.isEmpty() ? "the connection to " + target + " has ended" : target + ": " + why, cause);
+        why.isEmpty() ? "the connection to " + target + " was closed" : target + ": " + why, cause);
   }
 
   private void note(String line) {

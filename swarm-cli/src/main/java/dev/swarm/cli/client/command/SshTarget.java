@@ -39,7 +39,7 @@ record SshTarget(String user, String host, Optional<Integer> port) {
   }
 
   private static Unexpected wrong(String text) {
-    return new Unexpected("a machine as ssh://root@HOST or ssh://root@HOST:PORT", text);
+    return new Unexpected("an address such as ssh://root@HOST or ssh://root@HOST:PORT", text);
   }
 
   /**

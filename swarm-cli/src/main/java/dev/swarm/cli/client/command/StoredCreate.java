@@ -50,7 +50,8 @@ final class StoredCreate {
     } else if (file.isEmpty()) {
       spec.putObject("Driver").put("Name", driver);
     } else {
-      throw new IOException("a secret that a driver has takes no file");
+      throw new IOException(
+          "a file cannot be combined with --driver: the driver supplies the secret's data");
     }
     if (!flags.text("template-driver").isEmpty()) {
       spec.putObject("Templating").put("Name", flags.text("template-driver"));
@@ -62,7 +63,7 @@ final class StoredCreate {
   private static byte[] read(InputStream in, String file, Stored kind) throws IOException {
     if (file.isEmpty()) {
       throw new IOException(
-          kind.noun() + " file is required: name one, or - to read from standard input");
+          kind.noun() + " file is required: specify a path, or - to read from standard input");
     }
     String source = file.equals("-") ? "STDIN" : file;
     byte[] data = source.equals(file) ? readFile(file, kind) : readSome(in, kind);

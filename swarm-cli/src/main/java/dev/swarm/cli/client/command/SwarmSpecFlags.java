@@ -86,7 +86,7 @@ final class SwarmSpecFlags {
     flags
         .value("dispatcher-heartbeat", Durations::parseNanos)
         .filter(nanos -> nanos > 0 && nanos < least)
-        .ifPresent(nanos -> context.warn("The heartbeat is 1s, the shortest that can be set."));
+        .ifPresent(nanos -> context.warn("The heartbeat period is set to 1s, the minimum."));
   }
 
   /**
@@ -118,7 +118,7 @@ final class SwarmSpecFlags {
       switch (pair.key().toLowerCase(Locale.ROOT)) {
         case "protocol" -> {
           if (!pair.value().equalsIgnoreCase("cfssl")) {
-            throw new IllegalArgumentException("the only protocol of external CAs is cfssl");
+            throw new IllegalArgumentException("the only supported external CA protocol is cfssl");
           }
           ca.put("Protocol", "cfssl");
         }
@@ -128,10 +128,10 @@ final class SwarmSpecFlags {
       }
     }
     if (!ca.has("Protocol")) {
-      throw new IllegalArgumentException("it needs protocol=cfssl");
+      throw new IllegalArgumentException("protocol=cfssl is required");
     }
     if (!ca.has("URL")) {
-      throw new IllegalArgumentException("it needs url=URL");
+      throw new IllegalArgumentException("url=URL is required");
     }
     return ca;
   }
@@ -141,7 +141,7 @@ final class SwarmSpecFlags {
     try {
       String text = TextFiles.read(Path.of(file), PEM_BYTES_MAX);
       if (!text.contains("-----BEGIN ")) {
-        throw new IllegalArgumentException("it holds no PEM text");
+        throw new IllegalArgumentException("the file contains no PEM data");
       }
       return text;
     } catch (IOException e) {

@@ -52,12 +52,12 @@ final class SwarmUpdate {
     for (String name : flags.names()) {
       if (!OF_THIS_NODE.contains(name)) {
         throw UsageError.conflict(
-            "--advertise-addr is about this node, and --%s about the swarm: use one after the other"
+            "--advertise-addr changes this node and --%s changes the swarm: run them as separate commands"
                 .formatted(name));
       }
     }
     if (!flags.has("advertise-addr")) {
-      throw UsageError.conflict("--listen-addr goes with --advertise-addr");
+      throw UsageError.conflict("--listen-addr requires --advertise-addr");
     }
     ObjectNode request = Json.object().put("AdvertiseAddr", flags.text("advertise-addr"));
     if (flags.has("listen-addr")) {
@@ -65,7 +65,9 @@ final class SwarmUpdate {
     }
     context.api().post(Target.of("swarm", "address"), request);
     context.line(
-        "This node is at " + context.info().path("Swarm").path("NodeAddr").asText() + " now.");
+        "This node's address is now "
+            + context.info().path("Swarm").path("NodeAddr").asText()
+            + ".");
     return 0;
   }
 
@@ -75,7 +77,7 @@ final class SwarmUpdate {
     }
     long level = Numbers.uint(text);
     if (level == 0) {
-      throw new Unexpected("the level that 'swarm info' shows, or newest", text);
+      throw new Unexpected("the feature level that 'swarm info' shows, or newest", text);
     }
     return Long.toString(level);
   }

@@ -105,15 +105,15 @@ final class UpdateFailure {
 
   /** What to do about an update that is paused. */
   static String advice(String service) {
-    return ("'swarm service ps --no-trunc %s' shows every task. Mend it with 'swarm service"
-            + " update', or go back with 'swarm service rollback %s'.")
+    return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
+            + " service update', or roll it back with 'swarm service rollback %s'.")
         .formatted(service, service);
   }
 
   /** What to do about a rollback that is paused. */
   static String adviceOnRollback(String service) {
-    return ("'swarm service ps --no-trunc %s' shows every task. Mend it with 'swarm service"
-            + " update'.")
+    return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
+            + " service update'.")
         .formatted(service);
   }
 }

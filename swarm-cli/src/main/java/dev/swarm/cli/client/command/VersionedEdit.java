@@ -68,13 +68,13 @@ record VersionedEdit(String what, Reader reader, Edit edit, Sender sender) {
           throw e;
         }
         if (tries == TRIES_MAX) {
-          throw new IOException(what + " is being changed all the time: try again later", e);
+          throw new IOException(what + " keeps being changed by other clients: try again later", e);
         }
         rest(context, tries);
         JsonNode fresh = reader.read();
         if (!fresh.path("ID").equals(object.path("ID"))) {
           throw new IOException(
-              what + " was removed and made anew at the same time: nothing was done", e);
+              what + " was removed and recreated during the update: the update was not applied", e);
         }
         if (policy == Policy.MERGE) {
           refuseClash(before, spec, fresh.path("Spec"));
@@ -89,8 +89,8 @@ record VersionedEdit(String what, Reader reader, Edit edit, Sender sender) {
     return e.outOfSequence()
         ? new IOException(
             what
-                + " was changed by somebody else at the same time: nothing was done; look at it and"
-                + " ask again",
+                + " was changed by another client at the same time: the update was not applied;"
+                + " inspect it and try again",
             e)
         : e;
   }
@@ -100,9 +100,9 @@ record VersionedEdit(String what, Reader reader, Edit edit, Sender sender) {
     if (clash.isPresent()) {
       throw new IOException(
           what
-              + " was changed by somebody else at the same time ("
+              + " was changed by another client at the same time ("
               + clash.get()
-              + "): nothing was done; look at it and ask again");
+              + "): the update was not applied; inspect it and try again");
     }
   }
 

@@ -21,7 +21,7 @@ public final class HealthPage {
     report.path("Problems").forEach(problem -> page.line("- " + problem.asText()));
     table(page, report.path("Managers"), "MANAGER\tADDRESS\tSTATUS\tREAD\tCHANGE\tDISK FREE\tLOG");
     report.path("Managers").forEach(manager -> page.line(manager(manager)));
-    table(page, report.path("Nodes"), "NODE\tSTATUS\tLAST BEAT\tCLOCK\tCERTIFICATE");
+    table(page, report.path("Nodes"), "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
     report.path("Nodes").forEach(node -> page.line(node(node)));
     table(page, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
     report
@@ -30,7 +30,7 @@ public final class HealthPage {
             tasks ->
                 page.line(
                     cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
-    table(page, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES TAKEN");
+    table(page, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
     report.path("Networks").forEach(network -> page.line(network(network)));
     return Table.align(page.toString());
   }
@@ -77,7 +77,7 @@ public final class HealthPage {
     return cells(
         text(manager, "Name"),
         text(manager, "Addr"),
-        manager.path("Answers").asBoolean() ? status : "Silent",
+        manager.path("Answers").asBoolean() ? status : "Unreachable",
         millis(manager.path("ReadMillis")),
         millis(manager.path("CommitMillis")),
         bytes(manager.path("DiskFreeBytes")),

@@ -45,15 +45,15 @@ public final class InfoPage {
     line("Address", swarm.path("NodeAddr").asText());
     List<String> managers = new ArrayList<>();
     swarm.path("RemoteManagers").forEach(manager -> managers.add(manager.path("Addr").asText()));
-    line("Managers at", String.join(", ", managers));
+    line("Manager addresses", String.join(", ", managers));
     line("Error", OwnWords.of(swarm.path("Error").asText()));
   }
 
   private static String meaning(String state) {
     return switch (state) {
-      case "inactive" -> " (in no swarm: 'swarm init' begins one, 'swarm join' enters one)";
-      case "pending" -> " (on its way into a swarm; 'swarm leave' gives up)";
-      case "locked" -> " ('swarm unlock' unlocks it)";
+      case "inactive" -> " (not part of a swarm; run 'swarm init' or 'swarm join')";
+      case "pending" -> " (joining a swarm; run 'swarm leave' to cancel)";
+      case "locked" -> " (run 'swarm unlock' to unlock)";
       default -> "";
     };
   }
@@ -76,7 +76,7 @@ public final class InfoPage {
         pools.isEmpty()
             ? ""
             : String.join(", ", pools)
-                + ", cut into subnets of /"
+                + ", subnet size /"
                 + cluster.path("SubnetSize").asLong(SIZE_USUAL));
     line("Data path port", cluster.path("DataPathPort").asText());
     long history = spec.path("Orchestration").path("TaskHistoryRetentionLimit").asLong();
@@ -86,16 +86,16 @@ public final class InfoPage {
         "Snapshots",
         "every "
             + raft.path("SnapshotInterval").asText()
-            + " log entries; beside the newest, "
+            + " log entries; "
             + raft.path("KeepOldSnapshots").asLong()
-            + " old ones are kept");
+            + " older snapshots kept");
     long beat = spec.path("Dispatcher").path("HeartbeatPeriod").asLong();
     line(
         "Heartbeat",
         beat == ADAPTING_NANOS
             ? "depends on the swarm's size"
             : duration(spec.path("Dispatcher").path("HeartbeatPeriod")));
-    line("Certificates last", duration(spec.path("CAConfig").path("NodeCertExpiry")));
+    line("Certificate validity", duration(spec.path("CAConfig").path("NodeCertExpiry")));
     cluster
         .path("Spec")
         .path("CAConfig")
@@ -104,13 +104,13 @@ public final class InfoPage {
             ca ->
                 line("External CA", ca.path("Protocol").asText() + " " + ca.path("URL").asText()));
     boolean rotating = cluster.path("RootRotationInProgress").asBoolean();
-    line("Root rotation", rotating ? "under way" : "none");
+    line("Root rotation", rotating ? "in progress" : "none");
     boolean locks = spec.path("EncryptionConfig").path("AutoLockManagers").asBoolean();
     line("Autolock", locks ? "on" : "off");
     long max = cluster.path("FeatureLevelMax").asLong();
     line(
         "Feature level",
-        cluster.path("FeatureLevel").asText() + (max == 0 ? "" : ", held at " + max));
+        cluster.path("FeatureLevel").asText() + (max == 0 ? "" : ", pinned at " + max));
   }
 
   private static String duration(JsonNode nanos) {

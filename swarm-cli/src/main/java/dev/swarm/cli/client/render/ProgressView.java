@@ -250,7 +250,7 @@ public record ProgressView(
                 + " of "
                 + wanted
                 + (wanted == 1 ? " task" : " tasks")
-                + " failed, and the restart policy asks for no other try: "
+                + " failed, and the restart policy allows no further attempts: "
                 + Printable.of(bad.getFirst().error());
     return Optional.of(new Ending(over.size() >= wanted, reason));
   }
@@ -281,7 +281,7 @@ public record ProgressView(
   private static String tries(int failed) {
     return switch (Math.min(failed, TRIES_COUNTED_MAX)) {
       case 1 -> " (tried once)";
-      case TRIES_COUNTED_MAX -> " (tried again and again)";
+      case TRIES_COUNTED_MAX -> " (tried repeatedly)";
       default -> " (tried twice)";
     };
   }

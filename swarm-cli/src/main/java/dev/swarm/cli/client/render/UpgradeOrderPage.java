@@ -78,7 +78,7 @@ public final class UpgradeOrderPage {
   private String page(int others) {
     Page page = new Page();
     Optional<One> next = next();
-    page.line("NODE\tROLE\tPROGRAM\tFEATURE LEVEL\tUPGRADE");
+    page.line("NODE\tROLE\tVERSION\tFEATURE LEVEL\tUPGRADE");
     for (One one : nodes) {
       page.line(
           String.join(
@@ -99,7 +99,7 @@ public final class UpgradeOrderPage {
     if (isUnderWay() && next.equals(Optional.of(one))) {
       return "Next";
     }
-    return one.answers ? "Later" : "Away";
+    return one.answers ? "Later" : "Offline";
   }
 
   /** Whether it is ahead of others, and behind none: what all run may be what is to be replaced. */
@@ -126,20 +126,20 @@ public final class UpgradeOrderPage {
 
   private String advice(Optional<One> next) {
     if (missingManager().isPresent()) {
-      return "Wait: manager %s does not answer. Bring it back before you stop another node.\n"
+      return "Wait: manager %s is unreachable. Bring it back online before you stop another node.\n"
           .formatted(missingManager().get().name);
     }
     String sentence =
         isUnderWay()
-            ? "Upgrade %s next, then wait until 'swarm health' finds nothing wrong.\n"
-            : "All of them run the same program. To replace it, begin with %s.\n";
+            ? "Upgrade %s next, then wait until 'swarm health' reports no problems.\n"
+            : "All listed nodes run the same version. To upgrade, begin with %s.\n";
     return next.map(one -> sentence.formatted(one.name)).orElse("");
   }
 
   private static String remark(int others) {
     return others == 0
         ? ""
-        : "%d %s another program (Docker Engine): upgrade %s whenever you like.\n"
+        : "%d %s Docker Engine's swarm mode: upgrade %s at any time.\n"
             .formatted(
                 others, others == 1 ? "node runs" : "nodes run", others == 1 ? "it" : "them");
   }

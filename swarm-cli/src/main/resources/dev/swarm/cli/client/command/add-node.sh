@@ -22,7 +22,7 @@ undo() {
   trap '' HUP INT TERM PIPE
   [ -n "$touched" ] || exit 1
   if [ -n "$joined" ] && [ "$(swarm info --format '{{.Swarm.ControlAvailable}}')" = true ]; then
-    say "undone it is in the swarm as a manager, and stays: 'swarm node demote' and 'swarm leave' come first"
+    say "undone not rolled back because the machine is a manager: run 'swarm node demote' and 'swarm leave' first"
     exit 1
   fi
   [ -z "$joined" ] || swarm leave
@@ -43,7 +43,7 @@ undo() {
     umount -n /run/netns # 'ip netns add' has mounted it on itself
     rmdir /run/netns
   fi
-  say "undone it is as it was"
+  say "undone the changes to the machine were rolled back"
   exit 1
 }
 
@@ -68,17 +68,17 @@ read -r manager_host manager_port data_port
 say "machine $(uname -s) $(uname -m) $(uname -r)"
 say "clock $(date +%s)"
 for path in /opt/swarm /usr/bin/swarm /var/lib/swarm /etc/systemd/system/swarm.service; do
-  [ -e "$path" ] && fail "it has this program already ($path): run 'swarm join' there"
+  [ -e "$path" ] && fail "Swarm is already installed ($path): run 'swarm join' on the machine"
 done
 missing=
 for program in ip:iproute2 nft:nftables conntrack:conntrack sysctl:procps tar:tar; do
   command -v "${program%:*}" || missing="$missing ${program#*:}"
 done
-[ -z "$missing" ] || fail "programs are missing there: apt install$missing"
-[ -S /var/run/docker.sock ] || fail "no Docker Engine runs there: apt install docker.io"
+[ -z "$missing" ] || fail "required packages are missing: run 'apt install$missing' on the machine"
+[ -S /var/run/docker.sock ] || fail "Docker Engine is not running: start it, or run 'apt install docker.io' on the machine"
 if command -v docker; then
   case $(timeout 10 docker info --format '{{.Swarm.LocalNodeState}}') in
-    active | pending | locked) fail "its Docker Engine is in a swarm of its own: 'docker swarm leave' there" ;;
+    active | pending | locked) fail "Docker Engine is already part of a swarm: run 'docker swarm leave' on the machine" ;;
   esac
 fi
 for port in tcp:2377 tcp:7946 udp:7946 "udp:$data_port"; do
@@ -86,7 +86,7 @@ for port in tcp:2377 tcp:7946 udp:7946 "udp:$data_port"; do
 done
 if command -v bash; then
   timeout 5 bash -c ': >"/dev/tcp/$0/$1"' "$manager_host" "$manager_port" ||
-    fail "it does not reach this manager at $manager_host, port $manager_port"
+    fail "cannot reach this manager at $manager_host, port $manager_port"
 fi
 say "checked"
 
@@ -97,17 +97,17 @@ trap '' PIPE
 touched=yes
 [ ! -d /run/docker/plugins ] || plugins=yes
 [ ! -d /run/netns ] || namespaces=yes
-mkdir /opt/swarm || fail "/opt/swarm cannot be made"
-receive | tar -xzf - -C /opt/swarm || fail "the program could not be unpacked in /opt"
+mkdir /opt/swarm || fail "cannot create /opt/swarm"
+receive | tar -xzf - -C /opt/swarm || fail "cannot unpack Swarm in /opt/swarm"
 ln -s /opt/swarm/bin/swarm /usr/bin/swarm
-version=$(swarm --version 2>&1) || fail "the program does not run there: $version"
+version=$(swarm --version 2>&1) || fail "'swarm --version' failed: $version"
 say "installed $version"
 
 if [ -d /run/systemd/system ]; then
   cp /opt/swarm/systemd/swarm.service /opt/swarm/systemd/swarm.socket /etc/systemd/system/
   systemctl daemon-reload
   why=$(systemctl enable --now swarm.socket swarm.service 2>&1) ||
-    fail "systemd does not start the service: $why"
+    fail "systemd failed to start the service: $why"
   say "started systemd"
 else
   setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null 3>&- &
@@ -116,15 +116,15 @@ else
 fi
 for attempt in $(seq 60); do
   [ -S /var/run/swarm.sock ] && break
-  [ "$attempt" -lt 60 ] || fail "the daemon does not answer: $(tail -n 1 /var/log/swarm.log 2>/dev/null)"
+  [ "$attempt" -lt 60 ] || fail "the daemon did not start within 60 s: $(tail -n 1 /var/log/swarm.log 2>/dev/null)"
   sleep 1
 done
 
 read -r token || exit 1
 joined=yes
 why=$(swarm join --token "$token" "$manager_host:$manager_port" 2>&1 >/dev/null) ||
-  fail "it could not join: $why"
-id=$(swarm info --format '{{.Swarm.NodeID}}' 2>&1) || fail "it does not say which node it is: $id"
+  fail "failed to join the swarm: $why"
+id=$(swarm info --format '{{.Swarm.NodeID}}' 2>&1) || fail "cannot read the node ID: $id"
 say "joined $id"
 
 read -r word && [ "$word" = "done" ] || exit 1

@@ -100,8 +100,8 @@ class ConcurrentChangesTest {
             "web");
     assertEquals(1, label.code());
     assertEquals(
-        "service web was changed by somebody else at the same time (Labels.by): nothing was done;"
-            + " look at it and ask again\n",
+        "service web was changed by another client at the same time (Labels.by): the update was not"
+            + " applied; inspect it and try again\n",
         label.err());
     Outcome replicas =
         run(
@@ -138,7 +138,8 @@ class ConcurrentChangesTest {
             "web=9");
     assertEquals(1, outcome.code());
     assertEquals(
-        "web: service web was removed and made anew at the same time: nothing was done\n",
+        "web: service web was removed and recreated during the update: the update was not"
+            + " applied\n",
         outcome.err());
   }
 
@@ -147,7 +148,7 @@ class ConcurrentChangesTest {
     Outcome outcome =
         run(1, version -> service(version, "{}", 1), "service", "rollback", "-d", "web");
     assertEquals(1, outcome.code());
-    assertTrue(outcome.err().contains("changed by somebody else"), outcome.err());
+    assertTrue(outcome.err().contains("changed by another client"), outcome.err());
     assertEquals(1, outcome.changes().lines().count());
   }
 

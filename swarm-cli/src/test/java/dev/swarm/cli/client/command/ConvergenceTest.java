@@ -99,8 +99,8 @@ class ConvergenceTest {
                     task("t1", 1, "complete", "shutdown", ""),
                     task("t2", 2, "failed", "shutdown", "task: non-zero exit (1)"))));
     assertEquals(
-        "1 of 2 tasks failed, and the restart policy asks for no other try: task: non-zero exit"
-            + " (1)\n",
+        "1 of 2 tasks failed, and the restart policy allows no further attempts: task: non-zero"
+            + " exit (1)\n",
         outcome.err());
     assertEquals(1, outcome.code());
   }
@@ -184,14 +184,14 @@ class ConvergenceTest {
         1/1: No such image: bb
         1/1: No such image: bb (tried once)
         1/1: No such image: bb (tried twice)
-        1/1: No such image: bb (tried again and again)
+        1/1: No such image: bb (tried repeatedly)
         overall progress: 1 out of 1 tasks
         1/1: running
         verify: Waiting 5 seconds to verify that tasks are stable...
         verify: Service x converged
         """,
         outcome.out());
-    assertEquals(1, outcome.err().split("again and again", -1).length - 1, outcome.err());
+    assertEquals(1, outcome.err().split("failing repeatedly", -1).length - 1, outcome.err());
     assertTrue(outcome.err().contains("swarm service ps --no-trunc x"), outcome.err());
     assertEquals(0, outcome.code());
   }
@@ -251,7 +251,9 @@ class ConvergenceTest {
     OpenWaits waits = new OpenWaits(List.of(web, db));
     waits.ended(web);
     assertEquals(
-        "\nService db goes on in the background; 'swarm service ps db' shows how it is.\n",
+        "\n"
+            + "Service db continues in the background; run 'swarm service ps db' to check its"
+            + " progress.\n",
         waits.goesOn());
   }
 

@@ -61,18 +61,18 @@ class HealthTest {
         Healthy: 3 of 3 managers answer, 1 may still be lost
         - node w1 has been down for 5 minutes: start its daemon
 
-        MANAGER   ADDRESS         STATUS    READ      CHANGE    DISK FREE   LOG
-        m1        10.0.0.1:2377   Leader    1.2 ms    20.1 ms   1GiB        2KiB
-        m2        10.0.0.2:2377   Silent    -         -         -           -
+        MANAGER   ADDRESS         STATUS        READ      CHANGE    DISK FREE   LOG
+        m1        10.0.0.1:2377   Leader        1.2 ms    20.1 ms   1GiB        2KiB
+        m2        10.0.0.2:2377   Unreachable   -         -         -           -
 
-        NODE        STATUS    LAST BEAT   CLOCK     CERTIFICATE
-        m1          Ready     0.3 s ago   0.0 s     89 days
-        w1\\x1b[2J   Down      -           -         -
+        NODE        STATUS    LAST HEARTBEAT   CLOCK     CERTIFICATE
+        m1          Ready     0.3 s ago        0.0 s     89 days
+        w1\\x1b[2J   Down      -                -         -
 
         SERVICE   TASKS WAITING   REASON
         web       2               no suitable node
 
-        NETWORK   STATUS    NODES     ADDRESSES TAKEN
+        NETWORK   STATUS    NODES     ADDRESSES IN USE
         blue      Ready     2         7 of 253
         """,
         health("healthy", 3).out());

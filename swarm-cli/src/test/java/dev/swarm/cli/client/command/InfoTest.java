@@ -54,17 +54,17 @@ class InfoTest {
          ID:                    n1
          Role:                  manager
          Address:               10.0.0.1
-         Managers at:           10.0.0.1:2377, 10.0.0.2:2377
+         Manager addresses:     10.0.0.1:2377, 10.0.0.2:2377
         Swarm:
          ID:                    c1
          Created:               2026-01-01 00:00:00 +0000 utc
          Nodes:                 3, 2 of them managers
-         Address pool:          10.0.0.0/8, cut into subnets of /24
+         Address pool:          10.0.0.0/8, subnet size /24
          Data path port:        4789
          Task history:          5
-         Snapshots:             every 10000 log entries; beside the newest, 2 old ones are kept
+         Snapshots:             every 10000 log entries; 2 older snapshots kept
          Heartbeat:             depends on the swarm's size
-         Certificates last:     3 months
+         Certificate validity:  3 months
          Root rotation:         none
          Autolock:              on
         Warnings:
@@ -85,7 +85,7 @@ class InfoTest {
   void aNodeOnItsWaySaysSo() throws IOException {
     Outcome outcome = run(PENDING, "info");
     assertTrue(
-        outcome.out().contains(" State:                 pending (on its way"), outcome.out());
+        outcome.out().contains(" State:                 pending (joining a swarm"), outcome.out());
     assertTrue(outcome.out().contains("Error:                 nobody answers at 10.0.0.9:2377"));
     assertFalse(outcome.out().contains("Swarm:"), outcome.out());
   }
@@ -93,8 +93,8 @@ class InfoTest {
   @Test
   void onlyAMemberIsAlreadyPartOfASwarm() throws IOException {
     String told =
-        "this node is on its way into a swarm already (nobody answers at 10.0.0.9:2377): 'swarm"
-            + " info' shows how far it is, 'swarm leave' gives up\n";
+        "this node is already joining a swarm (nobody answers at 10.0.0.9:2377): run 'swarm info'"
+            + " to check progress, or 'swarm leave' to cancel\n";
     assertEquals(told, run(PENDING, "init").err());
     assertEquals(told, run(PENDING, "join", "--token", "t", "10.0.0.9:2377").err());
     assertEquals(
@@ -117,8 +117,8 @@ class InfoTest {
                                 + " will continue in the background."))
             .run("join", "--token", "t", "10.0.0.9:2377");
     assertEquals(
-        "this node was not let in yet (nobody answers at 10.0.0.9:2377), and goes on trying in the"
-            + " background: 'swarm info' shows how far it is, 'swarm leave' gives up\n",
+        "this node was not let in yet (nobody answers at 10.0.0.9:2377) and keeps trying in the"
+            + " background: run 'swarm info' to check progress, or 'swarm leave' to cancel\n",
         outcome.err());
     assertEquals(1, outcome.code());
   }
@@ -141,7 +141,7 @@ class InfoTest {
       words.add("");
       Outcome outcome = run(MANAGER, words.toArray(String[]::new));
       assertEquals(1, outcome.code(), line);
-      assertTrue(outcome.err().contains(", and one is empty"), outcome.err());
+      assertTrue(outcome.err().contains(", but an argument is empty"), outcome.err());
       assertTrue(outcome.requests().isEmpty(), line);
     }
     Outcome name = run(MANAGER, "service", "create", "--name", "", "bb");

@@ -44,7 +44,7 @@ class SwarmUpdateTest {
   @Test
   void anAddressIsThisNodes() throws IOException {
     Outcome outcome = run("update --advertise-addr 10.0.0.7 --listen-addr 10.0.0.7");
-    assertEquals("This node is at 10.0.0.7 now.\n", outcome.out(), outcome.err());
+    assertEquals("This node's address is now 10.0.0.7.\n", outcome.out(), outcome.err());
     assertTrue(outcome.changes().contains("/swarm/address"), outcome.changes());
     assertTrue(outcome.changes().contains("10.0.0.7:2377"), outcome.changes());
   }
@@ -53,8 +53,8 @@ class SwarmUpdateTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "update --listen-addr 10.0.0.7 | goes with --advertise-addr",
-        "update --advertise-addr 10.0.0.7 --autolock | use one after the other",
+        "update --listen-addr 10.0.0.7 | requires --advertise-addr",
+        "update --advertise-addr 10.0.0.7 --autolock | run them as separate commands",
         "update --feature-level 0 | newest",
         "update --feature-level high | a whole number",
       })

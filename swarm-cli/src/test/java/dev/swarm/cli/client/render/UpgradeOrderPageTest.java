@@ -29,14 +29,14 @@ class UpgradeOrderPageTest {
     assertEquals(
         narrow(
             """
-            NODE  ROLE     PROGRAM  FEATURE LEVEL  UPGRADE
+            NODE  ROLE     VERSION  FEATURE LEVEL  UPGRADE
             w1    Worker   0.10.0   5              Done
-            w2    Worker   0.9.0    4              Away
+            w2    Worker   0.9.0    4              Offline
             w10   Worker   0.9.0    4              Next
             m2    Manager  0.9.0    4              Later
             m1    Leader   0.9.0    4              Later
-            Upgrade w10 next, then wait until 'swarm health' finds nothing wrong.
-            1 node runs another program (Docker Engine): upgrade it whenever you like.
+            Upgrade w10 next, then wait until 'swarm health' reports no problems.
+            1 node runs Docker Engine's swarm mode: upgrade it at any time.
             """),
         text(
             manager(node("m1", "0.9.0", 4, "ready"), "reachable", true),
@@ -52,11 +52,11 @@ class UpgradeOrderPageTest {
     assertEquals(
         narrow(
             """
-            NODE  ROLE     PROGRAM  FEATURE LEVEL  UPGRADE
+            NODE  ROLE     VERSION  FEATURE LEVEL  UPGRADE
             w1    Worker   0.9.0    4              Later
-            m2    Manager  0.9.0    4              Away
+            m2    Manager  0.9.0    4              Offline
             m1    Leader   0.9.0    4              Later
-            Wait: manager m2 does not answer. Bring it back before you stop another node.
+            Wait: manager m2 is unreachable. Bring it back online before you stop another node.
             """),
         text(
             manager(node("m1", "0.9.0", 4, "ready"), "reachable", true),
@@ -69,10 +69,10 @@ class UpgradeOrderPageTest {
     assertEquals(
         narrow(
             """
-            NODE  ROLE    PROGRAM  FEATURE LEVEL  UPGRADE
+            NODE  ROLE    VERSION  FEATURE LEVEL  UPGRADE
             w1    Worker  0.10.0   5              Later
             m1    Leader  0.10.0   5              Later
-            All of them run the same program. To replace it, begin with w1.
+            All listed nodes run the same version. To upgrade, begin with w1.
             """),
         text(
             manager(node("m1", "0.10.0", 5, "ready"), "reachable", true),
