@@ -305,7 +305,7 @@ public final class Manager implements AutoCloseable {
     try {
       return start(ManagerOptions.inMemory(identity, founding));
     } catch (IOException e) {
-      throw new UncheckedIOException("a manager without disk and network cannot fail so", e);
+      throw new UncheckedIOException("unexpected I/O error in an in-memory manager", e);
     }
   }
 
@@ -477,7 +477,7 @@ public final class Manager implements AutoCloseable {
   /** What the leader has of {@link Dispatcher#silences}; an older one says nothing. */
   private CompletionStage<Map<NodeId, Duration>> silencesOfLeader() {
     if (leader.leader().isEmpty()) {
-      return CompletableFuture.failedFuture(new IOException("no other manager leads"));
+      return CompletableFuture.failedFuture(new IOException("no other manager is the leader"));
     }
     try {
       return CompletableFuture.supplyAsync(this::askSilences, blocking);
@@ -510,7 +510,7 @@ public final class Manager implements AutoCloseable {
       entered.complete(null);
     } catch (IOException e) {
       // Closed while it still waited; nobody is left to be told.
-      LOG.debug("this manager was not added to the log", e);
+      LOG.debug("this manager did not join the Raft group", e);
     }
   }
 
@@ -518,7 +518,7 @@ public final class Manager implements AutoCloseable {
     if (failure != null && !closed) {
       fault(failure);
     } else if (!closed) {
-      LOG.info("this manager was removed from the log, and ends");
+      LOG.info("this manager was removed from the Raft group and is stopping");
       ended.complete(null);
       Thread.ofVirtual().start(this::close);
     }
@@ -607,11 +607,10 @@ public final class Manager implements AutoCloseable {
     Throwable cause =
         fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     if (cause instanceof EntryCodec.UnreadableEntryException || cause instanceof IOException) {
-      LOG.error("this manager ends: {}", Reason.of(cause));
+      LOG.error("this manager is stopping: {}", Reason.of(cause));
     } else {
       LOG.error(
-          "this manager ends: a committed change could not be applied, or the JVM failed. Start the"
-              + " daemon again; if it ends at the same change, report it",
+          "this manager is stopping: a committed change could not be applied, or the JVM failed. Restart the daemon; if it stops at the same change, report a bug",
           fault);
     }
     leading.ready().completeExceptionally(fault);
@@ -631,8 +630,7 @@ public final class Manager implements AutoCloseable {
           .get(HANDOVER_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "no other manager took over leadership before this one ended; the others elect a leader"
-              + " by themselves: {}",
+          "cannot transfer leadership before shutdown; the remaining managers will elect a leader: {}",
           Reason.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -143,11 +143,11 @@ final class ManagerLog implements AutoCloseable {
     boolean begins = options.founding().isPresent() || options.restored().isPresent();
     if (!exists && !begins && options.managers().get().isEmpty()) {
       throw new IOException(
-          "there is no log of cluster "
+          "cannot start the manager: no Raft log of cluster "
               + options.identity().current().clusterId()
               + " in "
               + directory
-              + ", none to found, and no manager is known that has one");
+              + ", no new cluster to initialize, and no known manager to join");
     }
     DataKeys keys;
     if (begins) {

@@ -40,7 +40,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       refuse(
           observer,
           Status.FAILED_PRECONDITION,
-          "changes of the past are not kept: list the objects, and watch from now on");
+          "cannot resume a watch: past changes are not kept; list the objects and start a new watch");
       return;
     }
     WatchFilter filter;
@@ -51,7 +51,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       return;
     }
     if (watchers.size() >= WATCHERS_MAX) {
-      refuse(observer, Status.RESOURCE_EXHAUSTED, "this manager is watched by too many clients");
+      refuse(observer, Status.RESOURCE_EXHAUSTED, "too many clients are watching this manager");
       return;
     }
     begin(
@@ -67,7 +67,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
     watchers.add(watcher);
     watcher.begin();
     if (closed) {
-      endAll("this manager stops");
+      endAll("this manager is stopping");
     }
   }
 
@@ -85,7 +85,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
 
   @Override
   public void restored(Snapshot snapshot) {
-    endAll("this manager's state was replaced by another's: changes were missed");
+    endAll("this manager's state was replaced by a snapshot from another manager: changes were missed");
   }
 
   private void endAll(String why) {
@@ -96,6 +96,6 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   public void close() {
     closed = true;
     watchers.forEach(
-        watcher -> watcher.end(Status.UNAVAILABLE.withDescription("this manager stops")));
+        watcher -> watcher.end(Status.UNAVAILABLE.withDescription("this manager is stopping")));
   }
 }

@@ -124,7 +124,7 @@ final class Watcher {
         message = message(next.get());
       } catch (RuntimeException fault) {
         LOG.error(
-            "a fault while changes were sent to a client that watches; its stream ends", fault);
+            "internal error while sending changes to a watch client; closing its stream", fault);
         fail();
         return;
       }
@@ -138,7 +138,7 @@ final class Watcher {
   private synchronized void fail() {
     waiting.clear();
     draining = false;
-    end(Status.INTERNAL.withDescription("a fault in the manager; see its log"));
+    end(Status.INTERNAL.withDescription("internal error in the manager; see its daemon log"));
   }
 
   /** What to send now; otherwise the drain ends, and with it the stream if it is to end. */

@@ -38,7 +38,7 @@ public final class BackupFile {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String FORMAT = "Format";
   private static final String WRONG_KEY =
-      "this is not the key of this backup: give the one that was printed when it was made";
+      "this is not the key of this backup: use the key that was printed when the backup was created";
 
   private BackupFile() {}
 
@@ -100,9 +100,9 @@ public final class BackupFile {
     if (isNewer(head)) {
       rest(summed);
       throw new IOException(
-          "this backup was made by a newer program ("
+          "this backup was created by a newer version ("
               + head.fact(BackupHead.PROGRAM)
-              + "): restore it with that one");
+              + "): restore it with that version");
     }
     try {
       return open(summed, head, new Sealer(key.keys(), random));

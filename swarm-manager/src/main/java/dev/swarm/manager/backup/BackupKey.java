@@ -38,7 +38,7 @@ public final class BackupKey {
       }
     }
     throw new IllegalArgumentException(
-        "the key of a backup looks like " + PREFIX + "… with 43 characters after it");
+        "invalid backup key: expected " + PREFIX + " followed by 43 characters");
   }
 
   /** What {@link #parse} reads: secret. */

@@ -83,7 +83,7 @@ public final class CertificateIssuer {
         random,
         validity,
         (addresses, request, subject) -> {
-          throw new CredentialException("this manager cannot ask an external CA");
+          throw new CredentialException("this manager does not support external CAs");
         },
         Runnable::run);
   }
@@ -187,8 +187,7 @@ public final class CertificateIssuer {
       return failed(
           new Rejection(
               Rejection.Kind.FAILED_PRECONDITION,
-              "only nodes that run this cluster's own program can be its managers: join with the"
-                  + " worker token"));
+              "only native nodes, not Docker Engine nodes, can be managers of this swarm: join with the worker token"));
     }
     Optional<Rejection> tooOld =
         role.get() == NodeRole.MANAGER
@@ -198,7 +197,7 @@ public final class CertificateIssuer {
       return failed(tooOld.get());
     }
     if (request.getAvailability() == NodeSpec.Availability.UNRECOGNIZED) {
-      return failed(Rejection.invalid("the availability of a node is active, pause or drain"));
+      return failed(Rejection.invalid("node availability must be active, pause or drain"));
     }
     NodeId id = new NodeId(ids.next());
     return sign(cluster, csr, id, role.get())
@@ -348,7 +347,7 @@ public final class CertificateIssuer {
         (root.hasRootRotation() ? root.getRootRotation().getCaKey() : root.getCaKey()).isEmpty();
     if (elsewhere) {
       throw new CredentialException(
-          "the root's key is kept elsewhere, and no external CA is configured that signs for it");
+          "the swarm does not hold the root CA key, and no external CA is configured for that root CA");
     }
     if (!root.hasRootRotation()) {
       return CertificateAuthority.load(

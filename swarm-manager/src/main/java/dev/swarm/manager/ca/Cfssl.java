@@ -64,10 +64,10 @@ public final class Cfssl implements OutsideAuthority {
       }
     } catch (GeneralSecurityException | IOException e) {
       throw new CredentialException(
-          "this manager cannot ask the external CA, because its own certificate cannot be used", e);
+          "cannot contact the external CA: this manager's own certificate is unusable", e);
     }
     throw new CredentialException(
-        "no external CA signs the certificate: " + String.join("; ", failures));
+        "no external CA signed the certificate: " + String.join("; ", failures));
   }
 
   private static byte[] body(CertificateRequest request, PeerIdentity subject) {

@@ -143,7 +143,7 @@ public record ClusterBootstrap(
           NodeIdentity.of(root, chain, keys.getPrivate()),
           networks(cluster, ids));
     } catch (CredentialException e) {
-      throw new IllegalStateException("a certificate just made is not valid", e);
+      throw new IllegalStateException("a newly issued certificate is not valid", e);
     }
   }
 

@@ -27,7 +27,7 @@ public final class ClusterKeys implements ClusterSecrets {
       return JoinToken.generate(RootCertificate.parse(root.getCaCert().toByteArray()), random)
           .format();
     } catch (CredentialException e) {
-      throw new IllegalStateException("the cluster's own root is not valid", e);
+      throw new IllegalStateException("the cluster's root CA certificate is not valid", e);
     }
   }
 
@@ -59,7 +59,7 @@ public final class ClusterKeys implements ClusterSecrets {
       throws CredentialException {
     if (from.getCaKey().isEmpty()) {
       throw new CredentialException(
-          "the key of the present root is kept elsewhere, so it cannot vouch for another");
+          "cannot cross-sign the new root CA: the swarm does not hold the key of the current root CA");
     }
     byte[] cross =
         CertificateAuthority.load(from.getCaCert().toByteArray(), from.getCaKey().toByteArray())

@@ -39,7 +39,7 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
     RootCA root = cluster.object().getRootCa();
     if (root.getCaKey().isEmpty()) {
       throw new CredentialException(
-          "an external CA signs for this swarm, and keeps the key that a new manager needs");
+          "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a certificate for a new manager");
     }
     CertificateAuthority authority = CertificateIssuer.authority(root);
     NodeId id = new NodeId(ids.next());

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** Sends agents their session messages and assignments. On the dispatcher's event loop. */
 final class AgentTeller {
   private static final Logger LOG = LoggerFactory.getLogger(AgentTeller.class);
-  private static final String OURS = "a fault in the manager; see its log";
+  private static final String OURS = "internal error in the manager; see its daemon log";
 
   private final ControlLoop control;
   private final AgentSessions sessions;
@@ -53,7 +53,7 @@ final class AgentTeller {
       control
           .faults()
           .contain(
-              "node " + session.node + " could not be sent its messages, and registers again",
+              "node " + session.node + " could not be sent its session messages and must register again",
               fault);
     }
   }
@@ -78,10 +78,10 @@ final class AgentTeller {
     var problem = WireGuard.problem(built);
     if (problem.isPresent()) {
       LOG.error(
-          "a session message for node {} is not sent, because it would harm the node's engine: {}",
+          "not sending an invalid session message to node {}, because it could break the node's engine: {}",
           session.node,
           problem.get());
-      sessions.drop(session, "this manager cannot make a valid session message: " + problem.get());
+      sessions.drop(session, "this manager cannot build a valid session message: " + problem.get());
       return;
     }
     session.lastSent = built;

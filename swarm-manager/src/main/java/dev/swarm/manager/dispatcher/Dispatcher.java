@@ -74,7 +74,7 @@ public final class Dispatcher implements CommitListener {
 
   private static final int TELL_LOOKS_MAX = 50;
   private static final int STATUSES_MAX = 10_000;
-  private static final String NOT_LEADING = "this manager does not lead";
+  private static final String NOT_LEADING = "this manager is not the leader";
   private static final String SESSION_INVALID = "session invalid";
 
   private final ControlLoop control;
@@ -390,7 +390,7 @@ public final class Dispatcher implements CommitListener {
             answer.completeExceptionally(
                 new RejectedException(
                     Rejection.invalid(
-                        "this node was not told of its networks up to index "
+                        "this node acknowledged a network update that was not sent to it: index "
                             + Long.toUnsignedString(request.getIndex()))));
           } else {
             answer.complete(AppliedResponse.getDefaultInstance());
@@ -429,7 +429,7 @@ public final class Dispatcher implements CommitListener {
         if (looks > 0) {
           events.schedule(TELL_LOOK_EVERY, () -> collect(all, looks - 1));
         } else {
-          String why = "node " + session.node + " does not say what it runs: look at its log";
+          String why = "node " + session.node + " has not reported its tasks: check its daemon log";
           all.completeExceptionally(
               new RejectedException(new Rejection(Rejection.Kind.UNAVAILABLE, why)));
         }
@@ -453,7 +453,7 @@ public final class Dispatcher implements CommitListener {
         .submit(NodeDecisions.takeBreak(node))
         .thenApplyAsync(
             away -> {
-              sessions.drop(session, "the node takes a break");
+              sessions.drop(session, "the node's daemon is stopping gracefully");
               away.ifPresent(watch::takesBreak);
               return TakeBreakResponse.getDefaultInstance();
             },
@@ -475,7 +475,7 @@ public final class Dispatcher implements CommitListener {
 
   private void refuse(NodeId node, TaskId task, String why) {
     LOG.error(
-        "task {} is not sent to node {}, because it would harm the node's engine: {}",
+        "not sending invalid task {} to node {}, because it could break the node's engine: {}",
         task,
         node,
         why);
@@ -495,7 +495,7 @@ public final class Dispatcher implements CommitListener {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
     if (request.getUpdatesCount() > STATUSES_MAX) {
-      return rejected(Rejection.Kind.INVALID, "too many statuses in one report");
+      return rejected(Rejection.Kind.INVALID, "too many task statuses in one report");
     }
     Snapshot snapshot = control.snapshot();
     Instant now = clock.now().truncatedTo(ChronoUnit.MILLIS);
@@ -556,7 +556,7 @@ public final class Dispatcher implements CommitListener {
       news.committed(changed.snapshot(), changed.deltas());
     } catch (RuntimeException | Error fault) {
       endAll();
-      control.faults().contain("nodes could not be told of their networks, and begin anew", fault);
+      control.faults().contain("cannot send network updates to the nodes; all nodes must register again", fault);
     }
   }
 }

@@ -132,8 +132,7 @@ final class NodeWatch {
     PauseDetector.Passed passed = pauses.measure(clock.nanoTime(), clock.now());
     if (passed.paused()) {
       LOG.warn(
-          "this manager was paused for {} ms, by its machine or its collector: every node gets a"
-              + " whole heartbeat timeout again",
+          "this manager was paused for {} ms by its host or by garbage collection: restarting the heartbeat timeout of every node",
           passed.pause().toMillis());
     }
     adaptTimeouts(passed);
@@ -150,8 +149,8 @@ final class NodeWatch {
     Duration extension = awaitedExtension();
     miss(
         awaited.silent(plan.get().timeout().plus(extension)),
-        "it was lost with the manager that led before");
-    miss(breaks.over(passed.counted()), "its program stopped and did not come back in time");
+        "the node became unreachable together with the previous leader");
+    miss(breaks.over(passed.counted()), "the node's daemon stopped and did not restart in time");
     if (awaited.ends(plan.get().registerWithin().plus(extension))) {
       List<NodeId> missing =
           control.snapshot().nodes().stream()
@@ -370,14 +369,14 @@ final class NodeWatch {
     boolean now = MassFailure.heldUntil(control.snapshot()).isAfter(clock.now());
     if (now && !held) {
       LOG.warn(
-          "more than a third of the nodes vanished at once: their tasks stay until {}",
+          "more than a third of the nodes went down at the same time: their tasks are not rescheduled until {}",
           MassFailure.heldUntil(control.snapshot()));
     }
     held = now;
   }
 
   private void probe(AgentSession session) {
-    LOG.info("no heartbeat of node {}: probing whether its host answers", session.node);
+    LOG.info("no heartbeat from node {}: probing its host", session.node);
     probes.execute(
         () -> {
           if (probe.answers(session.addr, PROBE_TIMEOUT)) {

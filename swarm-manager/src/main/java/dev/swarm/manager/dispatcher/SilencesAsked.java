@@ -55,7 +55,7 @@ public final class SilencesAsked implements CommitListener {
         .whenComplete(
             (silences, failure) -> {
               if (failure != null) {
-                LOG.debug("the leader does not say whom it hears: {}", Reason.of(failure));
+                LOG.debug("cannot get the nodes' heartbeat ages from the leader: {}", Reason.of(failure));
               } else if (!leading) {
                 told.accept(silences);
               }

@@ -60,10 +60,10 @@ final class WireGuard {
       return Optional.of("network " + network.getId() + " has no driver state");
     }
     if (network.getSpec().getIngress() && !network.hasIpam()) {
-      return Optional.of("the ingress network " + network.getId() + " has no address management");
+      return Optional.of("the ingress network " + network.getId() + " has no IPAM configuration");
     }
     if (network.hasIpam() && !network.getIpam().hasDriver()) {
-      return Optional.of("network " + network.getId() + " has address management without a driver");
+      return Optional.of("network " + network.getId() + " has an IPAM configuration without a driver");
     }
     return Optional.empty();
   }
@@ -75,12 +75,12 @@ final class WireGuard {
     for (EncryptionKey key : keys) {
       bySubsystem.merge(key.getSubsystem(), 1, Integer::sum);
       if (!times.add(key.getLamportTime()) || key.getKey().size() != KEY_BYTES) {
-        return Optional.of("a network key has the time of another, or the wrong size");
+        return Optional.of("a network key has a duplicate Lamport time or the wrong size");
       }
     }
     return bySubsystem.values().stream().allMatch(count -> count == KEYS_A_SUBSYSTEM)
         ? Optional.empty()
-        : Optional.of("it has another number of network keys than engines take");
+        : Optional.of("it does not have the number of network keys that Docker Engine requires");
   }
 
   /** What is wrong with a session message, or nothing. */
@@ -93,7 +93,7 @@ final class WireGuard {
       return Optional.of("a manager has no address");
     }
     if (message.getManagersCount() == 0) {
-      return Optional.of("it names no manager, which makes an agent forget them all");
+      return Optional.of("its manager list is empty, which would make the agent forget all managers");
     }
     Optional<String> keys = keys(message.getNetworkBootstrapKeysList());
     if (keys.isPresent()) {
@@ -101,7 +101,7 @@ final class WireGuard {
     }
     Node node = message.getNode();
     if (node.hasAttachment() && !node.getAttachment().hasNetwork()) {
-      return Optional.of("the node's attachment, in its old form, has no network");
+      return Optional.of("the node's deprecated attachment field has no network");
     }
     return node.getAttachmentsList().stream()
         .map(WireGuard::problem)

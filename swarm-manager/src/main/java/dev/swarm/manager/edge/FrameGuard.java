@@ -61,7 +61,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
                 @Override
                 public void onStreamActive(Http2Stream stream) {
                   if (open.remote().numActiveStreams() > kind.allowance.callsAtOnce()) {
-                    end(ctx, "opened too many calls at once");
+                    end(ctx, "opened too many concurrent calls");
                   }
                 }
               });
@@ -71,7 +71,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
   private void end(ChannelHandlerContext ctx, String why) {
     if (!ended) {
       ended = true;
-      log.note(address, why + " and was cut off");
+      log.note(address, why + " and was disconnected");
       var _ = ctx.close();
     }
   }

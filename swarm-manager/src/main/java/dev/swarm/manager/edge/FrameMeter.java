@@ -94,7 +94,7 @@ final class FrameMeter {
       return Optional.of("calls");
     }
     if (resets > allowance.resets()) {
-      return Optional.of("calls taken back");
+      return Optional.of("stream resets");
     }
     if (settings > allowance.settings()) {
       return Optional.of("settings");

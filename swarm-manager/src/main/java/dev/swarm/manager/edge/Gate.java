@@ -151,7 +151,7 @@ final class Gate {
     boolean member = hasMember(source, address);
     OptionalLong wait = handshake(source, member);
     if (wait.isEmpty()) {
-      return new Arrival.Refused("too many handshakes a second");
+      return new Arrival.Refused("too many TLS handshakes per second");
     }
     Count among = member ? returning : strangers;
     boolean room =

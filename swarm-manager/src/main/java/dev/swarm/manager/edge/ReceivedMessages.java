@@ -32,7 +32,7 @@ public final class ReceivedMessages {
   private final MessageBudgets budgets;
   private final LineBudget faults =
       LineBudget.real(
-          (method, more) -> LOG.error("… and {} more faults in {} within a minute", more, method));
+          (method, more) -> LOG.error("… and {} more internal errors in {} within a minute", more, method));
 
   ReceivedMessages(RemoteLog log, MessageBudgets budgets) {
     this.log = log;
@@ -85,19 +85,19 @@ public final class ReceivedMessages {
   }
 
   private void overdrawn(Cuttable<?, ?> call) {
-    log.note(address(call), "sends more messages at once than one node may");
+    log.note(address(call), "exceeded the per-node limit on concurrent messages");
     call.cut(
         Status.RESOURCE_EXHAUSTED.withDescription(
-            "too many messages of this node are under way; finish one before the next"));
+            "too many messages from this node are in flight; finish one before sending the next"));
   }
 
   private void fault(Cuttable<?, ?> call, RuntimeException fault) {
     String method = call.getMethodDescriptor().getFullMethodName();
     if (faults.admits(method)) {
-      LOG.error("a fault while a call of {} from {} was handled", method, address(call), fault);
+      LOG.error("internal error while handling a call to {} from {}", method, address(call), fault);
     }
     call.cut(
-        Status.INTERNAL.withDescription("this manager failed to handle the call: see its log"));
+        Status.INTERNAL.withDescription("this manager failed to handle the call: see its daemon log"));
   }
 
   private static String address(ServerCall<?, ?> call) {
@@ -111,7 +111,7 @@ public final class ReceivedMessages {
       implements MethodDescriptor.Marshaller<Object> {
     @Override
     public InputStream stream(Object message) {
-      throw new UnsupportedOperationException("a server sends no requests");
+      throw new UnsupportedOperationException("a server cannot serialize requests");
     }
 
     @Override

@@ -22,6 +22,6 @@ public final class RemoteLog {
   }
 
   private static void summary(String address, long more) {
-    LOG.warn("… and {} more from {} within a minute", more, address);
+    LOG.warn("… and {} more warnings about {} within a minute", more, address);
   }
 }

@@ -107,7 +107,7 @@ final class CommittedState implements StateMachine {
       try {
         listener.committed(next, deltas);
       } catch (RuntimeException | Error fault) {
-        faults.contain("a commit was not handled by " + listener.getClass(), fault);
+        faults.contain("commit notification failed in " + listener.getClass(), fault);
         restored(listener, next);
       }
     }
@@ -118,7 +118,7 @@ final class CommittedState implements StateMachine {
     try {
       listener.restored(next);
     } catch (RuntimeException | Error fault) {
-      faults.contain("a new state was not handled by " + listener.getClass(), fault);
+      faults.contain("state restore notification failed in " + listener.getClass(), fault);
     }
   }
 
@@ -163,7 +163,7 @@ final class CommittedState implements StateMachine {
         listener.current();
       } catch (RuntimeException | Error fault) {
         faults.contain(
-            "news that the state is up to date was not handled by " + listener.getClass(), fault);
+            "state-is-current notification failed in " + listener.getClass(), fault);
       }
     }
   }
@@ -182,7 +182,7 @@ final class CommittedState implements StateMachine {
           listener.leading(leadership.self());
         }
       } catch (RuntimeException | Error fault) {
-        faults.contain("a change of leader was not handled by " + listener.getClass(), fault);
+        faults.contain("leader change notification failed in " + listener.getClass(), fault);
       }
     }
   }

@@ -220,7 +220,7 @@ public final class ControlLoop implements Requests {
       try {
         deltas.forEach(delta -> keys.wake(snapshot, delta));
       } catch (RuntimeException | Error fault) {
-        faults.contain("the changes of an entry are unknown, so everything is reconciled", fault);
+        faults.contain("cannot process the changes of a Raft entry; reconciling all objects", fault);
         keys.wakeAll(snapshot);
       }
       wakeUp();
@@ -234,13 +234,12 @@ public final class ControlLoop implements Requests {
   }
 
   private static RejectedException notLeading() {
-    return unavailable("this manager does not lead the cluster now; try again shortly");
+    return unavailable("this manager is not the leader; try again shortly");
   }
 
   private static RejectedException unconfirmed() {
     return unavailable(
-        "no majority of the managers confirms that this one leads; make sure that more than half of"
-            + " them are online, and try again");
+        "no majority of the managers confirmed this manager as leader; make sure that more than half of them are online, and try again");
   }
 
   private static RejectedException unavailable(String message) {
@@ -282,7 +281,7 @@ public final class ControlLoop implements Requests {
     } catch (RuntimeException | Error fault) {
       turn.failed(new Decision.FaultException(fault));
       faults.contain(
-          "a turn of the control loop failed; its decisions are dropped and made anew", fault);
+          "a control loop iteration failed; discarding its changes and reconciling all objects", fault);
       reconcileAll();
     }
   }
@@ -325,7 +324,7 @@ public final class ControlLoop implements Requests {
     try {
       return log.confirm();
     } catch (RuntimeException fault) {
-      faults.contain("the log could not be asked whether this manager leads", fault);
+      faults.contain("cannot confirm leadership through the Raft log", fault);
       return CompletableFuture.failedFuture(fault);
     }
   }
@@ -335,7 +334,7 @@ public final class ControlLoop implements Requests {
     try {
       return log.propose(entry);
     } catch (RuntimeException fault) {
-      faults.contain("an entry could not be given to the log", fault);
+      faults.contain("cannot propose an entry to the Raft log", fault);
       return CompletableFuture.failedFuture(fault);
     }
   }
@@ -352,11 +351,11 @@ public final class ControlLoop implements Requests {
     }
     // Not known to be committed: whoever asked may try again, and the keys are looked at anew.
     LOG.warn(
-        "an entry was not committed: {}",
-        failure == null ? "it came out of turn" : Reason.of(failure));
+        "a Raft entry was not committed: {}",
+        failure == null ? "it arrived out of order" : Reason.of(failure));
     turn.failed(
         unavailable(
-            "the change could not be confirmed; look whether it took effect, then try again"));
+            "the change could not be confirmed; check whether it took effect, then try again"));
     if (leading) {
       reconcileAll();
     }

@@ -46,9 +46,9 @@ public final class Faults {
     long times = count(fault);
     if (times == 1) {
       LOG.error(
-          "{}: a fault in the program, please report it; everything else goes on", where, fault);
+          "{}: internal error, please report it; the manager continues to run", where, fault);
     } else if (Long.bitCount(times) == 1) {
-      LOG.error("{} (for the {}th time): {}", where, times, fault.toString());
+      LOG.error("{} (occurred {} times): {}", where, times, fault.toString());
     }
   }
 

@@ -32,7 +32,7 @@ final class KeyLog implements KeyEvents {
     if (before.index() != entry) {
       entry = before.index();
       if (plans > LINES_MAX) {
-        LOG.info("{} more plans with {} commands", plans - LINES_MAX, commands);
+        LOG.info("{} more reconciliation plans with {} commands were not logged", plans - LINES_MAX, commands);
       }
       plans = 0;
       commands = 0;
@@ -48,12 +48,12 @@ final class KeyLog implements KeyEvents {
   public void failed(Key key, Throwable fault) {
     faults.contain(
         key.describe(snapshot.get())
-            + " is set aside; it is tried again after growing pauses, and when it changes",
+            + " is quarantined; it is retried with exponential backoff and when it changes",
         fault);
   }
 
   @Override
   public void recovered(Key key) {
-    LOG.info("{} is handled again, after a fault", key.describe(snapshot.get()));
+    LOG.info("{} recovered from an internal error and is no longer quarantined", key.describe(snapshot.get()));
   }
 }

@@ -33,7 +33,7 @@ final class ReportIntake {
     try {
       add(taken, turn);
     } catch (RuntimeException | Error fault) {
-      faults.contain("reports could not be applied", fault);
+      faults.contain("cannot apply task status reports", fault);
       taken.forEach(report -> addAlone(report, turn));
     }
   }
@@ -43,7 +43,7 @@ final class ReportIntake {
       add(List.of(report), turn);
     } catch (RuntimeException | Error fault) {
       Reports.fail(report, new Decision.FaultException(fault));
-      faults.contain("the report of task " + report.task() + " is dropped", fault);
+      faults.contain("the status report of task " + report.task() + " was dropped", fault);
     }
   }
 

@@ -92,7 +92,7 @@ final class RequestQueue {
     } catch (RuntimeException | Error fault) {
       // The draft is untouched, so only the one who asked is told of our mistake.
       pending.reply.completeExceptionally(new Decision.FaultException(fault));
-      faults.contain("a request could not be decided", fault);
+      faults.contain("cannot process a request", fault);
     }
   }
 
@@ -111,6 +111,6 @@ final class RequestQueue {
 
   private static Rejection tooLarge(int bytes) {
     return Rejection.invalid(
-        "the request is too large: " + bytes + " bytes, at most " + BYTES_MAX + " are taken");
+        "the request is too large: " + bytes + " bytes, at most " + BYTES_MAX + " are allowed");
   }
 }

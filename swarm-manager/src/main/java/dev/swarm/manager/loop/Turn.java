@@ -56,7 +56,7 @@ final class Turn {
       reply.complete(answer.get());
     } catch (RuntimeException | Error fault) {
       reply.completeExceptionally(fault);
-      faults.contain("a reply could not be made", fault);
+      faults.contain("cannot build the reply to a request", fault);
     }
   }
 

@@ -43,10 +43,10 @@ public final class LevelFile implements CommitListener {
     }
     String text = Files.readString(file).strip();
     if (!text.matches("[0-9]{1,9}")) {
-      throw new IOException(file + " holds no feature level: delete it, and start again");
+      throw new IOException(file + " does not contain a valid feature level: delete it and restart the daemon");
     }
     if (Integer.parseInt(text) > FeatureLevel.known()) {
-      throw new IOException(FeatureLevel.unknown("this manager's log", Integer.parseInt(text)));
+      throw new IOException(FeatureLevel.unknown("this manager's Raft log", Integer.parseInt(text)));
     }
   }
 
@@ -74,7 +74,7 @@ public final class LevelFile implements CommitListener {
       written = level;
     } catch (IOException e) {
       // An older program would then stop at the first entry that it does not know.
-      LOG.warn("the feature level could not be noted in {}: {}", file, Reason.of(e));
+      LOG.warn("cannot write the feature level to {}: {}", file, Reason.of(e));
     }
   }
 }

@@ -96,7 +96,7 @@ public final class LevelKeeper implements CommitListener {
   private void heard(List<Peer> asked, List<Integer> levels, Throwable failure) {
     // One that has entered meanwhile may know less.
     if (failure != null || !asked.equals(log.peers())) {
-      LOG.debug("the feature level stays, for not every manager was heard", failure);
+      LOG.debug("not raising the feature level: not every manager responded", failure);
       lookAgain();
       return;
     }
@@ -109,8 +109,7 @@ public final class LevelKeeper implements CommitListener {
                 LOG.warn("the feature level cannot be raised yet: {}", Reason.of(refused));
               } else if (level > before) {
                 LOG.info(
-                    "all managers know feature level {} and write at it from now on: older programs"
-                        + " cannot be managers any more",
+                    "all managers support feature level {} and now use it: older versions can no longer be managers",
                     level);
               }
               lookAgain();

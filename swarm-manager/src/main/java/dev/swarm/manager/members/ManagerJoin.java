@@ -34,9 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
   private static final String STOCK =
-      "the managers of this swarm are stock Docker Engines, whose log a node of Swarm's own cannot"
-          + " keep: take it out with 'docker node rm --force' there and 'swarm leave --force' here,"
-          + " and join it again as a worker";
+      "the managers of this swarm are Docker Engines, and a native node cannot join their Raft group: remove this node with 'docker node rm --force' on a manager and 'swarm leave --force' here, then join it again as a worker";
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
@@ -97,8 +95,7 @@ public final class ManagerJoin {
     Prepared prepared = prepare();
     if (!prepared.outside) {
       throw new IOException(
-          "the other managers count on a log that is not on this disk any more: bring it back, or"
-              + " demote this node, wait until it is a worker, and promote it again");
+          "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or demote this node, wait until it is a worker, and promote it again");
     }
     return prepared.keys;
   }
@@ -128,7 +125,7 @@ public final class ManagerJoin {
                             .build()));
       } catch (IOException e) {
         LOG.warn(
-            "this manager has not joined the others' log yet, trying again: {}", e.getMessage());
+            "this manager has not joined the Raft group yet, retrying: {}", e.getMessage());
       }
       if (!log.peers().contains(self)) {
         sleep(pause);
@@ -149,7 +146,7 @@ public final class ManagerJoin {
       throw new IOException(Reason.of(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while this manager's address was changed", e);
+      throw new IOException("interrupted while changing this manager's address", e);
     }
   }
 
@@ -187,7 +184,7 @@ public final class ManagerJoin {
       Thread.sleep(pause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while asking the other managers", e);
+      throw new IOException("interrupted while contacting the other managers", e);
     }
   }
 }

@@ -86,7 +86,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
                 observer.onError(
                     Status.UNAVAILABLE
                         .withDescription(
-                            "this manager cannot tell now whether node "
+                            "this manager cannot currently determine whether node "
                                 + id
                                 + " is a voter: "
                                 + reason(failure))
@@ -130,7 +130,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
                 .asRuntimeException());
         return;
       }
-      LOG.info("manager {} at {} is added to the log", peer.id(), peer.address());
+      LOG.info("adding manager {} at {} to the Raft group", peer.id(), peer.address());
     }
     enter
         .apply(peer)
@@ -142,7 +142,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
               }
               if (failure != null) {
                 LOG.warn(
-                    "manager {} could not be added to the log yet: {}",
+                    "cannot add manager {} to the Raft group yet: {}",
                     peer.id(),
                     Reason.of(failure));
                 observer.onError(
@@ -194,7 +194,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
         : Optional.of(
             new Rejection(
                 Rejection.Kind.PERMISSION_DENIED,
-                "node " + id + " is not to be a manager of this swarm"));
+                "node " + id + " does not have the manager role in this swarm"));
   }
 
   private static Optional<Rejection> malformed(String address) {
@@ -203,7 +203,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(
-          Rejection.invalid("a manager's address is host:port, and this " + e.getMessage()));
+          Rejection.invalid("invalid manager address, expected host:port: the address " + e.getMessage()));
     }
   }
 }

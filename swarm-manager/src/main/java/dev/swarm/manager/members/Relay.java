@@ -55,7 +55,7 @@ final class Relay<Q, R> {
 
     @Override
     public void onCancel() {
-      leader.cancel("the caller has gone", null);
+      leader.cancel("the caller cancelled the call", null);
     }
 
     @Override

@@ -187,12 +187,12 @@ public final class RoleKeeper implements CommitListener {
         requests.snapshot().nodes().find(id), votes(id), id.value().equals(self))) {
       case NOTHING -> Optional.empty();
       case RECORD_MANAGER -> {
-        LOG.info("node {} is recorded as a manager", id);
+        LOG.info("recording node {} as a manager", id);
         yield Optional.of(requests.submit(RoleDecisions.record(id, NodeRole.MANAGER)));
       }
       case RECORD_WORKER -> Optional.of(recordWorker(id));
       case HAND_OVER -> {
-        LOG.info("this manager is to be demoted: another takes over leadership, and demotes it");
+        LOG.info("this manager is being demoted: transferring leadership so that the new leader can demote it");
         yield Optional.of(log.transferLeadership(""));
       }
       case LEAVE_LOG_THEN_RECORD_WORKER ->
@@ -210,7 +210,7 @@ public final class RoleKeeper implements CommitListener {
   }
 
   private CompletionStage<Void> leave(NodeId id) {
-    LOG.info("manager {} is removed from the log", id);
+    LOG.info("removing manager {} from the Raft group", id);
     return log.removePeer(id.value()).thenRun(() -> events.execute(membersChanged));
   }
 
@@ -218,7 +218,7 @@ public final class RoleKeeper implements CommitListener {
     busy = false;
     if (failure != null && leading) {
       LOG.warn(
-          "the role of node {} could not be changed yet, trying again: {}", id, Reason.of(failure));
+          "cannot change the role of node {} yet, retrying: {}", id, Reason.of(failure));
       events.schedule(
           RETRY,
           () -> {

@@ -133,12 +133,12 @@ public final class UnlockKeySync implements CommitListener {
     halfDone = false;
     LOG.info(
         "this manager's keys on disk are now {}",
-        next.isPresent() ? "sealed with the unlock key" : "not sealed any more");
+        next.isPresent() ? "encrypted with the unlock key" : "unencrypted");
   }
 
   private void retryLater(Exception failure) {
     LOG.error(
-        "this manager's keys on disk could not be sealed with the new unlock key, trying again",
+        "cannot encrypt this manager's keys on disk with the new unlock key, retrying",
         failure);
     retry.cancel();
     retry = events.schedule(RETRY, this::resealIfNeeded);

@@ -75,13 +75,13 @@ public final class ClusterGauges implements MeterBinder {
     gauge(
         registry,
         "swarm.manager.loop.queue",
-        "Requests that wait for the control loop",
+        "Requests queued for the control loop",
         () -> manager.get().map(Manager::waiting).orElse(0));
     health(registry);
     services(
         registry,
         "below.replicas",
-        "Services that stay below their replicas",
+        "Services that stay below their desired replica count",
         ServiceHealth::isBelowReplicas);
     services(registry, "crash.looping", "Services in a crash loop", ServiceHealth::isCrashLooping);
     services(
@@ -158,7 +158,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "managers.answering",
-        "Managers that answered",
+        "Managers that responded to the health check",
         report -> Optional.of(report.quorum().answering()));
     health(
         registry,

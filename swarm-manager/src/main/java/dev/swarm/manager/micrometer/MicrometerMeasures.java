@@ -55,11 +55,11 @@ public final class MicrometerMeasures implements Measures {
     }
     entries =
         Counter.builder("swarm.raft.entries")
-            .description("Entries of the log that were applied")
+            .description("Raft log entries applied")
             .register(registry);
     bytes =
         Counter.builder("swarm.raft.entry.bytes")
-            .description("Size of the entries that were applied")
+            .description("Total size of the applied Raft log entries")
             .register(registry);
   }
 
@@ -69,7 +69,7 @@ public final class MicrometerMeasures implements Measures {
           timer(
               registry,
               "swarm.manager.loop.turn",
-              "A turn of the control loop, which makes one entry",
+              "Duration of a control loop iteration, which produces one Raft entry",
               USUAL);
       case COMMIT ->
           timer(registry, "swarm.raft.transaction.latency", "Raft transaction latency.", USUAL);
@@ -89,13 +89,13 @@ public final class MicrometerMeasures implements Measures {
           timer(
               registry,
               "swarm.failover.detection",
-              "From the last heartbeat of a node that died until it was declared down",
+              "Time from a failed node's last heartbeat until it was marked Down",
               LONG);
       case REPLACEMENT ->
           timer(
               registry,
               "swarm.failover.replacement",
-              "From the last heartbeat of a node that died until a task of it ran elsewhere",
+              "Time from a failed node's last heartbeat until a replacement task ran on another node",
               LONG);
     };
   }

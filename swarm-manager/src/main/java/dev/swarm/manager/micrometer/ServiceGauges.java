@@ -19,12 +19,12 @@ public final class ServiceGauges {
   public ServiceGauges(MeterRegistry registry) {
     families =
         List.of(
-            family(registry, "tasks.desired", "Tasks that should run", ServiceHealth::desired),
-            family(registry, "tasks.running", "Tasks that run", ServiceHealth::running),
+            family(registry, "tasks.desired", "Desired number of tasks", ServiceHealth::desired),
+            family(registry, "tasks.running", "Number of running tasks", ServiceHealth::running),
             family(
                 registry,
                 "below.replicas",
-                "1 if the service stays below its replicas",
+                "1 if the service stays below its desired replica count",
                 service -> service.isBelowReplicas() ? 1 : 0),
             family(
                 registry,

@@ -185,7 +185,7 @@ final class FollowerFeed extends LogAppenderBase {
         }
       }
       case UNRECOGNIZED ->
-          LOG.warn("{}: a reply of an unknown kind; do all managers run the same version?", this);
+          LOG.warn("{}: unknown reply type; check that all managers run the same version", this);
     }
     getLeaderState().onAppendEntriesReply(this, reply);
   }
@@ -237,7 +237,7 @@ final class FollowerFeed extends LogAppenderBase {
 
   private void failed(Throwable failure) {
     if (failures++ == 0) {
-      LOG.warn("{}: manager does not answer: {}", this, Reason.of(failure));
+      LOG.warn("{}: manager is not responding: {}", this, Reason.of(failure));
     }
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
   }

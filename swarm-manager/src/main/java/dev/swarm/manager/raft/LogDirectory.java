@@ -108,12 +108,12 @@ final class LogDirectory implements AutoCloseable {
         new Snapshots(options.directory().resolve(SNAPSHOTS), sealer, options.snapshots().kept());
     boolean exists = files.exist() || snapshots.latest().isPresent();
     switch (options.start()) {
-      case NEW_CLUSTER -> require(!exists, options, "holds a log already");
+      case NEW_CLUSTER -> require(!exists, options, "already contains a Raft log");
       case RESTORED -> {
-        require(!files.exist(), options, "holds a log already");
-        require(exists, options, "holds no state to begin with");
+        require(!files.exist(), options, "already contains a Raft log");
+        require(exists, options, "contains no restored state to start from");
       }
-      case RESTART, FORCE_NEW_CLUSTER -> require(exists, options, "holds no log");
+      case RESTART, FORCE_NEW_CLUSTER -> require(exists, options, "contains no Raft log");
       case JOIN -> {
         // A join that was broken off leaves a part of the leader's log, which is welcome.
       }
@@ -126,7 +126,7 @@ final class LogDirectory implements AutoCloseable {
     boolean alone = options.start().isNewLog() || files.isOnlyVoter(options.self().id());
     if (options.start() == Start.FORCE_NEW_CLUSTER) {
       files.makeOnlyVoter(options.self(), last);
-      LOG.warn("this manager becomes the only voter, after entry {}", last.index());
+      LOG.warn("forcing a new cluster: this manager becomes the only Raft voter after entry {}", last.index());
       alone = true;
     }
     return new LogDirectory(group, storage, lock, snapshots, alone);
@@ -142,7 +142,7 @@ final class LogDirectory implements AutoCloseable {
     Optional<LogFiles.Lost> lost = files.setAsideDamaged(aside, covered);
     if (lost.isPresent()) {
       String what =
-          "entries %d to %d of the log could not be read when this manager went on alone: what they changed is lost. Their files are in %s; delete it when you need them no more"
+          "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: their changes are lost. Their files are in %s; delete that directory when you no longer need them"
               .formatted(lost.get().first(), lost.get().last(), aside);
       DurableFiles.replace(aside.resolve(WHAT), what.getBytes(StandardCharsets.UTF_8));
       LOG.warn(what);
@@ -216,7 +216,7 @@ final class LogDirectory implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      LOG.warn("could not release the lock of the log's directory", e);
+      LOG.warn("cannot release the lock on the Raft log directory", e);
     }
   }
 }

@@ -62,7 +62,7 @@ final class LogFiles {
     try (Stream<Path> entries = Files.list(storage)) {
       for (Path entry : entries.toList()) {
         if (Files.isDirectory(entry) && !entry.endsWith(group.toString())) {
-          throw new IOException(storage + " holds the log of another cluster: " + entry);
+          throw new IOException(storage + " contains the Raft log of another cluster: " + entry);
         }
       }
     }
@@ -173,7 +173,7 @@ final class LogFiles {
       long expected = next < 0 ? Math.min(segment.start(), covered + 1) : next;
       if (segment.start() != expected) {
         throw new IOException(
-            "entries %d to %d of the log are missing in %s: remove this manager's state and join it again"
+            "entries %d to %d of the Raft log are missing in %s: remove this manager's state and join it again"
                 .formatted(expected, segment.start() - 1, current));
       }
       next = segment.end() + 1;

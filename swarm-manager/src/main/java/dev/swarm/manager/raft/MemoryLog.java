@@ -30,7 +30,7 @@ public final class MemoryLog implements ReplicatedLog {
   @Override
   public void start(StateMachine machine) {
     if (this.machine.isPresent()) {
-      throw new IllegalStateException("a log is started once");
+      throw new IllegalStateException("the Raft log can be started only once");
     }
     this.machine = Optional.of(machine);
     executor.execute(() -> machine.leadership(leadership()));
@@ -40,13 +40,13 @@ public final class MemoryLog implements ReplicatedLog {
   public CompletionStage<Void> propose(byte[] entry) {
     if (entry.length > ENTRY_BYTES_MAX) {
       return CompletableFuture.failedFuture(
-          new IllegalArgumentException("an entry has at most " + ENTRY_BYTES_MAX + " bytes"));
+          new IllegalArgumentException("a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
     }
     var done = new CompletableFuture<Void>();
     try {
       executor.execute(() -> commit(entry, done));
     } catch (RejectedExecutionException e) {
-      done.completeExceptionally(new IOException("the log is not running", e));
+      done.completeExceptionally(new IOException("the Raft log is not running", e));
     }
     return done;
   }
@@ -54,7 +54,7 @@ public final class MemoryLog implements ReplicatedLog {
   private void commit(byte[] entry, CompletableFuture<Void> done) {
     Optional<StateMachine> running = machine;
     if (running.isEmpty()) {
-      done.completeExceptionally(new IOException("the log is not running"));
+      done.completeExceptionally(new IOException("the Raft log is not running"));
       return;
     }
     try {
@@ -70,7 +70,7 @@ public final class MemoryLog implements ReplicatedLog {
   public CompletionStage<Void> confirm() {
     return machine.isPresent()
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(new IOException("the log is not running"));
+        : CompletableFuture.failedFuture(new IOException("the Raft log is not running"));
   }
 
   @Override
@@ -92,17 +92,17 @@ public final class MemoryLog implements ReplicatedLog {
 
   @Override
   public CompletionStage<Void> addPeer(Peer peer) {
-    return CompletableFuture.failedFuture(new IOException("a log in memory has one voter"));
+    return CompletableFuture.failedFuture(new IOException("an in-memory Raft log supports only one voter"));
   }
 
   @Override
   public CompletionStage<Void> removePeer(String peerId) {
-    return CompletableFuture.failedFuture(new IOException("a log in memory has one voter"));
+    return CompletableFuture.failedFuture(new IOException("an in-memory Raft log supports only one voter"));
   }
 
   @Override
   public CompletionStage<Void> transferLeadership(String peerId) {
-    return CompletableFuture.failedFuture(new IOException("there is no other manager to lead"));
+    return CompletableFuture.failedFuture(new IOException("there is no other manager to transfer leadership to"));
   }
 
   @Override

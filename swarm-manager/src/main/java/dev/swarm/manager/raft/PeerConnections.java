@@ -43,11 +43,11 @@ final class PeerConnections implements AutoCloseable {
   /** A connection of {@code lane} to {@code peerId}, told to try again at once if it is down. */
   synchronized ManagedChannel to(String peerId, Lane lane) throws IOException {
     if (closed) {
-      throw new IOException("the log is closed");
+      throw new IOException("the Raft log is closed");
     }
     Peer peer = peers.get(peerId);
     if (peer == null) {
-      throw new IOException("no address is known of manager " + peerId);
+      throw new IOException("no address is known for manager " + peerId);
     }
     ManagedChannel channel =
         channels

@@ -112,7 +112,7 @@ final class Proposals {
               });
       Throwable cause = stopped;
       if (cause != null) {
-        throw new IOException("the log has stopped", cause);
+        throw new IOException("the Raft log has stopped", cause);
       }
       CompletableFuture<RaftClientReply> _ =
           submission
@@ -130,7 +130,7 @@ final class Proposals {
   void stop(Throwable cause) {
     stopped = cause;
     for (CompletableFuture<Void> request : underWay.values()) {
-      request.completeExceptionally(new IOException("the log stopped: unknown outcome", cause));
+      request.completeExceptionally(new IOException("the Raft log stopped: unknown outcome", cause));
     }
   }
 
@@ -156,7 +156,7 @@ final class Proposals {
   private static Throwable explain(@Nullable Proposal proposal, @Nullable Throwable cause) {
     boolean appended = proposal != null && proposal.isAppended();
     if (appended) {
-      return new IOException("leadership was lost on the way: unknown outcome", cause);
+      return new IOException("leadership was lost before the commit was confirmed: unknown outcome", cause);
     }
     return switch (cause) {
       case org.apache.ratis.protocol.exceptions.NotLeaderException e -> notLeader(e);
@@ -174,6 +174,6 @@ final class Proposals {
   }
 
   private static IOException closed() {
-    return new IOException("the log is closed");
+    return new IOException("the Raft log is closed");
   }
 }

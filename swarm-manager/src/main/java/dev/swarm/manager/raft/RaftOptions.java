@@ -57,12 +57,12 @@ public record RaftOptions(
   }
 
   public RaftOptions {
-    require(!clusterId.isEmpty(), "a cluster has an id");
+    require(!clusterId.isEmpty(), "the cluster ID must not be empty");
     var _ = HostPort.exact(self.address());
-    require(electionTimeoutMin.toMillis() >= 50, "an election timeout is at least 50 ms");
-    require(electionTimeoutMin.compareTo(electionTimeoutMax) < 0, "min is less than max");
-    require(proposeTimeout.isPositive() && membershipTimeout.isPositive(), "timeouts are positive");
-    require(entriesKept >= 0, "the newest snapshot is always kept");
+    require(electionTimeoutMin.toMillis() >= 50, "the election timeout must be at least 50 ms");
+    require(electionTimeoutMin.compareTo(electionTimeoutMax) < 0, "the minimum election timeout must be less than the maximum");
+    require(proposeTimeout.isPositive() && membershipTimeout.isPositive(), "the propose and membership timeouts must be positive");
+    require(entriesKept >= 0, "the number of Raft entries to keep must not be negative");
   }
 
   /** The defaults of a manager. */

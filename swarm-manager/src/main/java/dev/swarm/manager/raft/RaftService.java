@@ -130,7 +130,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     if (!request.getClusterId().equals(clusterId)) {
       throw new IOException("this manager belongs to another cluster");
     }
-    Snapshots stored = snapshots.get().orElseThrow(() -> new IOException("the log is closed"));
+    Snapshots stored = snapshots.get().orElseThrow(() -> new IOException("the Raft log is closed"));
     return SnapshotPieces.read(stored, request);
   }
 
@@ -147,7 +147,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         executor,
         observer,
         () -> {
-          RaftServer raft = server.get().orElseThrow(() -> new IOException("the log is closed"));
+          RaftServer raft = server.get().orElseThrow(() -> new IOException("the Raft log is closed"));
           CompletableFuture<?> _ =
               call.to(raft)
                   .whenComplete(

@@ -133,7 +133,7 @@ final class RaftTransport implements RaftServerRpc {
     }
     if (reply.getShouldShutdown()) {
       LOG.info(
-          "manager {} says that this manager was removed from the log",
+          "manager {} reports that this manager was removed from the Raft group",
           reply.getServerReply().getReplyId().toStringUtf8());
       removed.run();
     }
@@ -148,7 +148,7 @@ final class RaftTransport implements RaftServerRpc {
           var _ = connections.to(peerId, lane).getState(true);
         }
       } catch (IOException e) {
-        LOG.debug("manager {} cannot be connected to yet", peerId, e);
+        LOG.debug("cannot connect to manager {} yet", peerId, e);
       }
     }
   }
@@ -180,7 +180,7 @@ final class RaftTransport implements RaftServerRpc {
       Thread.sleep(VOTE_AGAIN_AFTER);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("this manager asks for votes no more");
+      throw new InterruptedIOException("interrupted while requesting votes");
     }
   }
 

@@ -114,7 +114,7 @@ public final class RatisLog implements ReplicatedLog {
   @Override
   public synchronized void start(StateMachine machine) throws IOException {
     if (closed || replica.isPresent()) {
-      throw new IllegalStateException("a log is started once");
+      throw new IllegalStateException("the Raft log can be started only once");
     }
     LogDirectory opened = LogDirectory.open(options, sealer);
     try {
@@ -141,7 +141,7 @@ public final class RatisLog implements ReplicatedLog {
   public CompletionStage<Void> propose(byte[] entry) {
     if (entry.length > ENTRY_BYTES_MAX) {
       return CompletableFuture.failedFuture(
-          new IllegalArgumentException("an entry has at most " + ENTRY_BYTES_MAX + " bytes"));
+          new IllegalArgumentException("a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
     }
     return replica.map(running -> running.propose(entry)).orElseGet(RatisLog::notRunning);
   }
@@ -185,7 +185,7 @@ public final class RatisLog implements ReplicatedLog {
   }
 
   private static CompletableFuture<Void> notRunning() {
-    return CompletableFuture.failedFuture(new IOException("the log is not running"));
+    return CompletableFuture.failedFuture(new IOException("the Raft log is not running"));
   }
 
   @Override

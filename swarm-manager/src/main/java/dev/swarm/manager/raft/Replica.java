@@ -80,7 +80,7 @@ final class Replica implements AutoCloseable {
     CompletableFuture<Void> _ =
         state
             .end()
-            .whenComplete((end, failure) -> proposals.stop(new IOException("the log ended")));
+            .whenComplete((end, failure) -> proposals.stop(new IOException("the Raft log has shut down")));
   }
 
   /** Starts the Raft library on {@code directory}; leaves nothing running when it fails. */
@@ -170,7 +170,7 @@ final class Replica implements AutoCloseable {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    return new IOException("the log does not start: " + root, failure);
+    return new IOException("cannot start the Raft log: " + root, failure);
   }
 
   RaftServer server() {
@@ -185,7 +185,7 @@ final class Replica implements AutoCloseable {
     Leadership leadership = leadership();
     Optional<Throwable> failure = Optional.ofNullable(state.failure().getNow(null));
     if (failure.isPresent()) {
-      return CompletableFuture.failedFuture(new IOException("the log has stopped", failure.get()));
+      return CompletableFuture.failedFuture(new IOException("the Raft log has stopped", failure.get()));
     }
     if (!leadership.self()) {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
@@ -222,7 +222,7 @@ final class Replica implements AutoCloseable {
     boolean behind = log.getFlushIndex() < log.getNextIndex() - 1;
     if (behind && members.all().size() > 1 && yielding.compareAndSet(false, true)) {
       LOG.warn(
-          "the disk did not store entry {} in time: giving up leadership", log.getFlushIndex());
+          "Raft entry {} was not written to disk in time: giving up leadership", log.getFlushIndex());
       CompletableFuture<Void> _ =
           members
               .transfer("")
@@ -255,7 +255,7 @@ final class Replica implements AutoCloseable {
 
   /** Stops loudly: what is under way fails, the others elect a leader, the owner is told. */
   private void stop(Throwable cause, RaftExecutors executors) {
-    LOG.error("the log stops after a failure, and this manager accepts no more changes", cause);
+    LOG.error("the Raft log stopped after a failure; this manager no longer accepts changes", cause);
     proposals.stop(cause);
     executors.control().execute(this::closeServer);
   }
@@ -272,7 +272,7 @@ final class Replica implements AutoCloseable {
 
   @Override
   public void close() {
-    proposals.stop(new IOException("the log is closed"));
+    proposals.stop(new IOException("the Raft log is closed"));
     closeServer();
     loop.close();
     directory.close();

@@ -210,7 +210,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
 
   private void apply(long term, long index, ByteString sealed, CompletableFuture<Message> done) {
     if (listener.stopped()) {
-      done.completeExceptionally(new IOException("the log has stopped"));
+      done.completeExceptionally(new IOException("the Raft log has stopped"));
       return;
     }
     try {
@@ -302,7 +302,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     try {
       return getServer().join().getDivision(getGroupId());
     } catch (IOException e) {
-      throw new IllegalStateException("the replica calls before it exists", e);
+      throw new IllegalStateException("the state machine was called before the Raft replica was initialized", e);
     }
   }
 

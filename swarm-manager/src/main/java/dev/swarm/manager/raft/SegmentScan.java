@@ -214,7 +214,7 @@ final class SegmentScan {
 
   private void cutOff() throws IOException {
     LOG.warn(
-        "{}: cut off an unfinished write of {} bytes after entry {}: it was never acknowledged",
+        "{}: truncated an incomplete write of {} bytes after entry {}: it was never acknowledged",
         file,
         bytes.length - position,
         lastIndex);

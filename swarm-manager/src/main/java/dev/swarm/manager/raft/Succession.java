@@ -108,7 +108,7 @@ final class Succession {
         succeed(now, silentMillis);
       }
     } catch (RuntimeException e) {
-      LOG.debug("whether the leader is missed cannot be told now", e);
+      LOG.debug("cannot check whether the leader is unresponsive", e);
     }
   }
 
@@ -171,7 +171,7 @@ final class Succession {
                   .setLeaderLastEntry(last.toProto())
                   .build());
     } catch (IOException e) {
-      LOG.debug("no election begins yet", e);
+      LOG.debug("cannot start an election yet", e);
     }
   }
 

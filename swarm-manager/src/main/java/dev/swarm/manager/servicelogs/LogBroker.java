@@ -109,7 +109,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   @Override
   public void leading(boolean leads) {
     if (!leads) {
-      stop("this manager no longer leads");
+      stop("this manager is no longer the leader");
     }
   }
 
@@ -130,7 +130,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
    */
   @Override
   public void close() {
-    stop("this manager ends");
+    stop("this manager is stopping");
     CompletableFuture<Void> told = new CompletableFuture<>();
     loop.execute(() -> told.complete(null));
     told.completeOnTimeout(null, 1, TimeUnit.SECONDS).join();

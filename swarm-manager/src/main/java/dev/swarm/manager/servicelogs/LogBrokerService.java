@@ -58,7 +58,7 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
 
   private static RuntimeException anonymous() {
     return Status.UNAUTHENTICATED
-        .withDescription("a node's certificate is needed here")
+        .withDescription("this call requires a node certificate")
         .asRuntimeException();
   }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Publication implements AgentLink.LogPublication {
   private static final int UNDER_WAY_MAX = 64;
-  private static final Rejection OVER = Rejection.notFound("the subscription is over");
+  private static final Rejection OVER = Rejection.notFound("the log subscription has ended");
 
   private final EventLoop loop;
   private final SubscriptionRegistry registry;
@@ -126,7 +126,7 @@ public final class Publication implements AgentLink.LogPublication {
             SubscribeLogsMessage.newBuilder().addAllMessages(message.getMessagesList()).build())) {
       registry.close(subscription);
       subscription.cutOff(
-          "the log stream was cut off, because it is read too slowly: go on with --since "
+          "the log stream was closed because the client reads too slowly: resume with --since "
               + mine.newest);
       return refuse(OVER);
     }

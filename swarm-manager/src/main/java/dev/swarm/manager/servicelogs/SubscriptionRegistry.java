@@ -90,7 +90,7 @@ final class SubscriptionRegistry {
     StreamReceiver<SubscriptionMessage> old = listeners.put(node, receiver);
     if (old != null) {
       lost(node);
-      old.closed("node " + node + " listens on a newer connection");
+      old.closed("node " + node + " opened a newer log subscription stream");
     }
     partsOf(node).filter(part -> part.subscription.isFollowing()).forEach(this::ask);
   }

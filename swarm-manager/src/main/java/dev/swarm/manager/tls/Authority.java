@@ -119,13 +119,13 @@ public final class Authority {
     return Optional.of(
         once
             ? new Verdict.AskAnother(NONE_ANY_MORE)
-            : new Verdict.Denied("only managers pass calls on for others"));
+            : new Verdict.Denied("only managers can forward calls on behalf of other nodes"));
   }
 
   private Verdict judge(String method, Optional<PeerCertificate> peer, Reliance reliance) {
     Optional<Access> access = access(method);
     if (access.isEmpty()) {
-      return new Verdict.Denied("there is no method " + method);
+      return new Verdict.Denied("unknown method " + method);
     }
     if (access.get() == Access.ANYONE) {
       // A stranger's certificate is worth as much as none: a machine may move between clusters.
@@ -134,7 +134,7 @@ public final class Authority {
           .orElseGet(() -> new Verdict.Granted(Caller.Anonymous.INSTANCE));
     }
     return peer.map(one -> judge(access.get(), one, reliance))
-        .orElseGet(() -> new Verdict.Denied("this call needs a node certificate of the cluster"));
+        .orElseGet(() -> new Verdict.Denied("this call requires a node certificate of this swarm"));
   }
 
   private Verdict judge(Access access, PeerCertificate peer, Reliance reliance) {

@@ -160,7 +160,7 @@ class BackupFileProperties {
     out.write(newer, 0, newer.length - 32);
     out.finish();
     IOException refused = assertThrows(IOException.class, () -> read(summed.toByteArray(), KEY));
-    assertTrue(String.valueOf(refused.getMessage()).contains("newer program"), refused::toString);
+    assertTrue(String.valueOf(refused.getMessage()).contains("newer version"), refused::toString);
   }
 
   @Example

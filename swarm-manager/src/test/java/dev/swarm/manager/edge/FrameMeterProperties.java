@@ -50,7 +50,7 @@ class FrameMeterProperties {
   void eachKindHasItsBound() {
     assertEquals(Optional.of("calls"), of(1, 11, 5));
     assertEquals(Optional.empty(), of(1, 10, 5));
-    assertEquals(Optional.of("calls taken back"), of(3, 4, 4));
+    assertEquals(Optional.of("stream resets"), of(3, 4, 4));
     assertEquals(Optional.of("settings"), of(4, 5, 0));
     assertEquals(Optional.of("pings"), of(6, 6, 8));
     assertEquals(Optional.of("frames"), of(0, 41, 0));

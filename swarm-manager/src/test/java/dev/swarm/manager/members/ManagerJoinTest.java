@@ -73,8 +73,7 @@ class ManagerJoinTest {
     outside = false;
     String why = String.valueOf(assertThrows(IOException.class, join::begin).getMessage());
     assertEquals(
-        "the other managers count on a log that is not on this disk any more: bring it back, or"
-            + " demote this node, wait until it is a worker, and promote it again",
+        "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or demote this node, wait until it is a worker, and promote it again",
         why);
   }
 

@@ -166,7 +166,7 @@ class ManagersServiceTest {
     }
     for (String id : List.of("w", "leaving", "unknown")) {
       assertEquals(
-          "node " + id + " is not to be a manager of this swarm",
+          "node " + id + " does not have the manager role in this swarm",
           prepare(caller(id)).refusal(Code.PERMISSION_DENIED));
     }
     prepare(Caller.Anonymous.INSTANCE).refusal(Code.PERMISSION_DENIED);
@@ -188,7 +188,7 @@ class ManagersServiceTest {
     var answer = prepare(caller("coming"));
     log.open("propose").completeExceptionally(new IOException("no majority"));
     assertEquals(
-        "this manager cannot tell now whether node coming is a voter: no majority",
+        "this manager cannot currently determine whether node coming is a voter: no majority",
         answer.refusal(Code.UNAVAILABLE));
   }
 
@@ -197,7 +197,7 @@ class ManagersServiceTest {
     listen(Status.OK);
     for (String id : List.of("w", "leaving", "unknown")) {
       assertEquals(
-          "node " + id + " is not to be a manager of this swarm",
+          "node " + id + " does not have the manager role in this swarm",
           enter(caller(id), ADDRESS).refusal(Code.PERMISSION_DENIED));
     }
     enter(Caller.Anonymous.INSTANCE, ADDRESS).refusal(Code.PERMISSION_DENIED);
@@ -234,7 +234,7 @@ class ManagersServiceTest {
       })
   void whatIsNoAddressIsRefused(String address) {
     String why = enter(caller("m"), address).refusal(Code.INVALID_ARGUMENT);
-    assertTrue(why.startsWith("a manager's address is host:port, and this "), why);
+    assertTrue(why.startsWith("invalid manager address, expected host:port: the address "), why);
     assertEquals(List.of(), log.asked);
     assertEquals(List.of(), dialled);
   }

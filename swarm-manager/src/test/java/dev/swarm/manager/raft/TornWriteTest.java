@@ -179,7 +179,7 @@ class TornWriteTest {
     byte[] damaged = Files.readAllBytes(segment);
     assertTrue(goesOnAloneWith(9));
     String lost = RatisLog.dropped(managers.home("one")).orElseThrow();
-    assertTrue(lost.startsWith("entries 10 to 10 of the log could not be read"), lost);
+    assertTrue(lost.startsWith("entries 10 to 10 of the Raft log could not be read"), lost);
     Path aside = managers.home("one").resolve("dropped").resolve(segment.getFileName());
     assertArrayEquals(damaged, Files.readAllBytes(aside), "nothing is destroyed");
   }
@@ -234,7 +234,7 @@ class TornWriteTest {
     List<Path> closed = severalFiles();
     Files.delete(closed.get(1));
     var failure = assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
-    assertTrue(failure.toString().contains("of the log are missing in"), failure.toString());
+    assertTrue(failure.toString().contains("of the Raft log are missing in"), failure.toString());
   }
 
   private static int lastEntry(byte[] content) {

@@ -170,7 +170,7 @@ class AuthorityTest {
 
   @Test
   void nobodyElseReachesTheLog() {
-    assertEquals("this call needs a node certificate of the cluster", sentence(RAFT));
+    assertEquals("this call requires a node certificate of this swarm", sentence(RAFT));
     for (PeerCertificate worker : List.of(DEMOTED, WORKER, NEW_WORKER)) {
       assertEquals(
           "this call is for managers; node " + worker.holder().nodeId() + " is a worker",
@@ -210,7 +210,7 @@ class AuthorityTest {
     assertEquals(
         "node unheard of is not, or no longer, part of this swarm", sentence(SESSION, NEW_WORKER));
     assertEquals("the node certificate belongs to another swarm", sentence(SESSION, STRANGER));
-    assertEquals("this call needs a node certificate of the cluster", sentence(SESSION));
+    assertEquals("this call requires a node certificate of this swarm", sentence(SESSION));
   }
 
   private String sentence(String method, PeerCertificate... peer) {

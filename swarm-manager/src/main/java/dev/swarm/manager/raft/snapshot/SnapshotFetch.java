@@ -51,7 +51,7 @@ public final class SnapshotFetch {
         }
       }
       Snapshots.Stored stored = incoming.finish();
-      LOG.info("fetched the snapshot of entry {} from {}: {} bytes", index, managerId, size);
+      LOG.info("fetched the Raft snapshot at entry {} from {}: {} bytes", index, managerId, size);
       return Optional.of(stored);
     }
   }

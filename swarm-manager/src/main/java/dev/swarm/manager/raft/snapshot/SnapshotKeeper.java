@@ -84,17 +84,17 @@ public final class SnapshotKeeper {
   public void restored(long term, long index) {
     entries = 0;
     bytes = 0;
-    LOG.info("continues from the snapshot of entry {} of term {}", index, term);
+    LOG.info("restored state from the Raft snapshot at entry {}, term {}", index, term);
   }
 
   private void write(long term, long index, Image image, Outcome outcome) {
     try {
       Snapshots.Stored stored = snapshots.write(term, index, image);
-      LOG.info("wrote the snapshot of entry {}: {} bytes", index, stored.sizeBytes());
+      LOG.info("wrote the Raft snapshot at entry {}: {} bytes", index, stored.sizeBytes());
       failures.set(0);
       outcome.covered(stored);
     } catch (IOException | RuntimeException e) {
-      LOG.error("could not write the snapshot of entry {}", index, e);
+      LOG.error("cannot write the Raft snapshot at entry {}", index, e);
       if (failures.incrementAndGet() >= FAILURES_MAX) {
         outcome.failed(e);
       }

@@ -13,7 +13,7 @@ public final class DataKey {
 
   DataKey(long id, byte[] key) {
     if (key.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a data key has " + KEY_BYTES + " bytes");
+      throw new IllegalArgumentException("a data key must have " + KEY_BYTES + " bytes");
     }
     this.id = id;
     this.key = key.clone();

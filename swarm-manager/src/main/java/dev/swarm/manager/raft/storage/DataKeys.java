@@ -36,7 +36,7 @@ public final class DataKeys {
   private DataKeys(List<DataKey> keys) {
     if (keys.isEmpty() || keys.size() > KEYS_MAX) {
       throw new IllegalArgumentException(
-          "from 1 to " + KEYS_MAX + " data keys, not " + keys.size());
+          "expected 1 to " + KEYS_MAX + " data keys, not " + keys.size());
     }
     this.keys = List.copyOf(keys);
   }
@@ -52,7 +52,7 @@ public final class DataKeys {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
       return new DataKeys(List.of(new DataKey(ByteBuffer.wrap(hash).getLong(), key)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("this JDK does not provide SHA-256", e);
     }
   }
 
@@ -137,13 +137,13 @@ public final class DataKeys {
   public static DataKeys load(Path file, Optional<UnlockKey> unlock) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
     if (lines.size() != 2) {
-      throw new IOException(file + " is not a file of data keys");
+      throw new IOException(file + " is not a data key file");
     }
     byte[] body = body(file, lines.get(1));
     return switch (lines.getFirst()) {
       case PLAIN -> decode(body);
       case SEALED -> decode(unseal(file, body, unlock));
-      default -> throw new IOException(file + " is not a file of data keys this version knows");
+      default -> throw new IOException(file + " is not in a data key file format that this version supports");
     };
   }
 
@@ -164,12 +164,12 @@ public final class DataKeys {
   private static byte[] unseal(Path file, byte[] body, Optional<UnlockKey> unlock)
       throws LockedException {
     if (unlock.isEmpty()) {
-      throw new LockedException(file + " is sealed: an unlock key is needed");
+      throw new LockedException(file + " is encrypted: an unlock key is needed");
     }
     try {
       return unlock.get().open(body, SEALED_CONTEXT, file.toString());
     } catch (UnsealException e) {
-      var locked = new LockedException(file + " does not open with this unlock key");
+      var locked = new LockedException(file + " cannot be decrypted with this unlock key");
       locked.initCause(e);
       throw locked;
     }

@@ -77,19 +77,19 @@ public final class SealedInput extends InputStream {
     try {
       int length = in.readInt();
       if (length < Sealer.OVERHEAD_BYTES || length > SEALED_FRAME_BYTES_MAX) {
-        throw new UnsealException(what, "frame " + frames + " has an impossible length");
+        throw new UnsealException(what, "frame " + frames + " has an invalid length");
       }
       byte[] sealed = new byte[length];
       in.readFully(sealed);
       return sealed;
     } catch (EOFException e) {
-      throw new UnsealException(what, "it ends in frame " + frames);
+      throw new UnsealException(what, "it is truncated in frame " + frames);
     }
   }
 
   private boolean atEnd() throws IOException {
     if (!in.markSupported()) {
-      throw new IllegalStateException("needs a stream that can be marked");
+      throw new IllegalStateException("the input stream must support mark and reset");
     }
     in.mark(1);
     boolean end = in.read() < 0;

@@ -78,7 +78,7 @@ public final class Sealer {
       authenticate(cipher, key.id(), context);
       cipher.doFinal(ByteBuffer.wrap(plain), sealed);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-256-GCM", e);
+      throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
     return sealed.array();
   }
@@ -91,7 +91,7 @@ public final class Sealer {
       String what)
       throws UnsealException {
     if (sealed.length < OVERHEAD_BYTES) {
-      throw new UnsealException(what, "it is too short to be sealed");
+      throw new UnsealException(what, "it is too short to be encrypted data");
     }
     ByteBuffer in = ByteBuffer.wrap(sealed);
     byte format = in.get();
@@ -109,21 +109,21 @@ public final class Sealer {
     } catch (AEADBadTagException e) {
       throw new UnsealException(what, "it was changed since it was written");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-256-GCM", e);
+      throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
   }
 
   private static UnsealException unknownKey(String what, long id) {
     return new UnsealException(
         what,
-        "it is sealed with key " + Long.toHexString(id) + ", which this manager does not hold");
+        "it is encrypted with key " + Long.toHexString(id) + ", which this manager does not hold");
   }
 
   static Cipher newCipher() {
     try {
       return Cipher.getInstance("AES/GCM/NoPadding");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has AES-256-GCM", e);
+      throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
   }
 
