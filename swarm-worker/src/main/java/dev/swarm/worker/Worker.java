@@ -130,7 +130,7 @@ public final class Worker implements AutoCloseable {
               "swarm-worker",
               fault ->
                   LOG.error(
-                      "a fault in the worker; its other work goes on. Please report it", fault));
+                      "internal error in the worker, please report it; the worker continues to run", fault));
       loop = own;
       endLoop = own::close;
     } else {
@@ -195,7 +195,7 @@ public final class Worker implements AutoCloseable {
   public CompletionStage<Void> start() {
     CompletableFuture<Void> started = promises.open();
     if (!begun.compareAndSet(false, true)) {
-      started.completeExceptionally(new IllegalStateException("the worker was started before"));
+      started.completeExceptionally(new IllegalStateException("the worker has already been started"));
       return started;
     }
     return inLoop(
@@ -233,7 +233,7 @@ public final class Worker implements AutoCloseable {
     loop.execute(
         () -> {
           sought.completeExceptionally(
-              new IllegalStateException("other managers are looked for by now"));
+              new IllegalStateException("superseded by a newer request to connect to other managers"));
           sought = found;
           agent.seek(addresses);
         });
@@ -278,7 +278,7 @@ public final class Worker implements AutoCloseable {
           new IllegalStateException(
               "the engine did not remove "
                   + (there.size() == 1 ? "a task" : there.size() + " tasks")
-                  + " in time; still there: "
+                  + " in time; remaining: "
                   + String.join(", ", there)));
       close();
     }
@@ -383,7 +383,7 @@ public final class Worker implements AutoCloseable {
 
   private static <T> T need(@Nullable T part, String name) {
     if (part == null) {
-      throw new IllegalStateException("a worker needs its " + name);
+      throw new IllegalStateException("cannot build the worker: missing " + name);
     }
     return part;
   }
@@ -421,7 +421,7 @@ public final class Worker implements AutoCloseable {
             new IllegalStateException(
                 "the manager does not know the node "
                     + nodeId.get()
-                    + ": admit it there first, or give the worker the manager that did"));
+                    + ": admit the node on that manager first, or connect the worker to the manager that admitted it"));
       }
     }
 
@@ -449,7 +449,7 @@ public final class Worker implements AutoCloseable {
                     loop.execute(
                         () ->
                             failed.accept(
-                                "the manager was not told what runs here: " + Reason.of(error)));
+                                "cannot report this node's tasks to the manager: " + Reason.of(error)));
                   }
                 });
       }
@@ -465,7 +465,7 @@ public final class Worker implements AutoCloseable {
           yield "";
         }
         case Outcome.Gap gap ->
-            "assignments for \"" + gap.wanted() + "\" do not follow \"" + gap.have() + "\"";
+            "gap in the assignment stream: the update applies to \"" + gap.wanted() + "\", but this node has \"" + gap.have() + "\"";
       };
     }
 

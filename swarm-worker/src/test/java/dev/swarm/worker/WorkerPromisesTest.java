@@ -156,7 +156,7 @@ final class WorkerPromisesTest {
     CompletionStage<Void> left = worker.leave();
     loop.pass(LONG);
     assertEquals(
-        "the engine did not remove a task in time; still there: t1", failure(left).getMessage());
+        "the engine did not remove a task in time; remaining: t1", failure(left).getMessage());
   }
 
   @Test
@@ -198,7 +198,7 @@ final class WorkerPromisesTest {
     Worker worker = builder().build();
     assertDone(worker.start(), "start");
     loop.passMillis(1000);
-    assertEquals("the worker was started before", failure(worker.start()).getMessage());
+    assertEquals("the worker has already been started", failure(worker.start()).getMessage());
     assertEquals(1, manager.registrations.size());
   }
 
@@ -230,8 +230,7 @@ final class WorkerPromisesTest {
     assertDone(worker.start(), "start");
     loop.passMillis(5000);
     assertEquals(
-        "the manager does not know the node n1: admit it there first, or give the worker the"
-            + " manager that did",
+        "the manager does not know the node n1: admit the node on that manager first, or connect the worker to the manager that admitted it",
         failure(worker.registered()).getMessage());
   }
 

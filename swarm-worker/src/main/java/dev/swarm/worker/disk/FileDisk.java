@@ -59,7 +59,7 @@ public final class FileDisk implements Disk {
 
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("not a name for a stored value: " + name);
+      throw new IllegalArgumentException("invalid name for a stored value: " + name);
     }
     return name;
   }

@@ -51,7 +51,7 @@ public final class ForeignTree {
     Path parent = absolute.getParent();
     Path name = absolute.getFileName();
     if (parent == null || name == null) {
-      throw new IOException("will not remove " + directory);
+      throw new IOException("refusing to remove " + directory);
     }
     if (!Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -77,7 +77,7 @@ public final class ForeignTree {
         return;
       }
     }
-    throw new IOException("files are made as fast as they are removed");
+    throw new IOException("cannot empty the directory: files are created as fast as they are removed");
   }
 
   /** Returns whether there was anything. */
@@ -183,6 +183,6 @@ public final class ForeignTree {
       return secure;
     }
     stream.close();
-    throw new IOException("this system cannot open " + directory + " to remove what is in it");
+    throw new IOException("this system cannot securely open " + directory + " to remove its contents");
   }
 }

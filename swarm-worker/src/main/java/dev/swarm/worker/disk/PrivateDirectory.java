@@ -73,7 +73,7 @@ public final class PrivateDirectory {
   private static Path above(Path directory) throws IOException {
     Path above = directory.toAbsolutePath().getParent();
     if (above == null) {
-      throw new IOException(directory + " cannot be a directory of this daemon's own");
+      throw new IOException(directory + " cannot be used as a private directory of this daemon");
     }
     return above;
   }
@@ -83,7 +83,7 @@ public final class PrivateDirectory {
     int mode = Files.getAttribute(above, "unix:mode") instanceof Integer bits ? bits : WRITABLE;
     if ((mode & WRITABLE) != 0 && (mode & STICKY) == 0) {
       throw new IOException(
-          "others can rename what is in " + above + ": close it to them, or set its sticky bit");
+          "other users can rename the files in " + above + ": remove their write permission, or set its sticky bit");
     }
   }
 
@@ -105,7 +105,7 @@ public final class PrivateDirectory {
           directory
               + " is open to other users ("
               + PosixFilePermissions.toString(found.permissions())
-              + "); remove it, or look into it and close it with chmod 0700");
+              + "); remove it, or check its contents and run chmod 0700 on it");
     }
   }
 
@@ -114,13 +114,13 @@ public final class PrivateDirectory {
     Path name = above.relativize(directory.toAbsolutePath());
     try (DirectoryStream<Path> parent = Files.newDirectoryStream(above)) {
       if (!(parent instanceof SecureDirectoryStream<Path> secure)) {
-        throw new IOException("this system cannot open " + above + " to look at what is in it");
+        throw new IOException("this system cannot securely open " + above + " to inspect its contents");
       }
       try (SecureDirectoryStream<Path> opened =
           secure.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
         return opened.getFileAttributeView(PosixFileAttributeView.class).readAttributes();
       } catch (FileSystemException e) {
-        throw new IOException(directory + " is not a directory of this daemon's own; remove it", e);
+        throw new IOException(directory + " is not a directory owned by this daemon; remove it", e);
       }
     }
   }

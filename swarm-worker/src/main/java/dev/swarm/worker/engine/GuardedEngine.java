@@ -55,7 +55,7 @@ public final class GuardedEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return within(DESCRIBE, "describe itself", engine::describe);
+    return within(DESCRIBE, "provide the node description", engine::describe);
   }
 
   @Override
@@ -64,8 +64,7 @@ public final class GuardedEngine implements Engine {
       engine.whenOfferChanges(changed);
     } catch (RuntimeException | Error fault) {
       LOG.error(
-          "the engine failed when asked to report changes; its description is read now and then"
-              + " instead",
+          "cannot subscribe to engine changes; polling the engine's description instead",
           fault);
     }
   }
@@ -82,7 +81,7 @@ public final class GuardedEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
-    return checked("say how the task ended", () -> engine.await(task));
+    return checked("report the task's exit status", () -> engine.await(task));
   }
 
   @Override
@@ -106,12 +105,12 @@ public final class GuardedEngine implements Engine {
     once.limit =
         loop.schedule(
             LOOK,
-            () -> once.onError(new EngineException("the engine did not begin to deliver the log")));
+            () -> once.onError(new EngineException("the engine did not start streaming the task's logs in time")));
     try {
       engine.logs(task, options, once);
     } catch (RuntimeException | Error fault) {
-      LOG.error("the engine failed when asked for a log", fault);
-      once.onError(fault("deliver the log", Reason.of(fault)));
+      LOG.error("the engine failed to stream a task's logs", fault);
+      once.onError(fault("stream the task's logs", Reason.of(fault)));
     }
   }
 
@@ -132,7 +131,7 @@ public final class GuardedEngine implements Engine {
             value -> {
               @Nullable T given = value;
               if (given == null) {
-                throw fault(what, "it gave null");
+                throw fault(what, "it returned a null result");
               }
               return given;
             });
@@ -148,7 +147,7 @@ public final class GuardedEngine implements Engine {
       LOG.error("the engine failed: it could not {}", what, e);
       return CompletableFuture.failedFuture(fault(what, Reason.of(e)));
     }
-    return stage == null ? CompletableFuture.failedFuture(fault(what, "it gave no stage")) : stage;
+    return stage == null ? CompletableFuture.failedFuture(fault(what, "it returned null instead of a CompletionStage")) : stage;
   }
 
   private static EngineException fault(String what, String how) {

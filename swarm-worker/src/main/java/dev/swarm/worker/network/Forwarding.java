@@ -48,7 +48,7 @@ final class Forwarding {
         }
       }
     } catch (KernelException e) {
-      LOG.debug("the firewall keeps a rule for a device that is gone: {}", e.getMessage());
+      LOG.debug("cannot remove the firewall rule for a deleted device: {}", e.getMessage());
     }
   }
 
@@ -64,7 +64,7 @@ final class Forwarding {
 
   private void complain(String now) {
     if (!now.isEmpty() && !now.equals(complaint)) {
-      LOG.warn("the firewall may keep clients from published ports: {}", now);
+      LOG.warn("the firewall may block access to published ports: {}", now);
     }
     complaint = now;
   }

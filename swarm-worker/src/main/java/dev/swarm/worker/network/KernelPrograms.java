@@ -97,10 +97,10 @@ public final class KernelPrograms {
               new String(message.join(), StandardCharsets.UTF_8).strip());
       if (end.isCompletedExceptionally()) {
         throw new KernelException(
-            command.get(0) + " did not end within " + LIMIT.toSeconds() + " s");
+            command.get(0) + " did not finish within " + LIMIT.toSeconds() + " s");
       }
       if (out.length > OUT_BYTES_MAX) {
-        throw new KernelException(command.get(0) + " printed too much");
+        throw new KernelException(command.get(0) + " exceeded the output size limit");
       }
       return ran;
     } catch (CompletionException e) {

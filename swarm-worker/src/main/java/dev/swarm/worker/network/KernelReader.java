@@ -76,7 +76,7 @@ public final class KernelReader {
     Ran ran = ok(List.of("ip", "-n", name, "-j", "-d", "-batch", "-"), OF_A_NAMESPACE);
     List<JsonNode> answers = answers(ran);
     if (answers.size() != ANSWERS) {
-      throw new KernelException("ip gave " + answers.size() + " answers to " + ANSWERS);
+      throw new KernelException("ip returned " + answers.size() + " results, expected " + ANSWERS);
     }
     Devices devices = Devices.read(answers.get(0), into);
     Rows.neighbours(answers.get(1), into);
@@ -145,7 +145,7 @@ public final class KernelReader {
       }
       return answers;
     } catch (IOException e) {
-      throw new KernelException("a program's answer is not JSON: " + e.getMessage());
+      throw new KernelException("the output of a network command is not valid JSON: " + e.getMessage());
     }
   }
 }

@@ -106,7 +106,7 @@ public final class NetworkFollower {
     try {
       change = reader.take(message);
     } catch (IllegalArgumentException e) {
-      return "the state of the networks makes no sense: " + e.getMessage();
+      return "invalid network update from the manager: " + e.getMessage();
     }
     change.ifPresent(this::accept);
     return "";

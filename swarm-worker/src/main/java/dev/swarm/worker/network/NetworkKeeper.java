@@ -152,7 +152,7 @@ public final class NetworkKeeper implements AutoCloseable {
     boolean news = inPlace.isEmpty() || now.view() != inPlace.get().view();
     if (look && !news && !commands.isEmpty()) {
       LOG.warn(
-          "networks: {} changes put right what others did to the kernel, the first being {}",
+          "kernel network configuration was modified externally; repairing it with {} changes, starting with {}",
           commands.size(),
           commands.get(0));
     }
@@ -175,7 +175,7 @@ public final class NetworkKeeper implements AutoCloseable {
     String message = String.valueOf(failure.getMessage());
     if (!message.equals(lastFailure)) {
       lastFailure = message;
-      LOG.warn("networks are not as they should be, trying again: {}", message);
+      LOG.warn("cannot apply the network configuration, retrying: {}", message);
     }
   }
 

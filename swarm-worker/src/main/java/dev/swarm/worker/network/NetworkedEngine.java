@@ -80,8 +80,7 @@ public final class NetworkedEngine implements Engine {
           new EngineException(
               "network "
                   + encrypted.get()
-                  + " is encrypted, which nodes of Swarm's own cannot do yet: keep its services off"
-                  + " this one by a constraint"));
+                  + " is encrypted, which native nodes do not support yet: use a placement constraint to keep its services off this node"));
     }
     return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
   }

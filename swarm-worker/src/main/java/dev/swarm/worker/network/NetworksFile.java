@@ -60,7 +60,7 @@ final class NetworksFile {
       return new Remembered(new NodeId(record.getNodeId()), record.getVxlanPort(), view);
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn(
-          "the networks of this node are not remembered, managers tell them: {}", e.getMessage());
+          "cannot load this node's saved network state; waiting for the managers to send it: {}", e.getMessage());
       return NOTHING;
     }
   }
@@ -71,7 +71,7 @@ final class NetworksFile {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       LOG.warn(
-          "the networks of a cluster that this node has left stay on disk: {}", e.getMessage());
+          "cannot delete the saved network state of the cluster that this node left: {}", e.getMessage());
     }
   }
 
@@ -111,7 +111,7 @@ final class NetworksFile {
       Files.move(
           unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.warn("the networks of this node cannot be remembered: {}", e.getMessage());
+      LOG.warn("cannot save this node's network state: {}", e.getMessage());
     }
   }
 }

@@ -70,20 +70,19 @@ final class PortHolder implements AutoCloseable {
     try {
       held.put(key, open(key));
       if (foreign.remove(key)) {
-        LOG.info("port {} of this node is free again, and leads to its service", key);
+        LOG.info("port {} is free again on this node and now routes to its service", key);
       }
       return true;
     } catch (BindException e) {
       if (foreign.add(key)) {
         LOG.warn(
-            "port {} is published, but {} holds it on this node, which keeps it; other nodes answer"
-                + " for the service",
+            "port {} is published, but {} already uses it on this node and keeps it; the service is reachable through the other nodes",
             key,
             PortOwner.of(key.transport(), key.port()));
       }
       return false;
     } catch (IOException e) {
-      LOG.warn("port {} cannot be held, and is published all the same: {}", key, e.getMessage());
+      LOG.warn("cannot reserve port {}; publishing it anyway: {}", key, e.getMessage());
       return true;
     }
   }
@@ -122,7 +121,7 @@ final class PortHolder implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("a port was let go with an error: {}", e.getMessage());
+      LOG.debug("cannot release a reserved port: {}", e.getMessage());
     }
   }
 

@@ -253,13 +253,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     synchronized (this) {
       if (!now.view().networks().containsKey(network)) {
         throw new KernelException(
-            "this node has no part in the network " + network + " now: its managers say so");
+            "this node is not attached to network " + network + ", according to the managers");
       }
       cables.computeIfAbsent(network, _ -> new TreeMap<>()).put(address, suffix);
       there = follow().toCompletableFuture();
     }
     try {
-      await(there, "the cable " + KernelNames.PEER_PREFIX + suffix + " was not made in time");
+      await(there, "the veth interface " + KernelNames.PEER_PREFIX + suffix + " was not created in time");
     } catch (KernelException e) {
       unplug(network, address, suffix);
       throw e;

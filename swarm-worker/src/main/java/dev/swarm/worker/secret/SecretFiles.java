@@ -158,7 +158,7 @@ public final class SecretFiles {
 
   private Path directory(String taskId) {
     if (!TASK_ID.matcher(taskId).matches()) {
-      throw new EngineException("not the id of a task: " + taskId);
+      throw new EngineException("invalid task ID: " + taskId);
     }
     return root.resolve(taskId);
   }

@@ -63,7 +63,7 @@ public final class Agent {
      * @return what is wrong with the message, empty if it applied
      */
     default String update(NodeUpdate update) {
-      return "this node follows no networks";
+      return "this node does not handle network updates";
     }
 
     /** The manager is a stock engine: it sends assignments, and tells nothing of networks. */
@@ -209,7 +209,7 @@ public final class Agent {
         .whenComplete(
             (heard, failure) -> {
               if (failure != null) {
-                LOG.info("the managers will miss this node: {}", Reason.of(failure));
+                LOG.info("cannot notify the managers of this node's shutdown; they may mark it Down: {}", Reason.of(failure));
               }
               loop.execute(over);
             });
@@ -237,7 +237,7 @@ public final class Agent {
             Timing.DESCRIBE,
             () -> {
               if (mine == attempt) {
-                retry("the engine does not describe itself");
+                retry("timed out getting the node description from the engine");
               }
             });
     describe
@@ -250,7 +250,7 @@ public final class Agent {
                         return;
                       }
                       if (error != null) {
-                        retry("the engine does not describe itself: " + error.getMessage());
+                        retry("cannot get the node description from the engine: " + error.getMessage());
                       } else {
                         register(description);
                       }
@@ -274,8 +274,8 @@ public final class Agent {
       link = links.connect(address);
     } catch (RuntimeException fault) {
       LOG.error(
-          "no connection to the manager at {} could be set up, trying another", address, fault);
-      retry("no connection to the manager could be set up: " + fault.getMessage());
+          "cannot connect to the manager at {}, trying another", address, fault);
+      retry("cannot connect to the manager: " + fault.getMessage());
       return;
     }
     Session next = new Session(loop, clock, link, description, sessionListener);
@@ -298,7 +298,7 @@ public final class Agent {
         .ifPresent(
             tries ->
                 LOG.warn(
-                    "no session with a manager{}; it is tried on: {}",
+                    "no session with a manager{}, retrying: {}",
                     tries == 1 ? "" : " after " + tries + " tries",
                     cause));
     work.refused(cause);
@@ -308,16 +308,16 @@ public final class Agent {
 
   /** Whatever was to go on does not, so all of it begins anew. */
   private void fault(RuntimeException fault) {
-    LOG.error("a fault in this node's agent, which registers again. Please report it", fault);
+    LOG.error("internal error in this node's agent, please report it; registering again", fault);
     Session current = session;
     if (current != null) {
       try {
         end(current);
       } catch (RuntimeException another) {
-        LOG.error("a fault while the session was ended", another);
+        LOG.error("internal error while closing the session", another);
       }
     }
-    retry("a fault in the agent: " + fault);
+    retry("internal error in the agent: " + fault);
   }
 
   private void end(Session current) {

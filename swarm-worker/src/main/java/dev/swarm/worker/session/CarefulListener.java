@@ -60,7 +60,7 @@ public final class CarefulListener implements AgentListener {
     try {
       what.run();
     } catch (RuntimeException fault) {
-      LOG.error("a listener of this node's agent failed; the agent goes on", fault);
+      LOG.error("a listener of this node's agent failed; the agent continues to run", fault);
     }
   }
 }

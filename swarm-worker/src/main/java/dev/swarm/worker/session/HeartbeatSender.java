@@ -164,7 +164,7 @@ final class HeartbeatSender {
     } else if (hedges == 0) {
       hedge();
     } else if (waiting == 0) {
-      lose("heartbeats fail: " + (error == null ? "no reply" : error.getMessage()));
+      lose("heartbeats failed: " + (error == null ? "no reply" : error.getMessage()));
     }
   }
 
@@ -177,7 +177,7 @@ final class HeartbeatSender {
     long now = clock.nanoTime();
     Duration silence = Duration.ofNanos(now - standingAnsweredAt);
     if (silence.compareTo(Timing.STANDING_SILENCE_MAX.plus(period)) > 0) {
-      lose("heartbeats pass only on fresh connections");
+      lose("the session's connection is stalled: heartbeats succeed only on new connections");
       return;
     }
     timer = loop.schedule(period.minusNanos(now - sentAt), this::beat);

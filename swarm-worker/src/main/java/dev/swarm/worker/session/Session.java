@@ -60,7 +60,7 @@ final class Session {
     void lost(Session session, String cause);
   }
 
-  private static final String ASSIGNMENTS_ENDED = "the assignments ended: ";
+  private static final String ASSIGNMENTS_ENDED = "the assignment stream ended: ";
 
   private final EventLoop loop;
   private final AgentLink link;
@@ -208,7 +208,7 @@ final class Session {
         cause -> {
           // A manager without a log broker is still one to work for.
           if (!cause.startsWith(AgentLink.UNIMPLEMENTED)) {
-            fail("the log subscriptions ended: " + cause);
+            fail("the log subscription stream ended: " + cause);
           }
         });
   }

@@ -63,9 +63,9 @@ final class Records {
       if (name.equals(PREFIX + record.getTask().getId())) {
         return Optional.of(record);
       }
-      LOG.warn("the record {} is of another task and is dropped", name);
+      LOG.warn("discarding task record {}: it belongs to another task", name);
     } catch (InvalidProtocolBufferException e) {
-      LOG.warn("the record {} is damaged and is dropped: {}", name, e.getMessage());
+      LOG.warn("discarding corrupt task record {}: {}", name, e.getMessage());
     }
     disk.remove(name);
     return Optional.empty();
@@ -127,7 +127,7 @@ final class Records {
       return true;
     } catch (IOException | RuntimeException e) {
       if (!broken) {
-        LOG.error("cannot keep task records on disk, trying again each second: {}", Reason.of(e));
+        LOG.error("cannot write task records to disk, retrying every second: {}", Reason.of(e));
       }
       broken = true;
       return false;

@@ -49,7 +49,7 @@ final class TaskRunner {
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
   private static final Duration AWAY_RETRY_MAX = Duration.ofSeconds(2);
   private static final int STOPS_BEFORE_REMOVAL = 2;
-  private static final String BEGUN_AGAIN = "started again by its node, which heard no manager";
+  private static final String BEGUN_AGAIN = "restarted by its node while no manager was reachable";
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
 
   private final Engine engine;
@@ -137,7 +137,7 @@ final class TaskRunner {
   void update(Task next) {
     TaskState wish = Step.desired(next);
     if (wish.getNumber() < desired.getNumber()) {
-      LOG.warn("task {}: a desired state of {} after {} is ignored", id(), wish, desired);
+      LOG.warn("task {}: ignoring desired state {}, which is earlier than the current desired state {}", id(), wish, desired);
       wish = desired;
     }
     desired = wish;
@@ -197,7 +197,7 @@ final class TaskRunner {
       unsaid = Optional.empty();
       fail(
           new EngineException(
-              "no manager answered this node for %d s, and the label %s has it stopped then"
+              "no manager answered this node for %d s, so the task was stopped, as the label %s requires"
                   .formatted(limit.toSeconds(), OnDisconnect.LABEL)));
     }
   }
@@ -339,7 +339,7 @@ final class TaskRunner {
   }
 
   private void beginAgain() {
-    LOG.info("task {} ended and is started again, as no manager is heard", id());
+    LOG.info("task {} exited; restarting it locally because no manager is reachable", id());
     unsaid = Optional.empty();
     restarts.add(clock.now());
     sink.changed(this);
@@ -428,7 +428,7 @@ final class TaskRunner {
     boolean soon = Outcomes.isAway(error) && grown.compareTo(AWAY_RETRY_MAX) > 0;
     Duration wait = soon ? AWAY_RETRY_MAX : grown;
     if (retries++ == 0) {
-      LOG.warn("task {}: {} failed and is tried again: {}", id(), step, Outcomes.text(error));
+      LOG.warn("task {}: {} failed, retrying: {}", id(), step, Outcomes.text(error));
     }
     later(step, wait, () -> take(step));
   }
@@ -470,7 +470,7 @@ final class TaskRunner {
     try {
       return operation.get();
     } catch (RuntimeException fault) {
-      LOG.error("the engine failed; this task fails with it", fault);
+      LOG.error("internal error in the engine while running a task operation", fault);
       return CompletableFuture.failedFuture(fault);
     }
   }
@@ -496,7 +496,7 @@ final class TaskRunner {
   private void report(TaskStatus.Builder next) {
     if (next.getState().getNumber() < status.getState().getNumber()) {
       throw new IllegalStateException(
-          "task " + id() + " would go from " + status.getState() + " to " + next.getState());
+          "task " + id() + " cannot move back from state " + status.getState() + " to " + next.getState());
     }
     Instant now = clock.now();
     status =

@@ -146,7 +146,7 @@ public final class TaskSet {
           }
         });
     if (!stale.isEmpty()) {
-      LOG.info("{} tasks of before end here first, then new ones begin", stale.size());
+      LOG.info("waiting for {} old tasks to stop before starting new ones", stale.size());
       runners.values().forEach(TaskRunner::hold);
       loop.schedule(longestGrace().plus(STALE_BEYOND_GRACE), this::giveUpOnStale);
     }
@@ -154,7 +154,7 @@ public final class TaskSet {
 
   private void giveUpOnStale() {
     if (!closed && !stale.isEmpty()) {
-      LOG.warn("the engine does not end {}: new tasks begin all the same", stale);
+      LOG.warn("the engine did not stop tasks {} in time: starting new tasks anyway", stale);
       stale.clear();
       releaseUnlessStale();
     }
@@ -258,7 +258,7 @@ public final class TaskSet {
       return;
     }
     if (!ID.matcher(task.getId()).matches()) {
-      LOG.warn("a task with the unusable id \"{}\" is ignored", task.getId());
+      LOG.warn("ignoring a task with the invalid ID \"{}\"", task.getId());
       return;
     }
     TaskRecord record = TaskRecord.newBuilder().setTask(task).setStatus(task.getStatus()).build();

@@ -136,6 +136,6 @@ final class Payloads implements Dependencies {
     if (arguments.size() == 1 && arguments.getFirst() instanceof String name) {
       return name;
     }
-    throw new IllegalArgumentException("want one name");
+    throw new IllegalArgumentException("expected one string argument");
   }
 }

@@ -143,7 +143,7 @@ final class SecretFilesTest {
     Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
     mode(elsewhere, "rwx------");
     Files.createSymbolicLink(root, elsewhere);
-    assertRefused("is not a directory of this daemon's own");
+    assertRefused("is not a directory owned by this daemon");
     new SecretFiles(root).remove("t1");
     assertEquals(0, elsewhere.toFile().list().length);
   }
@@ -161,7 +161,7 @@ final class SecretFilesTest {
   @Test
   void aPlaceWhereOthersCanRenameItIsRefused() throws Exception {
     Files.setAttribute(directory, "unix:mode", 0777);
-    assertRefused("others can rename what is in " + directory);
+    assertRefused("other users can rename the files in " + directory);
   }
 
   @Test

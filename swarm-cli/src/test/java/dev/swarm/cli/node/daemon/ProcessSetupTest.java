@@ -47,7 +47,7 @@ final class ProcessSetupTest {
     "root, '', true, must not run as root",
     "nfs, '', true, no number that can be used",
     "eve, '', true, there is no user eve",
-    "'', 300000, true, is written like 200000-265535",
+    "'', 300000, true, must look like 200000-265535",
     "'', 200000-265535, true, 250000 is the user ann's",
     "'', 260000-270000, true, 270000 is the group docker's",
     "'', 400009-400020, true, /etc/subgid gives 10 groups from 400000 to ann",

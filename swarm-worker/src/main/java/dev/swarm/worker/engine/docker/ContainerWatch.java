@@ -83,7 +83,7 @@ final class ContainerWatch implements AutoCloseable {
         checkAll();
       } catch (RuntimeException e) {
         // Of one round, not of the watch: nobody else would notice what ended without an event.
-        LOG.error("the containers could not be inspected, trying again in the next round", e);
+        LOG.error("cannot inspect the containers, retrying at the next check", e);
       }
     }
   }
@@ -141,7 +141,7 @@ final class ContainerWatch implements AutoCloseable {
       // Otherwise the engine is away: when it is back, its event stream begins anew.
     } catch (RuntimeException e) {
       LOG.error(
-          "container {} could not be inspected, trying again in the next round",
+          "cannot inspect container {}, retrying at the next check",
           waiter.containerId,
           e);
     }

@@ -198,7 +198,7 @@ public final class EngineApi implements AutoCloseable {
           "it did not answer within " + patience.toMillis() + " ms");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ApiException.unanswered("the engine was not waited for", "interrupted");
+      throw ApiException.unanswered("stopped waiting for the engine", "interrupted");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ApiException refusal) {
         throw refusal;
@@ -215,7 +215,7 @@ public final class EngineApi implements AutoCloseable {
     try {
       return callers.submit(call);
     } catch (RejectedExecutionException e) {
-      throw ApiException.unanswered("the engine cannot be reached", "this daemon stops");
+      throw ApiException.unanswered("the engine cannot be reached", "this daemon is stopping");
     }
   }
 
@@ -239,7 +239,7 @@ public final class EngineApi implements AutoCloseable {
       }
       return bytes.length == 0 ? MissingNode.getInstance() : JSON.readTree(bytes);
     } catch (IOException e) {
-      throw ApiException.unanswered("the engine broke off", String.valueOf(e.getMessage()));
+      throw ApiException.unanswered("cannot read the engine's response", String.valueOf(e.getMessage()));
     }
   }
 
@@ -272,7 +272,7 @@ public final class EngineApi implements AutoCloseable {
     } catch (JsonProcessingException e) {
       // Not every engine wraps its errors.
     }
-    return text.isEmpty() ? "the engine answered " + status : text;
+    return text.isEmpty() ? "the engine returned HTTP status " + status : text;
   }
 
   /** {@code value} as part of a URL's path or query. */

@@ -59,13 +59,13 @@ final class EventStream implements AutoCloseable {
         read(events);
       } catch (ApiException | IOException e) {
         if (!closed && wait.equals(RECONNECTS.first())) {
-          LOG.warn("the engine's events broke off, trying again: {}", e.getMessage());
+          LOG.warn("lost the engine's event stream, reconnecting: {}", e.getMessage());
         }
         if (!(e instanceof ApiException refusal) || refusal.isUnanswered()) {
           silent.run();
         }
       } catch (RuntimeException e) {
-        LOG.error("a fault while the engine's events were read; trying again", e);
+        LOG.error("internal error while reading the engine's events; reconnecting", e);
         wait = RECONNECTS.max();
       }
       try {
@@ -91,7 +91,7 @@ final class EventStream implements AutoCloseable {
     try {
       event.accept(what);
     } catch (RuntimeException e) {
-      LOG.error("an event of the engine could not be handled, and is skipped", e);
+      LOG.error("cannot handle an engine event; skipping it", e);
     }
   }
 

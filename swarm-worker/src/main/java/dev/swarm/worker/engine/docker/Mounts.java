@@ -75,10 +75,10 @@ final class Mounts {
       }
       case NPIPE -> "npipe";
       case IMAGE -> "image";
-      case CLUSTER -> throw new EngineException("this node has no cluster volumes");
+      case CLUSTER -> throw new EngineException("this node does not support cluster volumes");
       case UNRECOGNIZED ->
           throw new EngineException(
-              "this node does not know the mount type " + mount.getTypeValue());
+              "this node does not support mount type " + mount.getTypeValue());
     };
   }
 

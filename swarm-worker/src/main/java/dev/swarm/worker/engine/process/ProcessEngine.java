@@ -129,7 +129,7 @@ public final class ProcessEngine implements Engine {
       String guess = process.settle();
       return Exit.of(unit(task, process.directory()), guess);
     } catch (IOException e) {
-      throw new EngineException("cannot tell how the process ended: " + e.getMessage(), e);
+      throw new EngineException("cannot determine the exit status of the process: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EngineException("interrupted", e);
@@ -215,8 +215,7 @@ public final class ProcessEngine implements Engine {
           }
         } catch (IOException | RuntimeException e) {
           LOG.warn(
-              "the output or the remains of the process in {} could not be handled, trying again:"
-                  + " {}",
+              "cannot collect the output or clean up after the process in {}, retrying: {}",
               process.directory(),
               e.getMessage());
         }

@@ -39,8 +39,7 @@ record ProcessHost(
       case TaskUsers.Own own -> {
         if (isRoot()) {
           throw new IllegalArgumentException(
-              "a daemon that is root runs processes only as other users:"
-                  + " give it --process-users or --process-user");
+              "a daemon running as root must run process tasks as other users: set --process-users or --process-user");
         }
       }
       case TaskUsers.Shared shared -> {}
@@ -54,8 +53,7 @@ record ProcessHost(
           .ifPresent(
               closed ->
                   LOG.warn(
-                      "tasks cannot reach their directories in {}: {} is closed to other users;"
-                          + " open it with chmod o+x, or choose another --data-dir",
+                      "tasks cannot access their directories in {}: {} is not accessible to other users; run chmod o+x on it, or choose another --data-dir",
                       settings.directory(),
                       closed));
     }
@@ -86,8 +84,7 @@ record ProcessHost(
           TaskGroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
-            "no control groups can be made here: a process that makes a session of its own"
-                + " outlives its task");
+            "cannot create cgroups on this node: a process that starts its own session (setsid) will outlive its task");
       }
       return groups;
     } catch (InterruptedException e) {
@@ -112,7 +109,7 @@ record ProcessHost(
               .digest(directory.toString().getBytes(StandardCharsets.UTF_8));
       return "swarm-" + HexFormat.of().formatHex(digest, 0, 6);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("this JDK does not provide SHA-256", e);
     }
   }
 
@@ -137,7 +134,7 @@ record ProcessHost(
   void requireUser(TaskDirectory directory) {
     if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {
       throw new EngineException(
-          "the directory of this task on this node is lost, and with it the user that it runs as");
+          "the task's directory on this node is lost, so the user to run it as is unknown");
     }
   }
 }

@@ -103,7 +103,7 @@ final class ProcessLog {
         if (part.gap()) {
           line.reset();
           line.writeBytes(
-              "(some output is lost: it came faster than the daemon read it, or while it was down)"
+              "(some output is lost: it was written faster than the daemon could read it, or while the daemon was down)"
                   .getBytes(StandardCharsets.US_ASCII));
           record(records, head);
         }

@@ -46,7 +46,7 @@ record Program(
     checkUser(spec.getUser(), users);
     boolean isPath = spec.getDir().startsWith("/") && spec.getDir().indexOf('\0') < 0;
     if (!spec.getDir().isEmpty() && !isPath) {
-      throw new EngineException("the directory of a process must be an absolute path");
+      throw new EngineException("the working directory of a process must be an absolute path");
     }
     spec.getEnvList().forEach(Program::checkVariable);
     List<String> command = new ArrayList<>(spec.getCommandList());
@@ -67,9 +67,9 @@ record Program(
   private static void checkUser(String wanted, TaskUsers users) {
     String kept =
         switch (users) {
-          case TaskUsers.Own own -> "as its own user only";
+          case TaskUsers.Own own -> "as the daemon's user only";
           case TaskUsers.Shared shared -> "as " + shared.name() + " only";
-          case TaskUsers.Range range -> "as users of its own choice, one each";
+          case TaskUsers.Range range -> "as automatically assigned users, one per task";
         };
     boolean fits =
         users instanceof TaskUsers.Shared(String name, TaskUser user) && wanted.equals(name);
@@ -82,15 +82,14 @@ record Program(
     try {
       return ProcessSpec.parseFrom(generic.getPayload().getValue());
     } catch (InvalidProtocolBufferException e) {
-      throw new EngineException("the process of this task cannot be read", e);
+      throw new EngineException("cannot parse the task's process spec", e);
     }
   }
 
   private static void checkVariable(String variable) {
     if (!VARIABLE.matcher(variable).matches() || variable.indexOf('\0') >= 0) {
       throw new EngineException(
-          "not an environment variable for a process, whose name has letters, digits and"
-              + " underscores: "
+          "invalid environment variable for a process (expected NAME=VALUE, with only letters, digits and underscores in NAME): "
               + variable.split("=", 2)[0]);
     }
   }
@@ -132,7 +131,7 @@ record Program(
     String upper = name.isEmpty() ? "TERM" : name.toUpperCase(Locale.ROOT);
     String plain = upper.startsWith("SIG") ? upper.substring(3) : upper;
     if (!SIGNAL.matcher(plain).matches()) {
-      throw new EngineException("not a signal: " + name);
+      throw new EngineException("invalid signal: " + name);
     }
     return plain;
   }

@@ -47,6 +47,6 @@ final class Remains {
       supervisor.killAll(user);
       Thread.sleep(PAUSE_MILLIS);
     }
-    throw new IOException("a process of user " + user.uid() + " does not end");
+    throw new IOException("cannot kill all processes of user " + user.uid() + ": at least one is still running");
   }
 }

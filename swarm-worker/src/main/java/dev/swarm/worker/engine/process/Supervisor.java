@@ -164,7 +164,7 @@ final class Supervisor {
     try (OutputStream input = process.getOutputStream()) {
       input.write(script.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      LOG.debug("the shell ended before it had read its script", e);
+      LOG.debug("the shell exited before reading its script", e);
     }
     return process;
   }
@@ -185,10 +185,10 @@ final class Supervisor {
     return switch (code) {
       case LaunchScript.NO_ENTRY ->
           Optional.of(
-              "cannot enter the directory %s on this node as %s: a directory on the way or itself is closed to it (chmod o+x)"
+              "cannot enter the directory %s on this node as %s: permission denied on it or on a parent directory (chmod o+x)"
                   .formatted(work, who));
       case LaunchScript.NO_PROGRAM ->
-          Optional.of("cannot run %s on this node as %s: it may not".formatted(file, who));
+          Optional.of("cannot run %s on this node as %s: permission denied".formatted(file, who));
       default -> Optional.empty();
     };
   }
@@ -209,7 +209,7 @@ final class Supervisor {
     if (!look.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       look.destroyForcibly();
       throw new IOException(
-          "%s does not answer on this node within %d s: is it on a mount that hangs?"
+          "cannot access %s on this node within %d s: check for a hung mount"
               .formatted(places, limit.toSeconds()));
     }
     return look.exitValue();

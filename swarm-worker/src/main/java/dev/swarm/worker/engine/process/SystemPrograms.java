@@ -61,7 +61,7 @@ public record SystemPrograms(
     throw new IOException(
         "the process runtime needs the program "
             + name
-            + ", which is in none of "
+            + ", which was not found in "
             + String.join(", ", directories.stream().map(Path::toString).toList())
             + "; install "
             + PACKAGES.getOrDefault(name, "coreutils"));
@@ -81,7 +81,7 @@ public record SystemPrograms(
         throw new IOException(
             "the process runtime will not use "
                 + program
-                + ", because others than root can change "
+                + ", because users other than root can modify "
                 + each);
       }
     }

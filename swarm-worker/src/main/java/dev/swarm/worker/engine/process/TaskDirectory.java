@@ -32,7 +32,7 @@ record TaskDirectory(Path path) {
    */
   static TaskDirectory of(Path all, String taskId) {
     if (!canBe(taskId)) {
-      throw new EngineException("not the id of a task: " + taskId);
+      throw new EngineException("invalid task ID: " + taskId);
     }
     return new TaskDirectory(all.resolve(taskId));
   }
@@ -138,7 +138,7 @@ record TaskDirectory(Path path) {
     try {
       return Optional.of(Files.readString(file).strip());
     } catch (IOException e) {
-      throw new EngineException(name + " of the process cannot be read", e);
+      throw new EngineException(name + " file of the process cannot be read", e);
     }
   }
 

@@ -51,7 +51,7 @@ record TaskGroups(Optional<Path> supervisors) {
         }
         isRemoved(group);
       } catch (IOException e) {
-        LOG.debug("no group can be made in {}", hierarchy, e);
+        LOG.debug("cannot create a cgroup in {}", hierarchy, e);
       }
     }
     return NONE;
@@ -90,7 +90,7 @@ record TaskGroups(Optional<Path> supervisors) {
       }
       Thread.sleep(PAUSE_MILLIS);
     }
-    throw new IOException("processes " + String.join(", ", list(group)) + " do not end");
+    throw new IOException("processes " + String.join(", ", list(group)) + " are still running after being killed");
   }
 
   /** Frozen, none of them can start another before its turn comes. */
@@ -162,14 +162,14 @@ record TaskGroups(Optional<Path> supervisors) {
       }
       Thread.sleep(PAUSE_MILLIS);
     }
-    LOG.warn("the control group {} cannot be removed", group);
+    LOG.warn("cannot remove cgroup {}", group);
   }
 
   private static boolean isRemovedWithAllBelow(Path group) {
     try {
       return withGroupsBelow(group).reversed().stream().allMatch(TaskGroups::isRemoved);
     } catch (IOException e) {
-      LOG.debug("what is below {} cannot be listed", group, e);
+      LOG.debug("cannot list the cgroups below {}", group, e);
       return false;
     }
   }

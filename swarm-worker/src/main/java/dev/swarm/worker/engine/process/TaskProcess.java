@@ -113,7 +113,7 @@ final class TaskProcess {
     } catch (IOException e) {
       if (sweeps.failed(host.clock().nanoTime())) {
         LOG.warn(
-            "processes left behind by {} are still there, trying again: {}",
+            "cannot clean up the processes left behind by {}, retrying: {}",
             directory,
             e.getMessage());
       }
@@ -168,7 +168,7 @@ final class TaskProcess {
     host.remains().end(directory);
     dismiss();
     if (shim.isPresent() && !gone(shim.get(), KILL_MAX)) {
-      throw new EngineException("the process does not end");
+      throw new EngineException("the process did not exit after being killed");
     }
   }
 
@@ -208,7 +208,7 @@ final class TaskProcess {
     try {
       log.finish();
     } catch (IOException e) {
-      LOG.debug("nothing more can be read of {}", directory, e);
+      LOG.debug("cannot read the remaining output in {}", directory, e);
     }
     return true;
   }

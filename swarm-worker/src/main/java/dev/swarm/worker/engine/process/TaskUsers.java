@@ -26,7 +26,7 @@ public sealed interface TaskUsers {
     public Range {
       if (first <= 0 || last < first) {
         throw new IllegalArgumentException(
-            "a range of users goes from a number above 0 to one that is not less: "
+            "invalid UID range (the first UID must be above 0 and not greater than the last): "
                 + first
                 + "-"
                 + last);
@@ -41,12 +41,12 @@ public sealed interface TaskUsers {
       Matcher range = FORM.matcher(text);
       if (!range.matches()) {
         throw new IllegalArgumentException(
-            "a range of users is written like 200000-265535, not " + text);
+            "a UID range must look like 200000-265535, not " + text);
       }
       try {
         return new Range(Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));
       } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("there are no users with numbers as in " + text, e);
+        throw new IllegalArgumentException("UID too large in range " + text, e);
       }
     }
 

@@ -60,11 +60,11 @@ final class UserPool {
       }
     }
     throw new EngineException(
-        "all users of --process-users "
+        "all UIDs in --process-users "
             + range.first()
             + "-"
             + range.last()
-            + " are taken, or have left processes or files in shared directories");
+            + " are in use, or still own processes or files in shared directories");
   }
 
   private Set<Integer> ofTasks() throws IOException {

@@ -211,11 +211,11 @@ public final class Gossip implements Hearsay, AutoCloseable {
               workers);
       running = new Running(member, port, at);
       problem = "";
-      LOG.info("stock engines are told of this node's containers at {}", at);
+      LOG.info("gossip started on {}: announcing this node's containers to Docker Engine nodes", at);
       next = loop.schedule(Duration.ZERO, this::tick);
     } catch (IOException e) {
       String now =
-          "stock engines do not hear of this node's containers: port %d of %s cannot be had: %s"
+          "cannot announce this node's containers to Docker Engine nodes: cannot bind gossip port %d on %s: %s"
               .formatted(at.port(), at.ip(), Reason.of(e));
       if (!now.equals(problem)) {
         LOG.warn(now);
@@ -259,7 +259,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
               leaving = false;
               follow();
             });
-    LOG.info("stock engines are no longer told of this node's containers");
+    LOG.info("gossip stopped: no longer announcing this node's containers to Docker Engine nodes");
   }
 
   private final class Inbox implements GossipPort.Inbox {
@@ -281,7 +281,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
             try {
               send(member.received(message, from, now()));
             } catch (MalformedException e) {
-              LOG.debug("what {} says is passed over: {}", from, Reason.of(e));
+              LOG.debug("ignoring a malformed gossip message from {}: {}", from, Reason.of(e));
             }
           });
     }
@@ -307,7 +307,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
       try {
         return answer.orTimeout(ANSWERED_WITHIN_SECONDS, TimeUnit.SECONDS).join();
       } catch (CompletionException e) {
-        LOG.debug("a question is not answered: {}", Reason.of(e));
+        LOG.debug("cannot answer a gossip request: {}", Reason.of(e));
         return Optional.empty();
       }
     }
@@ -320,7 +320,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
               member.answered(message, from, now());
               send(member.take());
             } catch (MalformedException e) {
-              LOG.debug("an answer is passed over: {}", Reason.of(e));
+              LOG.debug("ignoring a malformed gossip response: {}", Reason.of(e));
             }
           });
     }

@@ -129,9 +129,9 @@ final class GossipPort implements AutoCloseable {
           read(sealed, new MemberAddress(ip(from.getAddress()), from.getPort()));
         }
       } catch (IOException e) {
-        LOG.debug("a datagram was not received: {}", Reason.of(e));
+        LOG.debug("cannot receive a gossip datagram: {}", Reason.of(e));
       } catch (MalformedException | RuntimeException e) {
-        LOG.debug("a datagram is not read: {}", Reason.of(e));
+        LOG.debug("cannot process a gossip datagram: {}", Reason.of(e));
       }
     }
   }
@@ -161,7 +161,7 @@ final class GossipPort implements AutoCloseable {
           socket.close();
         }
       } catch (IOException e) {
-        LOG.debug("a stream was not accepted: {}", Reason.of(e));
+        LOG.debug("cannot accept a gossip connection: {}", Reason.of(e));
       }
     }
   }
@@ -193,7 +193,7 @@ final class GossipPort implements AutoCloseable {
         streams.write(socket.getOutputStream(), answer.get(), keys.get());
       }
     } catch (IOException | MalformedException | RuntimeException e) {
-      LOG.debug("a stream from {} ended: {}", caller, Reason.of(e));
+      LOG.debug("gossip connection from {} failed: {}", caller, Reason.of(e));
     } finally {
       deadline.cancel();
       leaves(caller);
@@ -204,7 +204,7 @@ final class GossipPort implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("a stream was not closed: {}", Reason.of(e));
+      LOG.debug("cannot close a gossip connection: {}", Reason.of(e));
     }
   }
 
@@ -218,7 +218,7 @@ final class GossipPort implements AutoCloseable {
                   ByteBuffer.wrap(keys.get().seal(datagram.plain(), nonces.get())),
                   socketAddress(datagram.to()));
         } catch (IOException e) {
-          LOG.debug("nothing gets to {}: {}", datagram.to(), Reason.of(e));
+          LOG.debug("cannot send a gossip datagram to {}: {}", datagram.to(), Reason.of(e));
         }
       }
       case Sending.Telling telling ->
@@ -245,7 +245,7 @@ final class GossipPort implements AutoCloseable {
             .ifPresent(answer -> inbox.answered(answer, to));
       }
     } catch (IOException | MalformedException e) {
-      LOG.debug("{} was not told something: {}", to, Reason.of(e));
+      LOG.debug("gossip exchange with {} failed: {}", to, Reason.of(e));
     } finally {
       deadline.cancel();
     }
@@ -258,13 +258,13 @@ final class GossipPort implements AutoCloseable {
   public void close() {
     try (datagrams;
         server) {
-      LOG.debug("{} no longer listens", name);
+      LOG.debug("closing the gossip port of {}", name);
     } catch (IOException e) {
-      LOG.debug("the port was not closed: {}", Reason.of(e));
+      LOG.debug("cannot close the gossip port: {}", Reason.of(e));
     }
     try {
       if (!listening.await(LEFT_WITHIN_MILLIS, TimeUnit.MILLISECONDS)) {
-        LOG.debug("something still reads from the port of {}", name);
+        LOG.debug("a thread is still reading from the gossip port of {}", name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

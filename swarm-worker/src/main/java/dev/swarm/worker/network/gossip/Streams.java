@@ -27,16 +27,16 @@ final class Streams {
   Optional<Message> read(InputStream in, Keyring keys) throws IOException, MalformedException {
     byte[] head = in.readNBytes(Keyring.STREAM_HEAD_BYTES);
     if (head.length < Keyring.STREAM_HEAD_BYTES) {
-      throw new EOFException("the other side said nothing");
+      throw new EOFException("the peer closed the connection before sending a message header");
     }
     int length = Keyring.streamLength(head);
     if (!bytes.tryAcquire(length)) {
-      throw new IOException("too much comes at once");
+      throw new IOException("too much gossip data is being received concurrently");
     }
     try {
       byte[] sealed = in.readNBytes(length);
       if (sealed.length < length) {
-        throw new EOFException("the other side ended too early");
+        throw new EOFException("the peer closed the connection in the middle of a message");
       }
       return MessageCodec.stream(keys.openStream(head, sealed));
     } finally {

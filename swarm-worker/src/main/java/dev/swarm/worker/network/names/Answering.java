@@ -82,7 +82,7 @@ final class Answering {
     try {
       answer = lookup.answer(network, asking, question.get(), random.nextInt());
     } catch (RuntimeException fault) {
-      LOG.error("names: cannot answer {}", question.get(), fault);
+      LOG.error("cannot answer DNS query {}", question.get(), fault);
       return new Outcome.Reply(failure(query, Rcode.SERVFAIL));
     }
     if (answer instanceof Answer.Elsewhere elsewhere) {

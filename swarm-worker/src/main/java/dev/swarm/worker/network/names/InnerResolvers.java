@@ -118,8 +118,7 @@ public final class InnerResolvers implements Latecomers {
       inner.renew();
     } catch (IOException e) {
       LOG.warn(
-          "the container at {} does not learn the swarm's names; give it the network when it is"
-              + " made: {}",
+          "cannot set up swarm DNS in the container at {}; attach the network when you create the container: {}",
           place.address(),
           Reason.of(e));
     }
@@ -199,7 +198,7 @@ public final class InnerResolvers implements Latecomers {
       try {
         programs.nft(namespace, script);
       } catch (KernelException e) {
-        LOG.warn("names in the container of process {}: {}", pid, Reason.of(e));
+        LOG.warn("cannot update the DNS redirect in the container of process {}: {}", pid, Reason.of(e));
       }
     }
 

@@ -76,7 +76,7 @@ final class NamespaceSockets {
    */
   static <T> T in(Path namespace, Opening<T> opening) throws IOException {
     if (Thread.currentThread().isVirtual()) {
-      throw new IllegalStateException("a virtual thread has no namespace of its own");
+      throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
@@ -91,7 +91,7 @@ final class NamespaceSockets {
         try {
           return opening.open();
         } finally {
-          call(SETNS, state, "cannot go back to " + OWN, back, NETWORK);
+          call(SETNS, state, "cannot return to " + OWN, back, NETWORK);
         }
       } finally {
         call(CLOSE, state, "cannot close " + OWN, back);
@@ -115,7 +115,7 @@ final class NamespaceSockets {
       return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       var _ = opened.thenAccept(NamespaceSockets::drop); // it may come yet
-      throw new IOException("no socket in " + namespace, e);
+      throw new IOException("cannot open a socket in " + namespace, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
@@ -126,7 +126,7 @@ final class NamespaceSockets {
     try {
       socket.close();
     } catch (Exception e) {
-      LOG.debug("names: a socket that nobody waited for", e);
+      LOG.debug("cannot close a DNS socket that opened too late", e);
     }
   }
 

@@ -88,14 +88,11 @@ final class PathCheck {
     for (Way way : ways.values()) {
       if (way.small() >= MISSES) {
         blocked.add(
-            ("nothing of the swarm's networks gets from %s to %s: if both machines are on, open UDP"
-                    + " port %d between them")
+            ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP port %d between them")
                 .formatted(around.facts().dataPath(), way.to(), around.facts().vxlanPort()));
       } else if (way.large() >= MISSES) {
         blocked.add(
-            ("packets of %1$d bytes of the swarm's networks do not get from %2$s to %3$s, small"
-                    + " ones do: have everything between these nodes take %4$d bytes, or create"
-                    + " networks with a smaller --opt com.docker.network.driver.mtu")
+            ("overlay network packets of %1$d bytes do not get from %2$s to %3$s, but small ones do: raise the path MTU between these nodes to %4$d bytes, or create networks with a smaller --opt com.docker.network.driver.mtu")
                 .formatted(
                     around.packetBytes(),
                     around.facts().dataPath(),
@@ -133,7 +130,7 @@ final class PathCheck {
   private boolean arrives(Server server, int bytes) {
     if (!(Query.read(question(Math.min(bytes, Query.BYTES_MAX)))
         instanceof Query.Received.Asked(Query query))) {
-      throw new IllegalStateException("no question of " + bytes + " bytes");
+      throw new IllegalStateException("cannot build a DNS query of " + bytes + " bytes");
     }
     // A failure is the forwarder's own word for silence.
     return (forwarder.ask(query, List.of(server), Transport.UDP)[3] & 0xf) != Rcode.SERVFAIL;

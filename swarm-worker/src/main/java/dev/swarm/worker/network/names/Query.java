@@ -83,7 +83,7 @@ record Query(byte[] bytes, Record asked, int bytesMax, boolean extended) {
     try {
       return new Header(Arrays.copyOf(bytes, Header.LENGTH));
     } catch (IOException e) {
-      throw new IllegalStateException("it was read before", e);
+      throw new IllegalStateException("cannot parse the header of an already validated DNS query", e);
     }
   }
 

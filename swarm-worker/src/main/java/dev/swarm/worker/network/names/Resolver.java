@@ -108,7 +108,7 @@ public final class Resolver implements AutoCloseable {
             now.stream().filter(why -> !before.contains(why)).forEach(LOG::warn);
             before.stream()
                 .filter(why -> !now.contains(why))
-                .forEach(why -> LOG.info("no longer so: {}", why));
+                .forEach(why -> LOG.info("network path problem resolved: {}", why));
           } finally {
             checkLater();
           }
@@ -220,7 +220,7 @@ public final class Resolver implements AutoCloseable {
       // A socket would keep a namespace alive that is to be gone, and its VXLAN with it.
       shut(network);
       if (complained.add(network)) {
-        LOG.warn("names of network {} are not answered, trying again: {}", network, e.toString());
+        LOG.warn("cannot serve DNS on network {}, retrying: {}", network, e.toString());
       }
     }
   }

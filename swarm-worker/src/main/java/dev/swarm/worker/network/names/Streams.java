@@ -22,7 +22,7 @@ final class Streams {
     DataInputStream data = new DataInputStream(stream);
     int length = data.readUnsignedShort();
     if (length > bytesMax) {
-      throw new IOException("a message of " + length + " bytes");
+      throw new IOException("DNS message too large: " + length + " bytes");
     }
     byte[] message = new byte[length];
     data.readFully(message);

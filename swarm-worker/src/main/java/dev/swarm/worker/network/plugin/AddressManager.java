@@ -17,14 +17,12 @@ final class AddressManager {
   private static final String CLIENT = "docker -H unix:///var/run/swarm.sock";
 
   static final String NETWORKS_COME_FROM_THE_SWARM =
-      "networks with the driver swarm are the swarm's: make one at the swarm daemon's socket, as by"
-          + " '"
+      "networks with the driver 'swarm' must be the swarm's overlay networks: create one through the swarm daemon's socket, for example with '"
           + CLIENT
           + " network create -d overlay --attachable NAME'";
 
   private static final String ADDRESSES_COME_FROM_THE_SWARM =
-      "the swarm gives the addresses of this network: run or connect the container at the swarm"
-          + " daemon's socket, as by '"
+      "the swarm assigns the addresses of this network: run or connect the container through the swarm daemon's socket, for example with '"
           + CLIENT
           + " run'";
 
@@ -35,7 +33,7 @@ final class AddressManager {
   /** The pool is its own id: nothing is to be remembered. */
   ObjectNode requestPool(EngineCall call) {
     if (call.fields().path("V6").asBoolean()) {
-      throw new Refusal("networks of a swarm have no IPv6 addresses yet");
+      throw new Refusal("swarm networks do not support IPv6 yet");
     }
     if (call.text("Pool").isEmpty()) {
       throw new Refusal(NETWORKS_COME_FROM_THE_SWARM);

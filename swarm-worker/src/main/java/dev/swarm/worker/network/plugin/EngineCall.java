@@ -28,7 +28,7 @@ record EngineCall(JsonNode fields) {
   String id(String name) {
     String id = text(fields, name);
     if (!ID.matcher(id).matches()) {
-      throw new Refusal(name + " is no id of an engine");
+      throw new Refusal(name + " is not a valid Docker Engine ID");
     }
     return id;
   }
@@ -50,7 +50,7 @@ record EngineCall(JsonNode fields) {
       return "";
     }
     if (!value.isTextual() || value.textValue().length() > TEXT_LENGTH_MAX) {
-      throw new Refusal(name + " must be a text of up to " + TEXT_LENGTH_MAX + " characters");
+      throw new Refusal(name + " must be a string of up to " + TEXT_LENGTH_MAX + " characters");
     }
     return value.textValue();
   }
@@ -65,21 +65,21 @@ record EngineCall(JsonNode fields) {
   List<PublishedPort> ports() {
     JsonNode map = fields.path("Options").path(PORT_MAP);
     if (map.size() > PORTS_MAX) {
-      throw new Refusal("a container has up to " + PORTS_MAX + " ports on a network, not more");
+      throw new Refusal("a container can publish at most " + PORTS_MAX + " ports on a network");
     }
     List<PublishedPort> ports = new ArrayList<>();
     for (JsonNode port : map) {
       String host = text(port, "HostIP");
       if (!host.isEmpty() && !host.equals("0.0.0.0") && !host.equals("::")) {
         throw new Refusal(
-            "ports on a swarm's ingress network are open on all addresses of the node, not on "
+            "ports on the ingress network are published on all addresses of the node, not on "
                 + host
                 + " alone");
       }
       int published = number(port, "HostPort", 0);
       int end = number(port, "HostPortEnd", 0);
       if (end != 0 && end != published) {
-        throw new Refusal("ports on a swarm's ingress network are named singly, not by a range");
+        throw new Refusal("ports on the ingress network must be published individually, not as a range");
       }
       ports.add(new PublishedPort(transport(port), published, number(port, "Port", 1)));
     }
@@ -100,7 +100,7 @@ record EngineCall(JsonNode fields) {
       case 6 -> Transport.TCP;
       case 17 -> Transport.UDP;
       case 132 -> Transport.SCTP;
-      default -> throw new Refusal("ports are of TCP, UDP or SCTP, not of protocol " + protocol);
+      default -> throw new Refusal("a port's protocol must be TCP, UDP or SCTP, not protocol " + protocol);
     };
   }
 }

@@ -37,7 +37,7 @@ final class Kept<V> {
               try {
                 values.put(id, read.apply(JSON.readTree(bytes)));
               } catch (IOException | RuntimeException e) {
-                LOG.warn("what is kept of {} cannot be read: {}", id, Reason.of(e));
+                LOG.warn("cannot read the stored network plugin record {}: {}", id, Reason.of(e));
               }
             });
   }
@@ -77,7 +77,7 @@ final class Kept<V> {
       try {
         disk.remove(id);
       } catch (IOException e) {
-        LOG.warn("{} stays on disk: {}", id, Reason.of(e));
+        LOG.warn("cannot delete the stored network plugin record {}: {}", id, Reason.of(e));
       }
     }
     return before;

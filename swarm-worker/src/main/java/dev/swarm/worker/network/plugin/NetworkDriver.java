@@ -36,7 +36,7 @@ final class NetworkDriver {
       throw new Refusal(AddressManager.NETWORKS_COME_FROM_THE_SWARM);
     }
     if (call.fields().path("IPv4Data").isEmpty()) {
-      throw new Refusal("networks of a swarm have IPv4 addresses: leave out --ipv4=false");
+      throw new Refusal("swarm networks require IPv4: remove --ipv4=false");
     }
     String gateway = call.option(EngineNetwork.GATEWAY);
     var _ =
@@ -67,7 +67,7 @@ final class NetworkDriver {
     String given = EngineCall.text(asked, "MacAddress");
     if (!given.isEmpty() && !given.equalsIgnoreCase(mac)) {
       throw new Refusal(
-          "a container on a swarm's network has the hardware address " + mac + ", not " + given);
+          "on a swarm network, this container's MAC address must be " + mac + ", not " + given);
     }
     EngineEndpoint endpoint =
         EngineEndpoint.of(
@@ -148,6 +148,6 @@ final class NetworkDriver {
   }
 
   private static Refusal unknown(String kind, String id) {
-    return new Refusal("the swarm daemon of this node knows no " + kind + " " + id);
+    return new Refusal("the swarm daemon of this node has no " + kind + " " + id);
   }
 }

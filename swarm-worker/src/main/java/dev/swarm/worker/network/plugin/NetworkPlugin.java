@@ -107,14 +107,14 @@ public final class NetworkPlugin {
   public JsonNode answer(String name, JsonNode request) {
     try {
       JsonNode answer = answer(name, new EngineCall(request));
-      LOG.debug("the engine calls {} {}: {}", name, request, answer);
+      LOG.debug("network plugin call {} {}: {}", name, request, answer);
       return answer;
     } catch (Refusal | KernelException e) {
-      LOG.info("refused the engine's {}: {}", name, e.getMessage());
+      LOG.info("rejected network plugin call {}: {}", name, e.getMessage());
       return refusal(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      LOG.error("the engine's {} failed", name, e);
-      return refusal("the swarm daemon failed at " + name + "; its log says why");
+      LOG.error("network plugin call {} failed", name, e);
+      return refusal("the swarm daemon failed to handle " + name + "; see its log for the cause");
     }
   }
 
@@ -166,7 +166,7 @@ public final class NetworkPlugin {
         yield addresses.requestPool(call);
       }
       case "IpamDriver.RequestAddress" -> addresses.requestAddress(call);
-      default -> throw new Refusal("the swarm daemon does not know the call " + name);
+      default -> throw new Refusal("the swarm daemon does not support the call " + name);
     };
   }
 

@@ -25,7 +25,7 @@ final class LookingTest {
         assertThrows(
             IOException.class, () -> Supervisor.exitCode(hung, "/mnt/far", Duration.ofMillis(1)));
     assertEquals(
-        "/mnt/far does not answer on this node within 0 s: is it on a mount that hangs?",
+        "cannot access /mnt/far on this node within 0 s: check for a hung mount",
         said.getMessage());
     assertTrue(hung.waitFor(20, TimeUnit.SECONDS));
   }

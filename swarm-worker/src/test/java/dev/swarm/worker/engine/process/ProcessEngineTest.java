@@ -160,9 +160,9 @@ final class ProcessEngineTest {
     assertRefused("not found in PATH", ProcessSpec.newBuilder(), "no-such-program");
     assertRefused("needs a command", ProcessSpec.newBuilder());
     assertRefused("this node runs processes", ProcessSpec.newBuilder().setUser("root"), "true");
-    assertRefused("not a signal", ProcessSpec.newBuilder().setStopSignal("TERM; id"), "true");
-    assertRefused("not an environment variable", ProcessSpec.newBuilder().addEnv("X"), "true");
-    assertRefused("not an environment variable", ProcessSpec.newBuilder().addEnv("a.b=c"), "true");
+    assertRefused("invalid signal", ProcessSpec.newBuilder().setStopSignal("TERM; id"), "true");
+    assertRefused("invalid environment variable", ProcessSpec.newBuilder().addEnv("X"), "true");
+    assertRefused("invalid environment variable", ProcessSpec.newBuilder().addEnv("a.b=c"), "true");
     assertRefused("must be an absolute path", ProcessSpec.newBuilder().setDir("../x"), "true");
   }
 
@@ -172,7 +172,7 @@ final class ProcessEngineTest {
     ExecutionException refused =
         assertThrows(
             ExecutionException.class, () -> get(engine.prepare(task, AssignmentSet.EMPTY)));
-    assertTrue(String.valueOf(refused.getMessage()).contains("not the id of a task"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("invalid task ID"));
     get(engine.remove("../../escaped"));
     assertThrows(ExecutionException.class, () -> get(engine.stop(task)));
   }

@@ -30,7 +30,7 @@ final class SystemProgramsTest {
             IOException.class,
             () -> SystemPrograms.findIn(List.of(directory.resolve("a"), directory.resolve("b"))));
     assertEquals(
-        "the process runtime needs the program sh, which is in none of "
+        "the process runtime needs the program sh, which was not found in "
             + directory.resolve("a")
             + ", "
             + directory.resolve("b")
@@ -47,7 +47,7 @@ final class SystemProgramsTest {
     IOException refused =
         assertThrows(IOException.class, () -> SystemPrograms.findIn(List.of(directory)));
     assertTrue(
-        String.valueOf(refused.getMessage()).contains("others than root can change"),
+        String.valueOf(refused.getMessage()).contains("users other than root can modify"),
         refused.getMessage());
   }
 
@@ -57,6 +57,6 @@ final class SystemProgramsTest {
     Files.createSymbolicLink(directory.resolve("sh"), Path.of("/bin/sh"));
     IOException refused =
         assertThrows(IOException.class, () -> SystemPrograms.findIn(List.of(directory)));
-    assertTrue(String.valueOf(refused.getMessage()).contains("others than root can change"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("users other than root can modify"));
   }
 }

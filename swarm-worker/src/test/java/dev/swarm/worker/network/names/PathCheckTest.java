@@ -105,8 +105,7 @@ class PathCheckTest {
       }
       assertEquals(
           List.of(
-              "nothing of the swarm's networks gets from 192.0.2.1 to 192.0.2.2: if both machines"
-                  + " are on, open UDP port 4789 between them"),
+              "overlay network traffic does not get from 192.0.2.1 to 192.0.2.2: if both hosts are up, open UDP port 4789 between them"),
           check.look(around()));
 
       open[0] = true;

@@ -67,14 +67,14 @@ class NetworkPluginTest {
       quoteCharacter = '`',
       value = {
         "IpamDriver.RequestPool | {} | network create -d overlay",
-        "IpamDriver.RequestPool | {'Pool': 'fd00::/64', 'V6': true} | no IPv6",
+        "IpamDriver.RequestPool | {'Pool': 'fd00::/64', 'V6': true} | do not support IPv6",
         "IpamDriver.RequestPool | {'Pool': '10.0.0.0/33'} | 10.0.1.5/24",
         "IpamDriver.RequestAddress | {'PoolID': '10.0.1.0/24', 'Address': ''} | swarm daemon's"
             + " socket",
         "IpamDriver.RequestAddress | {'PoolID': '10.0.1.0/24', 'Address': '10.0.2.5'} | not in"
             + " 10.0.1.0/24",
         "NetworkDriver.CreateNetwork | {'NetworkID': 'network02'} | network create -d overlay",
-        "NetworkDriver.CreateNetwork | {'NetworkID': '../../x'} | no id",
+        "NetworkDriver.CreateNetwork | {'NetworkID': '../../x'} | not a valid Docker Engine ID",
         "NetworkDriver.CreateEndpoint | {'NetworkID': 'network02', 'EndpointID': 'endpoint02'} | no"
             + " network network02",
         "NetworkDriver.CreateEndpoint | {'NetworkID': 'network01', 'EndpointID': 'endpoint02',"
@@ -84,7 +84,7 @@ class NetworkPluginTest {
             + " 02:42:0a:00:01:05",
         "NetworkDriver.Join | {'NetworkID': 'network01', 'EndpointID': 'endpoint02'} | no endpoint"
             + " endpoint02",
-        "NetworkDriver.Join | {'NetworkID': 'network01', 'EndpointID': 7} | must be a text",
+        "NetworkDriver.Join | {'NetworkID': 'network01', 'EndpointID': 7} | must be a string",
         "NetworkDriver.ProgramExternalConnectivity | {'NetworkID': 'network01', 'EndpointID':"
             + " 'endpoint01', 'Options': {'com.docker.network.portmap': [{'Proto': 1}]}} | protocol"
             + " 1",
