@@ -610,7 +610,8 @@ public final class Manager implements AutoCloseable {
       LOG.error("this manager is stopping: {}", Reason.of(cause));
     } else {
       LOG.error(
-          "this manager is stopping: a committed change could not be applied, or the JVM failed. Restart the daemon; if it stops at the same change, report a bug",
+          "this manager is stopping: a committed change could not be applied, or the JVM failed."
+              + " Restart the daemon; if it stops at the same change, report a bug",
           fault);
     }
     leading.ready().completeExceptionally(fault);
@@ -630,7 +631,8 @@ public final class Manager implements AutoCloseable {
           .get(HANDOVER_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "cannot transfer leadership before shutdown; the remaining managers will elect a leader: {}",
+          "cannot transfer leadership before shutdown; the remaining managers will elect a leader:"
+              + " {}",
           Reason.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

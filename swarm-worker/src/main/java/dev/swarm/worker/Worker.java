@@ -130,7 +130,8 @@ public final class Worker implements AutoCloseable {
               "swarm-worker",
               fault ->
                   LOG.error(
-                      "internal error in the worker, please report it; the worker continues to run", fault));
+                      "internal error in the worker, please report it; the worker continues to run",
+                      fault));
       loop = own;
       endLoop = own::close;
     } else {
@@ -195,7 +196,8 @@ public final class Worker implements AutoCloseable {
   public CompletionStage<Void> start() {
     CompletableFuture<Void> started = promises.open();
     if (!begun.compareAndSet(false, true)) {
-      started.completeExceptionally(new IllegalStateException("the worker has already been started"));
+      started.completeExceptionally(
+          new IllegalStateException("the worker has already been started"));
       return started;
     }
     return inLoop(
@@ -233,7 +235,8 @@ public final class Worker implements AutoCloseable {
     loop.execute(
         () -> {
           sought.completeExceptionally(
-              new IllegalStateException("superseded by a newer request to connect to other managers"));
+              new IllegalStateException(
+                  "superseded by a newer request to connect to other managers"));
           sought = found;
           agent.seek(addresses);
         });
@@ -421,7 +424,8 @@ public final class Worker implements AutoCloseable {
             new IllegalStateException(
                 "the manager does not know the node "
                     + nodeId.get()
-                    + ": admit the node on that manager first, or connect the worker to the manager that admitted it"));
+                    + ": admit the node on that manager first, or connect the worker to the manager"
+                    + " that admitted it"));
       }
     }
 
@@ -449,7 +453,8 @@ public final class Worker implements AutoCloseable {
                     loop.execute(
                         () ->
                             failed.accept(
-                                "cannot report this node's tasks to the manager: " + Reason.of(error)));
+                                "cannot report this node's tasks to the manager: "
+                                    + Reason.of(error)));
                   }
                 });
       }
@@ -465,7 +470,11 @@ public final class Worker implements AutoCloseable {
           yield "";
         }
         case Outcome.Gap gap ->
-            "gap in the assignment stream: the update applies to \"" + gap.wanted() + "\", but this node has \"" + gap.have() + "\"";
+            "gap in the assignment stream: the update applies to \""
+                + gap.wanted()
+                + "\", but this node has \""
+                + gap.have()
+                + "\"";
       };
     }
 

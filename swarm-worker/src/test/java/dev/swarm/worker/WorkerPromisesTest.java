@@ -230,7 +230,8 @@ final class WorkerPromisesTest {
     assertDone(worker.start(), "start");
     loop.passMillis(5000);
     assertEquals(
-        "the manager does not know the node n1: admit the node on that manager first, or connect the worker to the manager that admitted it",
+        "the manager does not know the node n1: admit the node on that manager first, or connect"
+            + " the worker to the manager that admitted it",
         failure(worker.registered()).getMessage());
   }
 

@@ -271,7 +271,9 @@ final class WorkerTest {
     manager.standingSilent = true;
     loop.passMillis(12_000);
     manager.standingSilent = false;
-    assertEquals(List.of("the session's connection is stalled: heartbeats succeed only on new connections"), heard.lost.subList(0, 1));
+    assertEquals(
+        List.of("the session's connection is stalled: heartbeats succeed only on new connections"),
+        heard.lost.subList(0, 1));
     loop.passMillis(10_000);
     assertTrue(manager.registrations.size() >= 2);
   }

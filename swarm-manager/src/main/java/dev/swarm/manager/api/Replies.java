@@ -41,7 +41,9 @@ public final class Replies {
       default ->
           // It may have been committed or not; only a look at the object can tell.
           Status.UNKNOWN
-              .withDescription("the outcome of the request is unknown: check whether it took effect before retrying")
+              .withDescription(
+                  "the outcome of the request is unknown: check whether it took effect before"
+                      + " retrying")
               .withCause(cause);
     };
   }

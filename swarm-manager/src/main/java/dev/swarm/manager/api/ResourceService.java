@@ -52,6 +52,8 @@ public final class ResourceService extends ResourceAllocatorGrpc.ResourceAllocat
 
   private static void refuse(StreamObserver<?> out) {
     out.onError(
-        Status.PERMISSION_DENIED.withDescription("this call requires a node certificate").asRuntimeException());
+        Status.PERMISSION_DENIED
+            .withDescription("this call requires a node certificate")
+            .asRuntimeException());
   }
 }

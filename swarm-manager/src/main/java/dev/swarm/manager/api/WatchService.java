@@ -40,7 +40,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       refuse(
           observer,
           Status.FAILED_PRECONDITION,
-          "cannot resume a watch: past changes are not kept; list the objects and start a new watch");
+          "cannot resume a watch: past changes are not kept; list the objects and start a new"
+              + " watch");
       return;
     }
     WatchFilter filter;
@@ -85,7 +86,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase
 
   @Override
   public void restored(Snapshot snapshot) {
-    endAll("this manager's state was replaced by a snapshot from another manager: changes were missed");
+    endAll(
+        "this manager's state was replaced by a snapshot from another manager: changes were"
+            + " missed");
   }
 
   private void endAll(String why) {

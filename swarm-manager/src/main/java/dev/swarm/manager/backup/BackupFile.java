@@ -38,7 +38,8 @@ public final class BackupFile {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String FORMAT = "Format";
   private static final String WRONG_KEY =
-      "this is not the key of this backup: use the key that was printed when the backup was created";
+      "this is not the key of this backup: use the key that was printed when the backup was"
+          + " created";
 
   private BackupFile() {}
 

@@ -187,7 +187,8 @@ public final class CertificateIssuer {
       return failed(
           new Rejection(
               Rejection.Kind.FAILED_PRECONDITION,
-              "only native nodes, not Docker Engine nodes, can be managers of this swarm: join with the worker token"));
+              "only native nodes, not Docker Engine nodes, can be managers of this swarm: join with"
+                  + " the worker token"));
     }
     Optional<Rejection> tooOld =
         role.get() == NodeRole.MANAGER
@@ -347,7 +348,8 @@ public final class CertificateIssuer {
         (root.hasRootRotation() ? root.getRootRotation().getCaKey() : root.getCaKey()).isEmpty();
     if (elsewhere) {
       throw new CredentialException(
-          "the swarm does not hold the root CA key, and no external CA is configured for that root CA");
+          "the swarm does not hold the root CA key, and no external CA is configured for that root"
+              + " CA");
     }
     if (!root.hasRootRotation()) {
       return CertificateAuthority.load(

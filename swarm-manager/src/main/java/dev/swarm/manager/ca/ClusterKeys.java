@@ -59,7 +59,8 @@ public final class ClusterKeys implements ClusterSecrets {
       throws CredentialException {
     if (from.getCaKey().isEmpty()) {
       throw new CredentialException(
-          "cannot cross-sign the new root CA: the swarm does not hold the key of the current root CA");
+          "cannot cross-sign the new root CA: the swarm does not hold the key of the current root"
+              + " CA");
     }
     byte[] cross =
         CertificateAuthority.load(from.getCaCert().toByteArray(), from.getCaKey().toByteArray())

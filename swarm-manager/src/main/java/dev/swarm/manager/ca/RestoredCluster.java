@@ -39,7 +39,8 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
     RootCA root = cluster.object().getRootCa();
     if (root.getCaKey().isEmpty()) {
       throw new CredentialException(
-          "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a certificate for a new manager");
+          "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a"
+              + " certificate for a new manager");
     }
     CertificateAuthority authority = CertificateIssuer.authority(root);
     NodeId id = new NodeId(ids.next());

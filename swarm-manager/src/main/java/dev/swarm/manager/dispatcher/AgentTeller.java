@@ -53,7 +53,9 @@ final class AgentTeller {
       control
           .faults()
           .contain(
-              "node " + session.node + " could not be sent its session messages and must register again",
+              "node "
+                  + session.node
+                  + " could not be sent its session messages and must register again",
               fault);
     }
   }
@@ -78,7 +80,8 @@ final class AgentTeller {
     var problem = WireGuard.problem(built);
     if (problem.isPresent()) {
       LOG.error(
-          "not sending an invalid session message to node {}, because it could break the node's engine: {}",
+          "not sending an invalid session message to node {}, because it could break the node's"
+              + " engine: {}",
           session.node,
           problem.get());
       sessions.drop(session, "this manager cannot build a valid session message: " + problem.get());

@@ -556,7 +556,10 @@ public final class Dispatcher implements CommitListener {
       news.committed(changed.snapshot(), changed.deltas());
     } catch (RuntimeException | Error fault) {
       endAll();
-      control.faults().contain("cannot send network updates to the nodes; all nodes must register again", fault);
+      control
+          .faults()
+          .contain(
+              "cannot send network updates to the nodes; all nodes must register again", fault);
     }
   }
 }

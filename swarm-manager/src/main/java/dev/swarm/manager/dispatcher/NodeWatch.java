@@ -132,7 +132,8 @@ final class NodeWatch {
     PauseDetector.Passed passed = pauses.measure(clock.nanoTime(), clock.now());
     if (passed.paused()) {
       LOG.warn(
-          "this manager was paused for {} ms by its host or by garbage collection: restarting the heartbeat timeout of every node",
+          "this manager was paused for {} ms by its host or by garbage collection: restarting the"
+              + " heartbeat timeout of every node",
           passed.pause().toMillis());
     }
     adaptTimeouts(passed);
@@ -369,7 +370,8 @@ final class NodeWatch {
     boolean now = MassFailure.heldUntil(control.snapshot()).isAfter(clock.now());
     if (now && !held) {
       LOG.warn(
-          "more than a third of the nodes went down at the same time: their tasks are not rescheduled until {}",
+          "more than a third of the nodes went down at the same time: their tasks are not"
+              + " rescheduled until {}",
           MassFailure.heldUntil(control.snapshot()));
     }
     held = now;

@@ -55,7 +55,8 @@ public final class SilencesAsked implements CommitListener {
         .whenComplete(
             (silences, failure) -> {
               if (failure != null) {
-                LOG.debug("cannot get the nodes' heartbeat ages from the leader: {}", Reason.of(failure));
+                LOG.debug(
+                    "cannot get the nodes' heartbeat ages from the leader: {}", Reason.of(failure));
               } else if (!leading) {
                 told.accept(silences);
               }

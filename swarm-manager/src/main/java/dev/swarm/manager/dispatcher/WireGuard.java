@@ -63,7 +63,8 @@ final class WireGuard {
       return Optional.of("the ingress network " + network.getId() + " has no IPAM configuration");
     }
     if (network.hasIpam() && !network.getIpam().hasDriver()) {
-      return Optional.of("network " + network.getId() + " has an IPAM configuration without a driver");
+      return Optional.of(
+          "network " + network.getId() + " has an IPAM configuration without a driver");
     }
     return Optional.empty();
   }
@@ -93,7 +94,8 @@ final class WireGuard {
       return Optional.of("a manager has no address");
     }
     if (message.getManagersCount() == 0) {
-      return Optional.of("its manager list is empty, which would make the agent forget all managers");
+      return Optional.of(
+          "its manager list is empty, which would make the agent forget all managers");
     }
     Optional<String> keys = keys(message.getNetworkBootstrapKeysList());
     if (keys.isPresent()) {

@@ -94,7 +94,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     Optional<PeerIdentity> peer = peer(tls.engine().getSession());
     kind = PeerKind.of(peer);
     if (place != null && peer.isPresent() && !place.become(peer.get().nodeId())) {
-      log.note(address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
+      log.note(
+          address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
       var _ = ctx.close();
       return;
     }

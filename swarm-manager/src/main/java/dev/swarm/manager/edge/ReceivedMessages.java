@@ -32,7 +32,8 @@ public final class ReceivedMessages {
   private final MessageBudgets budgets;
   private final LineBudget faults =
       LineBudget.real(
-          (method, more) -> LOG.error("… and {} more internal errors in {} within a minute", more, method));
+          (method, more) ->
+              LOG.error("… and {} more internal errors in {} within a minute", more, method));
 
   ReceivedMessages(RemoteLog log, MessageBudgets budgets) {
     this.log = log;
@@ -97,7 +98,8 @@ public final class ReceivedMessages {
       LOG.error("internal error while handling a call to {} from {}", method, address(call), fault);
     }
     call.cut(
-        Status.INTERNAL.withDescription("this manager failed to handle the call: see its daemon log"));
+        Status.INTERNAL.withDescription(
+            "this manager failed to handle the call: see its daemon log"));
   }
 
   private static String address(ServerCall<?, ?> call) {

@@ -162,8 +162,7 @@ final class CommittedState implements StateMachine {
       try {
         listener.current();
       } catch (RuntimeException | Error fault) {
-        faults.contain(
-            "state-is-current notification failed in " + listener.getClass(), fault);
+        faults.contain("state-is-current notification failed in " + listener.getClass(), fault);
       }
     }
   }

@@ -220,7 +220,8 @@ public final class ControlLoop implements Requests {
       try {
         deltas.forEach(delta -> keys.wake(snapshot, delta));
       } catch (RuntimeException | Error fault) {
-        faults.contain("cannot process the changes of a Raft entry; reconciling all objects", fault);
+        faults.contain(
+            "cannot process the changes of a Raft entry; reconciling all objects", fault);
         keys.wakeAll(snapshot);
       }
       wakeUp();
@@ -239,7 +240,8 @@ public final class ControlLoop implements Requests {
 
   private static RejectedException unconfirmed() {
     return unavailable(
-        "no majority of the managers confirmed this manager as leader; make sure that more than half of them are online, and try again");
+        "no majority of the managers confirmed this manager as leader; make sure that more than"
+            + " half of them are online, and try again");
   }
 
   private static RejectedException unavailable(String message) {
@@ -281,7 +283,8 @@ public final class ControlLoop implements Requests {
     } catch (RuntimeException | Error fault) {
       turn.failed(new Decision.FaultException(fault));
       faults.contain(
-          "a control loop iteration failed; discarding its changes and reconciling all objects", fault);
+          "a control loop iteration failed; discarding its changes and reconciling all objects",
+          fault);
       reconcileAll();
     }
   }

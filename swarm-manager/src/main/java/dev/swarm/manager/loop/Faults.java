@@ -45,8 +45,7 @@ public final class Faults {
     }
     long times = count(fault);
     if (times == 1) {
-      LOG.error(
-          "{}: internal error, please report it; the manager continues to run", where, fault);
+      LOG.error("{}: internal error, please report it; the manager continues to run", where, fault);
     } else if (Long.bitCount(times) == 1) {
       LOG.error("{} (occurred {} times): {}", where, times, fault.toString());
     }

@@ -32,7 +32,10 @@ final class KeyLog implements KeyEvents {
     if (before.index() != entry) {
       entry = before.index();
       if (plans > LINES_MAX) {
-        LOG.info("{} more reconciliation plans with {} commands were not logged", plans - LINES_MAX, commands);
+        LOG.info(
+            "{} more reconciliation plans with {} commands were not logged",
+            plans - LINES_MAX,
+            commands);
       }
       plans = 0;
       commands = 0;
@@ -54,6 +57,8 @@ final class KeyLog implements KeyEvents {
 
   @Override
   public void recovered(Key key) {
-    LOG.info("{} recovered from an internal error and is no longer quarantined", key.describe(snapshot.get()));
+    LOG.info(
+        "{} recovered from an internal error and is no longer quarantined",
+        key.describe(snapshot.get()));
   }
 }

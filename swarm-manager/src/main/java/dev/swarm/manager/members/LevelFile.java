@@ -43,10 +43,12 @@ public final class LevelFile implements CommitListener {
     }
     String text = Files.readString(file).strip();
     if (!text.matches("[0-9]{1,9}")) {
-      throw new IOException(file + " does not contain a valid feature level: delete it and restart the daemon");
+      throw new IOException(
+          file + " does not contain a valid feature level: delete it and restart the daemon");
     }
     if (Integer.parseInt(text) > FeatureLevel.known()) {
-      throw new IOException(FeatureLevel.unknown("this manager's Raft log", Integer.parseInt(text)));
+      throw new IOException(
+          FeatureLevel.unknown("this manager's Raft log", Integer.parseInt(text)));
     }
   }
 

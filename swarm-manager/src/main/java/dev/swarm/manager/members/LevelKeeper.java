@@ -109,7 +109,8 @@ public final class LevelKeeper implements CommitListener {
                 LOG.warn("the feature level cannot be raised yet: {}", Reason.of(refused));
               } else if (level > before) {
                 LOG.info(
-                    "all managers support feature level {} and now use it: older versions can no longer be managers",
+                    "all managers support feature level {} and now use it: older versions can no"
+                        + " longer be managers",
                     level);
               }
               lookAgain();

@@ -34,7 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
   private static final String STOCK =
-      "the managers of this swarm are Docker Engines, and a native node cannot join their Raft group: remove this node with 'docker node rm --force' on a manager and 'swarm leave --force' here, then join it again as a worker";
+      "the managers of this swarm are Docker Engines, and a native node cannot join their Raft"
+          + " group: remove this node with 'docker node rm --force' on a manager and 'swarm leave"
+          + " --force' here, then join it again as a worker";
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
@@ -95,7 +97,8 @@ public final class ManagerJoin {
     Prepared prepared = prepare();
     if (!prepared.outside) {
       throw new IOException(
-          "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or demote this node, wait until it is a worker, and promote it again");
+          "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or"
+              + " demote this node, wait until it is a worker, and promote it again");
     }
     return prepared.keys;
   }
@@ -124,8 +127,7 @@ public final class ManagerJoin {
                             .setFeatureLevel(FeatureLevel.known())
                             .build()));
       } catch (IOException e) {
-        LOG.warn(
-            "this manager has not joined the Raft group yet, retrying: {}", e.getMessage());
+        LOG.warn("this manager has not joined the Raft group yet, retrying: {}", e.getMessage());
       }
       if (!log.peers().contains(self)) {
         sleep(pause);

@@ -203,7 +203,8 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(
-          Rejection.invalid("invalid manager address, expected host:port: the address " + e.getMessage()));
+          Rejection.invalid(
+              "invalid manager address, expected host:port: the address " + e.getMessage()));
     }
   }
 }

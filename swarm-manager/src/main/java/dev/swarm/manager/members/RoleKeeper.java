@@ -192,7 +192,9 @@ public final class RoleKeeper implements CommitListener {
       }
       case RECORD_WORKER -> Optional.of(recordWorker(id));
       case HAND_OVER -> {
-        LOG.info("this manager is being demoted: transferring leadership so that the new leader can demote it");
+        LOG.info(
+            "this manager is being demoted: transferring leadership so that the new leader can"
+                + " demote it");
         yield Optional.of(log.transferLeadership(""));
       }
       case LEAVE_LOG_THEN_RECORD_WORKER ->
@@ -217,8 +219,7 @@ public final class RoleKeeper implements CommitListener {
   private void changed(NodeId id, Throwable failure) {
     busy = false;
     if (failure != null && leading) {
-      LOG.warn(
-          "cannot change the role of node {} yet, retrying: {}", id, Reason.of(failure));
+      LOG.warn("cannot change the role of node {} yet, retrying: {}", id, Reason.of(failure));
       events.schedule(
           RETRY,
           () -> {

@@ -138,8 +138,7 @@ public final class UnlockKeySync implements CommitListener {
 
   private void retryLater(Exception failure) {
     LOG.error(
-        "cannot encrypt this manager's keys on disk with the new unlock key, retrying",
-        failure);
+        "cannot encrypt this manager's keys on disk with the new unlock key, retrying", failure);
     retry.cancel();
     retry = events.schedule(RETRY, this::resealIfNeeded);
   }

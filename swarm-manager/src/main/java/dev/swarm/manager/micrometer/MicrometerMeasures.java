@@ -95,7 +95,8 @@ public final class MicrometerMeasures implements Measures {
           timer(
               registry,
               "swarm.failover.replacement",
-              "Time from a failed node's last heartbeat until a replacement task ran on another node",
+              "Time from a failed node's last heartbeat until a replacement task ran on another"
+                  + " node",
               LONG);
     };
   }

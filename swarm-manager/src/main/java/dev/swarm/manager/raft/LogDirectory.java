@@ -126,7 +126,9 @@ final class LogDirectory implements AutoCloseable {
     boolean alone = options.start().isNewLog() || files.isOnlyVoter(options.self().id());
     if (options.start() == Start.FORCE_NEW_CLUSTER) {
       files.makeOnlyVoter(options.self(), last);
-      LOG.warn("forcing a new cluster: this manager becomes the only Raft voter after entry {}", last.index());
+      LOG.warn(
+          "forcing a new cluster: this manager becomes the only Raft voter after entry {}",
+          last.index());
       alone = true;
     }
     return new LogDirectory(group, storage, lock, snapshots, alone);

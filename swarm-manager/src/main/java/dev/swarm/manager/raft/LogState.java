@@ -48,7 +48,9 @@ final class LogState implements ReplicaMachine.Listener {
   public void ended(boolean votes) {
     announced = NOBODY;
     if (votes && !expected) {
-      failed(new IOException("the Raft library stopped unexpectedly; see the daemon log for the cause"));
+      failed(
+          new IOException(
+              "the Raft library stopped unexpectedly; see the daemon log for the cause"));
     }
     if (failure.isDone()) {
       ended.completeExceptionally(failure.join());

@@ -40,7 +40,8 @@ public final class MemoryLog implements ReplicatedLog {
   public CompletionStage<Void> propose(byte[] entry) {
     if (entry.length > ENTRY_BYTES_MAX) {
       return CompletableFuture.failedFuture(
-          new IllegalArgumentException("a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
+          new IllegalArgumentException(
+              "a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
     }
     var done = new CompletableFuture<Void>();
     try {
@@ -92,17 +93,20 @@ public final class MemoryLog implements ReplicatedLog {
 
   @Override
   public CompletionStage<Void> addPeer(Peer peer) {
-    return CompletableFuture.failedFuture(new IOException("an in-memory Raft log supports only one voter"));
+    return CompletableFuture.failedFuture(
+        new IOException("an in-memory Raft log supports only one voter"));
   }
 
   @Override
   public CompletionStage<Void> removePeer(String peerId) {
-    return CompletableFuture.failedFuture(new IOException("an in-memory Raft log supports only one voter"));
+    return CompletableFuture.failedFuture(
+        new IOException("an in-memory Raft log supports only one voter"));
   }
 
   @Override
   public CompletionStage<Void> transferLeadership(String peerId) {
-    return CompletableFuture.failedFuture(new IOException("there is no other manager to transfer leadership to"));
+    return CompletableFuture.failedFuture(
+        new IOException("there is no other manager to transfer leadership to"));
   }
 
   @Override

@@ -130,7 +130,8 @@ final class Proposals {
   void stop(Throwable cause) {
     stopped = cause;
     for (CompletableFuture<Void> request : underWay.values()) {
-      request.completeExceptionally(new IOException("the Raft log stopped: unknown outcome", cause));
+      request.completeExceptionally(
+          new IOException("the Raft log stopped: unknown outcome", cause));
     }
   }
 
@@ -156,7 +157,8 @@ final class Proposals {
   private static Throwable explain(@Nullable Proposal proposal, @Nullable Throwable cause) {
     boolean appended = proposal != null && proposal.isAppended();
     if (appended) {
-      return new IOException("leadership was lost before the commit was confirmed: unknown outcome", cause);
+      return new IOException(
+          "leadership was lost before the commit was confirmed: unknown outcome", cause);
     }
     return switch (cause) {
       case org.apache.ratis.protocol.exceptions.NotLeaderException e -> notLeader(e);

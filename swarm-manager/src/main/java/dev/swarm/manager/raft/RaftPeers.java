@@ -102,7 +102,8 @@ final class RaftPeers {
       return CompletableFuture.completedFuture(null);
     }
     if (left.isEmpty()) {
-      return CompletableFuture.failedFuture(new IOException("cannot remove the last manager from the Raft group"));
+      return CompletableFuture.failedFuture(
+          new IOException("cannot remove the last manager from the Raft group"));
     }
     return set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY);
   }
@@ -133,7 +134,8 @@ final class RaftPeers {
     Deque<RaftPeerId> candidates =
         peerId.isEmpty() ? fittest() : new ArrayDeque<>(List.of(RaftPeerId.valueOf(peerId)));
     if (candidates.isEmpty()) {
-      return CompletableFuture.failedFuture(new IOException("there is no other manager to transfer leadership to"));
+      return CompletableFuture.failedFuture(
+          new IOException("there is no other manager to transfer leadership to"));
     }
     return transferToOneOf(candidates);
   }

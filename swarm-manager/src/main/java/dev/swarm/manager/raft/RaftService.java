@@ -147,7 +147,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         executor,
         observer,
         () -> {
-          RaftServer raft = server.get().orElseThrow(() -> new IOException("the Raft log is closed"));
+          RaftServer raft =
+              server.get().orElseThrow(() -> new IOException("the Raft log is closed"));
           CompletableFuture<?> _ =
               call.to(raft)
                   .whenComplete(

@@ -141,7 +141,8 @@ public final class RatisLog implements ReplicatedLog {
   public CompletionStage<Void> propose(byte[] entry) {
     if (entry.length > ENTRY_BYTES_MAX) {
       return CompletableFuture.failedFuture(
-          new IllegalArgumentException("a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
+          new IllegalArgumentException(
+              "a Raft entry must not exceed " + ENTRY_BYTES_MAX + " bytes"));
     }
     return replica.map(running -> running.propose(entry)).orElseGet(RatisLog::notRunning);
   }

@@ -80,7 +80,8 @@ final class Replica implements AutoCloseable {
     CompletableFuture<Void> _ =
         state
             .end()
-            .whenComplete((end, failure) -> proposals.stop(new IOException("the Raft log has shut down")));
+            .whenComplete(
+                (end, failure) -> proposals.stop(new IOException("the Raft log has shut down")));
   }
 
   /** Starts the Raft library on {@code directory}; leaves nothing running when it fails. */
@@ -185,7 +186,8 @@ final class Replica implements AutoCloseable {
     Leadership leadership = leadership();
     Optional<Throwable> failure = Optional.ofNullable(state.failure().getNow(null));
     if (failure.isPresent()) {
-      return CompletableFuture.failedFuture(new IOException("the Raft log has stopped", failure.get()));
+      return CompletableFuture.failedFuture(
+          new IOException("the Raft log has stopped", failure.get()));
     }
     if (!leadership.self()) {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
@@ -222,7 +224,8 @@ final class Replica implements AutoCloseable {
     boolean behind = log.getFlushIndex() < log.getNextIndex() - 1;
     if (behind && members.all().size() > 1 && yielding.compareAndSet(false, true)) {
       LOG.warn(
-          "Raft entry {} was not written to disk in time: giving up leadership", log.getFlushIndex());
+          "Raft entry {} was not written to disk in time: giving up leadership",
+          log.getFlushIndex());
       CompletableFuture<Void> _ =
           members
               .transfer("")
@@ -255,7 +258,8 @@ final class Replica implements AutoCloseable {
 
   /** Stops loudly: what is under way fails, the others elect a leader, the owner is told. */
   private void stop(Throwable cause, RaftExecutors executors) {
-    LOG.error("the Raft log stopped after a failure; this manager no longer accepts changes", cause);
+    LOG.error(
+        "the Raft log stopped after a failure; this manager no longer accepts changes", cause);
     proposals.stop(cause);
     executors.control().execute(this::closeServer);
   }

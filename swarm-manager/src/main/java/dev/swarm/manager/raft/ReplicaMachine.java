@@ -302,7 +302,8 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     try {
       return getServer().join().getDivision(getGroupId());
     } catch (IOException e) {
-      throw new IllegalStateException("the state machine was called before the Raft replica was initialized", e);
+      throw new IllegalStateException(
+          "the state machine was called before the Raft replica was initialized", e);
     }
   }
 

@@ -73,7 +73,8 @@ class ManagerJoinTest {
     outside = false;
     String why = String.valueOf(assertThrows(IOException.class, join::begin).getMessage());
     assertEquals(
-        "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or demote this node, wait until it is a worker, and promote it again",
+        "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or"
+            + " demote this node, wait until it is a worker, and promote it again",
         why);
   }
 

@@ -293,7 +293,9 @@ class LogBrokerTest {
       publication.send(n1.line(text));
     }
     loop.run();
-    assertTrue(reader.end.orElseThrow().contains("closed because the client reads too slowly"), reader.end.orElseThrow());
+    assertTrue(
+        reader.end.orElseThrow().contains("closed because the client reads too slowly"),
+        reader.end.orElseThrow());
     assertEquals(Kind.NOT_FOUND, publication.refusal().orElseThrow().kind());
     assertTrue(n1.last().getClose());
   }

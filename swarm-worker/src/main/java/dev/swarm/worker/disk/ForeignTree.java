@@ -77,7 +77,8 @@ public final class ForeignTree {
         return;
       }
     }
-    throw new IOException("cannot empty the directory: files are created as fast as they are removed");
+    throw new IOException(
+        "cannot empty the directory: files are created as fast as they are removed");
   }
 
   /** Returns whether there was anything. */
@@ -183,6 +184,7 @@ public final class ForeignTree {
       return secure;
     }
     stream.close();
-    throw new IOException("this system cannot securely open " + directory + " to remove its contents");
+    throw new IOException(
+        "this system cannot securely open " + directory + " to remove its contents");
   }
 }

@@ -83,7 +83,9 @@ public final class PrivateDirectory {
     int mode = Files.getAttribute(above, "unix:mode") instanceof Integer bits ? bits : WRITABLE;
     if ((mode & WRITABLE) != 0 && (mode & STICKY) == 0) {
       throw new IOException(
-          "other users can rename the files in " + above + ": remove their write permission, or set its sticky bit");
+          "other users can rename the files in "
+              + above
+              + ": remove their write permission, or set its sticky bit");
     }
   }
 
@@ -114,7 +116,8 @@ public final class PrivateDirectory {
     Path name = above.relativize(directory.toAbsolutePath());
     try (DirectoryStream<Path> parent = Files.newDirectoryStream(above)) {
       if (!(parent instanceof SecureDirectoryStream<Path> secure)) {
-        throw new IOException("this system cannot securely open " + above + " to inspect its contents");
+        throw new IOException(
+            "this system cannot securely open " + above + " to inspect its contents");
       }
       try (SecureDirectoryStream<Path> opened =
           secure.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {

@@ -64,8 +64,7 @@ public final class GuardedEngine implements Engine {
       engine.whenOfferChanges(changed);
     } catch (RuntimeException | Error fault) {
       LOG.error(
-          "cannot subscribe to engine changes; polling the engine's description instead",
-          fault);
+          "cannot subscribe to engine changes; polling the engine's description instead", fault);
     }
   }
 
@@ -105,7 +104,10 @@ public final class GuardedEngine implements Engine {
     once.limit =
         loop.schedule(
             LOOK,
-            () -> once.onError(new EngineException("the engine did not start streaming the task's logs in time")));
+            () ->
+                once.onError(
+                    new EngineException(
+                        "the engine did not start streaming the task's logs in time")));
     try {
       engine.logs(task, options, once);
     } catch (RuntimeException | Error fault) {
@@ -147,7 +149,10 @@ public final class GuardedEngine implements Engine {
       LOG.error("the engine failed: it could not {}", what, e);
       return CompletableFuture.failedFuture(fault(what, Reason.of(e)));
     }
-    return stage == null ? CompletableFuture.failedFuture(fault(what, "it returned null instead of a CompletionStage")) : stage;
+    return stage == null
+        ? CompletableFuture.failedFuture(
+            fault(what, "it returned null instead of a CompletionStage"))
+        : stage;
   }
 
   private static EngineException fault(String what, String how) {

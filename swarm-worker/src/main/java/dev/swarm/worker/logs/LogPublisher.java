@@ -84,7 +84,9 @@ public final class LogPublisher {
             loop,
             () -> subscriptions.remove(message.getId()));
     if (subscriptions.size() >= SUBSCRIPTIONS_MAX) {
-      LOG.warn("rejected a log subscription: the limit of {} concurrent subscriptions is reached", SUBSCRIPTIONS_MAX);
+      LOG.warn(
+          "rejected a log subscription: the limit of {} concurrent subscriptions is reached",
+          SUBSCRIPTIONS_MAX);
       subscription.finish();
       return;
     }

@@ -145,7 +145,8 @@ public final class KernelReader {
       }
       return answers;
     } catch (IOException e) {
-      throw new KernelException("the output of a network command is not valid JSON: " + e.getMessage());
+      throw new KernelException(
+          "the output of a network command is not valid JSON: " + e.getMessage());
     }
   }
 }

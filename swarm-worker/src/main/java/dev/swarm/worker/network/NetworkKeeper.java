@@ -152,7 +152,8 @@ public final class NetworkKeeper implements AutoCloseable {
     boolean news = inPlace.isEmpty() || now.view() != inPlace.get().view();
     if (look && !news && !commands.isEmpty()) {
       LOG.warn(
-          "kernel network configuration was modified externally; repairing it with {} changes, starting with {}",
+          "kernel network configuration was modified externally; repairing it with {} changes,"
+              + " starting with {}",
           commands.size(),
           commands.get(0));
     }

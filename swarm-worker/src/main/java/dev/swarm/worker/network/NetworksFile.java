@@ -60,7 +60,8 @@ final class NetworksFile {
       return new Remembered(new NodeId(record.getNodeId()), record.getVxlanPort(), view);
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn(
-          "cannot load this node's saved network state; waiting for the managers to send it: {}", e.getMessage());
+          "cannot load this node's saved network state; waiting for the managers to send it: {}",
+          e.getMessage());
       return NOTHING;
     }
   }
@@ -71,7 +72,8 @@ final class NetworksFile {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       LOG.warn(
-          "cannot delete the saved network state of the cluster that this node left: {}", e.getMessage());
+          "cannot delete the saved network state of the cluster that this node left: {}",
+          e.getMessage());
     }
   }
 

@@ -76,7 +76,8 @@ final class PortHolder implements AutoCloseable {
     } catch (BindException e) {
       if (foreign.add(key)) {
         LOG.warn(
-            "port {} is published, but {} already uses it on this node and keeps it; the service is reachable through the other nodes",
+            "port {} is published, but {} already uses it on this node and keeps it; the service is"
+                + " reachable through the other nodes",
             key,
             PortOwner.of(key.transport(), key.port()));
       }

@@ -259,7 +259,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       there = follow().toCompletableFuture();
     }
     try {
-      await(there, "the veth interface " + KernelNames.PEER_PREFIX + suffix + " was not created in time");
+      await(
+          there,
+          "the veth interface " + KernelNames.PEER_PREFIX + suffix + " was not created in time");
     } catch (KernelException e) {
       unplug(network, address, suffix);
       throw e;

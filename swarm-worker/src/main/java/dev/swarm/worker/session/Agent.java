@@ -209,7 +209,9 @@ public final class Agent {
         .whenComplete(
             (heard, failure) -> {
               if (failure != null) {
-                LOG.info("cannot notify the managers of this node's shutdown; they may mark it Down: {}", Reason.of(failure));
+                LOG.info(
+                    "cannot notify the managers of this node's shutdown; they may mark it Down: {}",
+                    Reason.of(failure));
               }
               loop.execute(over);
             });
@@ -250,7 +252,9 @@ public final class Agent {
                         return;
                       }
                       if (error != null) {
-                        retry("cannot get the node description from the engine: " + error.getMessage());
+                        retry(
+                            "cannot get the node description from the engine: "
+                                + error.getMessage());
                       } else {
                         register(description);
                       }
@@ -273,8 +277,7 @@ public final class Agent {
     try {
       link = links.connect(address);
     } catch (RuntimeException fault) {
-      LOG.error(
-          "cannot connect to the manager at {}, trying another", address, fault);
+      LOG.error("cannot connect to the manager at {}, trying another", address, fault);
       retry("cannot connect to the manager: " + fault.getMessage());
       return;
     }

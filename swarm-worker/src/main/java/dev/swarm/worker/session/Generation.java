@@ -19,7 +19,8 @@ public final class Generation {
 
   /** Why nobody works for a manager that is left over. */
   public static final String LEFT_OVER =
-      "this manager is left over from before the swarm was restored from a backup: run 'swarm leave --force' on its host";
+      "this manager is left over from before the swarm was restored from a backup: run 'swarm leave"
+          + " --force' on its host";
 
   private final Disk disk;
   private long latest;
@@ -48,7 +49,8 @@ public final class Generation {
         disk.put(NAME, ByteBuffer.allocate(Long.BYTES).putLong(told).array());
       } catch (IOException e) {
         LOG.error(
-            "cannot save the swarm's restore generation; after a restart this node may accept managers from before the restore: {}",
+            "cannot save the swarm's restore generation; after a restart this node may accept"
+                + " managers from before the restore: {}",
             Reason.of(e));
       }
     }

@@ -52,7 +52,8 @@ final class Strays {
                       if (error == null) {
                         removeUnknown(ids);
                       } else {
-                        LOG.warn("cannot list leftover task containers yet: {}", Outcomes.text(error));
+                        LOG.warn(
+                            "cannot list leftover task containers yet: {}", Outcomes.text(error));
                         retry(this::removeAll);
                       }
                     }));

@@ -137,7 +137,11 @@ final class TaskRunner {
   void update(Task next) {
     TaskState wish = Step.desired(next);
     if (wish.getNumber() < desired.getNumber()) {
-      LOG.warn("task {}: ignoring desired state {}, which is earlier than the current desired state {}", id(), wish, desired);
+      LOG.warn(
+          "task {}: ignoring desired state {}, which is earlier than the current desired state {}",
+          id(),
+          wish,
+          desired);
       wish = desired;
     }
     desired = wish;
@@ -496,7 +500,12 @@ final class TaskRunner {
   private void report(TaskStatus.Builder next) {
     if (next.getState().getNumber() < status.getState().getNumber()) {
       throw new IllegalStateException(
-          "task " + id() + " cannot move back from state " + status.getState() + " to " + next.getState());
+          "task "
+              + id()
+              + " cannot move back from state "
+              + status.getState()
+              + " to "
+              + next.getState());
     }
     Instant now = clock.now();
     status =

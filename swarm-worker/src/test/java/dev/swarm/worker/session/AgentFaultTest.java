@@ -44,7 +44,8 @@ class AgentFaultTest {
     loop.execute(agent::start);
     loop.runAll();
     assertTrue(described >= 3, "described " + described + " times");
-    assertEquals("internal error in the agent: java.lang.IllegalStateException: planted", refused.get(1));
+    assertEquals(
+        "internal error in the agent: java.lang.IllegalStateException: planted", refused.get(1));
   }
 
   private CompletionStage<NodeDescription> describe() {

@@ -11,7 +11,8 @@ package dev.swarm.manager.raft.snapshot;
 public record SnapshotLimits(int entries, long bytes, int kept) {
   public SnapshotLimits {
     if (entries <= 0 || bytes <= 0) {
-      throw new IllegalArgumentException("the snapshot thresholds for entries and bytes must be positive");
+      throw new IllegalArgumentException(
+          "the snapshot thresholds for entries and bytes must be positive");
     }
     if (kept <= 0) {
       throw new IllegalArgumentException("at least one snapshot must be kept");

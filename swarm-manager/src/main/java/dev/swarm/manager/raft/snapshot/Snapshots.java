@@ -102,7 +102,8 @@ public final class Snapshots {
     InputStream in = new BufferedInputStream(Files.newInputStream(file), 128 << 10);
     if (!Arrays.equals(in.readNBytes(FORMAT.length), FORMAT)) {
       in.close();
-      throw new UnsealException(file.toString(), "it is not in a snapshot format that this version supports");
+      throw new UnsealException(
+          file.toString(), "it is not in a snapshot format that this version supports");
     }
     return new SealedInput(in, sealer, identity(term, index), file.toString());
   }

@@ -143,7 +143,9 @@ public final class DataKeys {
     return switch (lines.getFirst()) {
       case PLAIN -> decode(body);
       case SEALED -> decode(unseal(file, body, unlock));
-      default -> throw new IOException(file + " is not in a data key file format that this version supports");
+      default ->
+          throw new IOException(
+              file + " is not in a data key file format that this version supports");
     };
   }
 

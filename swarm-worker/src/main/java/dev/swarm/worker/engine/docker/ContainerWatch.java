@@ -140,10 +140,7 @@ final class ContainerWatch implements AutoCloseable {
       }
       // Otherwise the engine is away: when it is back, its event stream begins anew.
     } catch (RuntimeException e) {
-      LOG.error(
-          "cannot inspect container {}, retrying at the next check",
-          waiter.containerId,
-          e);
+      LOG.error("cannot inspect container {}, retrying at the next check", waiter.containerId, e);
     }
   }
 

@@ -239,7 +239,8 @@ public final class EngineApi implements AutoCloseable {
       }
       return bytes.length == 0 ? MissingNode.getInstance() : JSON.readTree(bytes);
     } catch (IOException e) {
-      throw ApiException.unanswered("cannot read the engine's response", String.valueOf(e.getMessage()));
+      throw ApiException.unanswered(
+          "cannot read the engine's response", String.valueOf(e.getMessage()));
     }
   }
 

@@ -161,7 +161,8 @@ final class NodeNetworks {
       if (e.isUnanswered()) {
         throw e;
       }
-      throw new EngineException("cannot create network %s on this node: %s".formatted(name, e.text()), e);
+      throw new EngineException(
+          "cannot create network %s on this node: %s".formatted(name, e.text()), e);
     } finally {
       making.unlock();
     }

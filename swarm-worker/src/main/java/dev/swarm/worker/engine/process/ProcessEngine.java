@@ -129,7 +129,8 @@ public final class ProcessEngine implements Engine {
       String guess = process.settle();
       return Exit.of(unit(task, process.directory()), guess);
     } catch (IOException e) {
-      throw new EngineException("cannot determine the exit status of the process: " + e.getMessage(), e);
+      throw new EngineException(
+          "cannot determine the exit status of the process: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EngineException("interrupted", e);

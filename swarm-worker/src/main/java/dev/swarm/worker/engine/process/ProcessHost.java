@@ -39,7 +39,8 @@ record ProcessHost(
       case TaskUsers.Own own -> {
         if (isRoot()) {
           throw new IllegalArgumentException(
-              "a daemon running as root must run process tasks as other users: set --process-users or --process-user");
+              "a daemon running as root must run process tasks as other users: set --process-users"
+                  + " or --process-user");
         }
       }
       case TaskUsers.Shared shared -> {}
@@ -53,7 +54,8 @@ record ProcessHost(
           .ifPresent(
               closed ->
                   LOG.warn(
-                      "tasks cannot access their directories in {}: {} is not accessible to other users; run chmod o+x on it, or choose another --data-dir",
+                      "tasks cannot access their directories in {}: {} is not accessible to other"
+                          + " users; run chmod o+x on it, or choose another --data-dir",
                       settings.directory(),
                       closed));
     }
@@ -84,7 +86,8 @@ record ProcessHost(
           TaskGroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
-            "cannot create cgroups on this node: a process that starts its own session (setsid) will outlive its task");
+            "cannot create cgroups on this node: a process that starts its own session (setsid)"
+                + " will outlive its task");
       }
       return groups;
     } catch (InterruptedException e) {

@@ -18,7 +18,8 @@ public record ProcessSettings(
 
   public ProcessSettings {
     if (logBytesMax < LOG_BYTES_MIN) {
-      throw new IllegalArgumentException("the process log size limit must be at least " + LOG_BYTES_MIN + " bytes");
+      throw new IllegalArgumentException(
+          "the process log size limit must be at least " + LOG_BYTES_MIN + " bytes");
     }
     directory = directory.toAbsolutePath();
   }

@@ -89,7 +89,8 @@ record Program(
   private static void checkVariable(String variable) {
     if (!VARIABLE.matcher(variable).matches() || variable.indexOf('\0') >= 0) {
       throw new EngineException(
-          "invalid environment variable for a process (expected NAME=VALUE, with only letters, digits and underscores in NAME): "
+          "invalid environment variable for a process (expected NAME=VALUE, with only letters,"
+              + " digits and underscores in NAME): "
               + variable.split("=", 2)[0]);
     }
   }

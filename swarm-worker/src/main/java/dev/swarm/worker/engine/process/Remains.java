@@ -47,6 +47,7 @@ final class Remains {
       supervisor.killAll(user);
       Thread.sleep(PAUSE_MILLIS);
     }
-    throw new IOException("cannot kill all processes of user " + user.uid() + ": at least one is still running");
+    throw new IOException(
+        "cannot kill all processes of user " + user.uid() + ": at least one is still running");
   }
 }

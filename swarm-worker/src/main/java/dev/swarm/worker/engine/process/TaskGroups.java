@@ -90,7 +90,8 @@ record TaskGroups(Optional<Path> supervisors) {
       }
       Thread.sleep(PAUSE_MILLIS);
     }
-    throw new IOException("processes " + String.join(", ", list(group)) + " are still running after being killed");
+    throw new IOException(
+        "processes " + String.join(", ", list(group)) + " are still running after being killed");
   }
 
   /** Frozen, none of them can start another before its turn comes. */

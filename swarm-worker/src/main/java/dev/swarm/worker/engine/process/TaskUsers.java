@@ -40,8 +40,7 @@ public sealed interface TaskUsers {
     public static Range parse(String text) {
       Matcher range = FORM.matcher(text);
       if (!range.matches()) {
-        throw new IllegalArgumentException(
-            "a UID range must look like 200000-265535, not " + text);
+        throw new IllegalArgumentException("a UID range must look like 200000-265535, not " + text);
       }
       try {
         return new Range(Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)));

@@ -211,7 +211,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
               workers);
       running = new Running(member, port, at);
       problem = "";
-      LOG.info("gossip started on {}: announcing this node's containers to Docker Engine nodes", at);
+      LOG.info(
+          "gossip started on {}: announcing this node's containers to Docker Engine nodes", at);
       next = loop.schedule(Duration.ZERO, this::tick);
     } catch (IOException e) {
       String now =

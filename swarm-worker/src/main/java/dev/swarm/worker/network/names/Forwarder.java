@@ -110,7 +110,8 @@ final class Forwarder {
           return answer;
         }
       }
-      throw new SocketTimeoutException(server.address() + " sent a DNS response that does not match the query");
+      throw new SocketTimeoutException(
+          server.address() + " sent a DNS response that does not match the query");
     }
   }
 
@@ -123,7 +124,8 @@ final class Forwarder {
       socket.getOutputStream().write(Streams.framed(question));
       byte[] answer = Streams.read(socket.getInputStream(), STREAM_BYTES_MAX);
       if (!answers(answer, question, query)) {
-        throw new IOException(server.address() + " sent a DNS response that does not match the query");
+        throw new IOException(
+            server.address() + " sent a DNS response that does not match the query");
       }
       return answer;
     }

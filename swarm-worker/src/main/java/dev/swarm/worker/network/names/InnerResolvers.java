@@ -118,7 +118,8 @@ public final class InnerResolvers implements Latecomers {
       inner.renew();
     } catch (IOException e) {
       LOG.warn(
-          "cannot set up swarm DNS in the container at {}; attach the network when you create the container: {}",
+          "cannot set up swarm DNS in the container at {}; attach the network when you create the"
+              + " container: {}",
           place.address(),
           Reason.of(e));
     }
@@ -198,7 +199,8 @@ public final class InnerResolvers implements Latecomers {
       try {
         programs.nft(namespace, script);
       } catch (KernelException e) {
-        LOG.warn("cannot update the DNS redirect in the container of process {}: {}", pid, Reason.of(e));
+        LOG.warn(
+            "cannot update the DNS redirect in the container of process {}: {}", pid, Reason.of(e));
       }
     }
 

@@ -88,11 +88,14 @@ final class PathCheck {
     for (Way way : ways.values()) {
       if (way.small() >= MISSES) {
         blocked.add(
-            ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP port %d between them")
+            ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP"
+                    + " port %d between them")
                 .formatted(around.facts().dataPath(), way.to(), around.facts().vxlanPort()));
       } else if (way.large() >= MISSES) {
         blocked.add(
-            ("overlay network packets of %1$d bytes do not get from %2$s to %3$s, but small ones do: raise the path MTU between these nodes to %4$d bytes, or create networks with a smaller --opt com.docker.network.driver.mtu")
+            ("overlay network packets of %1$d bytes do not get from %2$s to %3$s, but small ones"
+                 + " do: raise the path MTU between these nodes to %4$d bytes, or create networks"
+                 + " with a smaller --opt com.docker.network.driver.mtu")
                 .formatted(
                     around.packetBytes(),
                     around.facts().dataPath(),

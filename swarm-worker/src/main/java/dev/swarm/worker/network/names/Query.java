@@ -83,7 +83,8 @@ record Query(byte[] bytes, Record asked, int bytesMax, boolean extended) {
     try {
       return new Header(Arrays.copyOf(bytes, Header.LENGTH));
     } catch (IOException e) {
-      throw new IllegalStateException("cannot parse the header of an already validated DNS query", e);
+      throw new IllegalStateException(
+          "cannot parse the header of an already validated DNS query", e);
     }
   }
 

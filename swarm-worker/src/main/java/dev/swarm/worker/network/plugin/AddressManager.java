@@ -17,12 +17,14 @@ final class AddressManager {
   private static final String CLIENT = "docker -H unix:///var/run/swarm.sock";
 
   static final String NETWORKS_COME_FROM_THE_SWARM =
-      "networks with the driver 'swarm' must be the swarm's overlay networks: create one through the swarm daemon's socket, for example with '"
+      "networks with the driver 'swarm' must be the swarm's overlay networks: create one through"
+          + " the swarm daemon's socket, for example with '"
           + CLIENT
           + " network create -d overlay --attachable NAME'";
 
   private static final String ADDRESSES_COME_FROM_THE_SWARM =
-      "the swarm assigns the addresses of this network: run or connect the container through the swarm daemon's socket, for example with '"
+      "the swarm assigns the addresses of this network: run or connect the container through the"
+          + " swarm daemon's socket, for example with '"
           + CLIENT
           + " run'";
 

@@ -79,7 +79,8 @@ record EngineCall(JsonNode fields) {
       int published = number(port, "HostPort", 0);
       int end = number(port, "HostPortEnd", 0);
       if (end != 0 && end != published) {
-        throw new Refusal("ports on the ingress network must be published individually, not as a range");
+        throw new Refusal(
+            "ports on the ingress network must be published individually, not as a range");
       }
       ports.add(new PublishedPort(transport(port), published, number(port, "Port", 1)));
     }
@@ -100,7 +101,8 @@ record EngineCall(JsonNode fields) {
       case 6 -> Transport.TCP;
       case 17 -> Transport.UDP;
       case 132 -> Transport.SCTP;
-      default -> throw new Refusal("a port's protocol must be TCP, UDP or SCTP, not protocol " + protocol);
+      default ->
+          throw new Refusal("a port's protocol must be TCP, UDP or SCTP, not protocol " + protocol);
     };
   }
 }

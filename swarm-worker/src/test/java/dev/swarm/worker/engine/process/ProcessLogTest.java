@@ -105,7 +105,8 @@ final class ProcessLogTest {
     assertEquals(
         List.of(
             "one",
-            "(some output is lost: it was written faster than the daemon could read it, or while the daemon was down)",
+            "(some output is lost: it was written faster than the daemon could read it, or while"
+                + " the daemon was down)",
             "six",
             "seven"),
         lines(log.newest()));

@@ -105,7 +105,8 @@ class PathCheckTest {
       }
       assertEquals(
           List.of(
-              "overlay network traffic does not get from 192.0.2.1 to 192.0.2.2: if both hosts are up, open UDP port 4789 between them"),
+              "overlay network traffic does not get from 192.0.2.1 to 192.0.2.2: if both hosts are"
+                  + " up, open UDP port 4789 between them"),
           check.look(around()));
 
       open[0] = true;
