@@ -238,7 +238,7 @@ class DispatcherTest {
           }
         });
     Heard<SessionMessage> session = register(NODE);
-    assertEquals("this manager does not lead", session.closed);
+    assertEquals("this manager is not the leader", session.closed);
     assertEquals(0, session.messages.size());
   }
 
