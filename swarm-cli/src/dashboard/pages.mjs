@@ -36,27 +36,27 @@ export const pages = {
   ),
   "forward.html": page(
     "Swarm",
-    `<p class="loading"><a href="/">To the dashboard</a></p>`,
+    `<p class="loading"><a href="/">Go to the dashboard</a></p>`,
     `\n<meta http-equiv="refresh" content="0;url=/">`,
   ),
   "link.html": page(
-    "Swarm: a new link",
+    "Swarm: new link required",
     card(
-      "This takes a new link",
-      `<p>A link to the dashboard lets one browser in, once. Press Enter where <code>swarm
-dashboard</code> runs, or start it again, and open the link that it prints.</p>`,
+      "A new link is required",
+      `<p>Each dashboard link can be used only once. Press Enter in the terminal that runs <code>swarm
+dashboard</code>, or restart that command, and open the link that it prints.</p>`,
     ),
   ),
   "sign-in.html": page("Swarm: sign in", card("Swarm", form)),
   "wrong.html": page(
     "Swarm: sign in",
-    card("Swarm", `<p role="alert" class="wrong">That is not the password.</p>\n${form}`),
+    card("Swarm", `<p role="alert" class="wrong">Incorrect password.</p>\n${form}`),
   ),
   "too-many.html": page(
     "Swarm: sign in",
     card(
       "Swarm",
-      `<p role="alert" class="wrong">Too many wrong passwords came from your address. Wait a
+      `<p role="alert" class="wrong">Too many failed sign-in attempts from your address. Try again in a
 minute.</p>\n${form}`,
     ),
   ),

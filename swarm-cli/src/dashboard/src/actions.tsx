@@ -8,7 +8,7 @@ import { count, imageOf, isWanted, program, replicas } from "./words";
 
 async function latest<T>(kind: string, id: string): Promise<T> {
   const [found] = await get<T[]>(kind, { filters: { id: [id] } });
-  if (!found) throw new Error("It is no longer there.");
+  if (!found) throw new Error("The object no longer exists.");
   return found;
 }
 
@@ -38,7 +38,7 @@ export function scale(service: Service): void {
     button: "Scale",
     act: (value) =>
       edit(service.ID, (spec) => {
-        if (!/^\d+$/.test(value)) throw new Error("Replicas are a whole number.");
+        if (!/^\d+$/.test(value)) throw new Error("Replicas must be a whole number.");
         spec.Mode = { Replicated: { Replicas: Number(value) } };
       }),
   });
@@ -47,7 +47,7 @@ export function scale(service: Service): void {
 export function updateImage(service: Service): void {
   ask({
     title: `Update ${service.Spec.Name}`,
-    body: <p>Its tasks are replaced, by the rules of its update policy.</p>,
+    body: <p>Tasks are replaced according to the service's update policy.</p>,
     field: { label: "Image", value: imageOf(service.Spec) },
     button: "Update",
     act: (image) =>
@@ -60,7 +60,7 @@ export function updateImage(service: Service): void {
 export function force(service: Service): void {
   ask({
     title: `Restart all tasks of ${service.Spec.Name}?`,
-    body: <p>Each is replaced by a new one, by the rules of its update policy.</p>,
+    body: <p>Each task is replaced according to the service's update policy.</p>,
     button: "Restart",
     act: () =>
       edit(service.ID, (spec) => {
@@ -99,7 +99,7 @@ export function removeService(service: Service): void {
   const tasks = (swarm.tasksOf.get(service.ID) ?? []).filter(isWanted).length;
   ask({
     title: `Remove ${service.Spec.Name}?`,
-    body: <p>This stops {count(tasks, "task")} and forgets the service. It cannot be undone.</p>,
+    body: <p>This stops {count(tasks, "task")} and removes the service. This cannot be undone.</p>,
     button: "Remove",
     destroys: true,
     act: async () => {
@@ -136,26 +136,26 @@ export function setAvailability(node: Node, name: string, availability: string):
 function Consequence({ node, availability }: { node: Node; availability: string }) {
   const tasks = (swarm.tasksOn.get(node.ID) ?? []).filter(isWanted);
   if (availability === "pause") {
-    return <p>It gets no new tasks. The {count(tasks.length, "task")} that it has stay.</p>;
+    return <p>The node gets no new tasks and keeps its {count(tasks.length, "task")}.</p>;
   }
   if (availability === "active") {
-    return <p>It gets new tasks again. Tasks that run elsewhere stay where they are.</p>;
+    return <p>The node accepts new tasks again. Tasks on other nodes are not moved.</p>;
   }
   if (tasks.length === 0) {
-    return <p>It has no tasks, and gets none.</p>;
+    return <p>The node has no tasks and will get no new ones.</p>;
   }
   return (
     <>
       <p>
-        {count(tasks.length, "task")} will be stopped here and started on other nodes, where there
-        is one that fits:
+        {count(tasks.length, "task")} will be stopped on this node and rescheduled if a suitable
+        node is available:
       </p>
       <ul class="moves">
         {[...byService(tasks)].map(([service, moved]) => (
           <li key={service}>
             {serviceName(service)}
             {swarm.services.get(service)?.Spec.Mode?.Global ? (
-              <span class="dim"> {moved}, stopped only: it is global</span>
+              <span class="dim"> {moved}, not rescheduled (global service)</span>
             ) : (
               <span class="dim"> {moved}</span>
             )}
@@ -181,10 +181,10 @@ export function setRole(node: Node, name: string, role: "manager" | "worker"): v
     body: (
       <p>
         {role === "manager"
-          ? "It will hold the swarm's state and its secrets. "
-          : "Its tasks stay; its copy of the swarm's state is deleted. "}
-        The swarm then has {count(after, "manager")}
-        {spare > 0 ? ` and outlives the loss of ${spare}.` : ": it cannot do without any."}
+          ? "The node will store the swarm's state, including secrets. "
+          : "The node keeps its tasks; its copy of the swarm's state is deleted. "}
+        The swarm will have {count(after, "manager")}
+        {spare > 0 ? ` and tolerate the loss of ${spare}.` : " and no fault tolerance."}
       </p>
     ),
     button: role === "manager" ? "Promote" : "Demote",

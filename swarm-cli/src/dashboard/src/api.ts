@@ -33,7 +33,7 @@ async function send(method: string, target: string, init: RequestInit = {}): Pro
     });
   } catch (failure) {
     if (init.signal?.aborted) throw failure;
-    throw new ApiError(0, "The dashboard's server does not answer. Does it still run?");
+    throw new ApiError(0, "Cannot reach the dashboard server. Is it still running?");
   }
   if (reply.status === 401) {
     location.reload();

@@ -43,7 +43,7 @@ function tell(event: SwarmEvent): Said | undefined {
       if (state === "failed") return { text: `${service}: a task failed`, tone: "bad", link };
       if (state === "rejected")
         return { text: `${service}: a task could not start`, tone: "bad", link };
-      if (state === "running") return { text: `${service}: a task runs`, tone: "good", link };
+      if (state === "running") return { text: `${service}: a task is running`, tone: "good", link };
       return undefined;
     }
     case "network":
@@ -71,12 +71,12 @@ function aboutNode(
   if (action === "remove") return { text: `${name} was removed`, tone: "plain", link: "nodes" };
   if (at["state.new"] === "down") return { text: `${name} went down`, tone: "bad", link };
   if (at["state.new"] === "ready") return { text: `${name} is ready`, tone: "good", link };
-  if (at["leader.new"] === "true") return { text: `${name} leads`, tone: "busy", link };
+  if (at["leader.new"] === "true") return { text: `${name} is the leader`, tone: "busy", link };
   if (at["availability.new"])
     return { text: `${name} is set to ${at["availability.new"]}`, tone: "busy", link };
-  if (at["role.new"]) return { text: `${name} becomes a ${at["role.new"]}`, tone: "busy", link };
+  if (at["role.new"]) return { text: `${name} is changing role to ${at["role.new"]}`, tone: "busy", link };
   if (at["reachability.new"] === "unreachable")
-    return { text: `manager ${name} cannot be reached`, tone: "bad", link };
+    return { text: `manager ${name} is unreachable`, tone: "bad", link };
   return undefined;
 }
 

@@ -92,7 +92,7 @@ export function Logs({ service }: { service: Service }) {
         waiting.push(...lines);
         timer ||= window.setTimeout(draw, DRAW_MS);
       }
-      setEnded("The log ended.");
+      setEnded("The log stream ended.");
     };
     setAll([]);
     setEnded("");
@@ -134,11 +134,11 @@ export function Logs({ service }: { service: Service }) {
       </div>
       {ended && (
         <p role="status" class="notice">
-          {ended} <button onClick={() => setAgain(again + 1)}>Read again</button>
+          {ended} <button onClick={() => setAgain(again + 1)}>Reconnect</button>
         </p>
       )}
       {shown.length === 0 ? (
-        <Empty title={all.length === 0 ? "Lines appear here as they come." : "No line has that."} />
+        <Empty title={all.length === 0 ? "No log lines yet." : "No line has that."} />
       ) : (
         <Scroll lines={shown} />
       )}
@@ -164,7 +164,7 @@ function Scroll({ lines }: { lines: Line[] }) {
       class="log"
       role="log"
       aria-live="off"
-      aria-label="Lines"
+      aria-label="Log lines"
       tabIndex={0}
       onScroll={(event) => {
         const view = event.currentTarget;

@@ -38,7 +38,7 @@ function View({ route: [view = "", id, tab] }: { route: string[] }) {
     case "events":
       return <Events />;
     default:
-      return <Empty title="There is no such page." />;
+      return <Empty title="Page not found." />;
   }
 }
 
@@ -62,7 +62,7 @@ function App() {
   return (
     <>
       <a class="skip" href="#main" onClick={(event) => (event.preventDefault(), main.current?.focus())}>
-        To the content
+        Skip to content
       </a>
       <header class="top">
         <a href="#/" class="brand">
@@ -82,7 +82,7 @@ function App() {
         </nav>
         <span class={`connection ${connection.state}`} role="status">
           {connection.state === "live"
-            ? `live from ${info.Name ?? "the daemon"}`
+            ? `connected to ${info.Name ?? "the daemon"}`
             : connection.state === "lost"
               ? "reconnecting…"
               : "connecting…"}
@@ -93,7 +93,7 @@ function App() {
       </header>
       {connection.state === "lost" && (
         <p class="notice" role="alert">
-          {loaded ? "This is how the swarm was; " : ""}
+          {loaded ? "Showing the last known state. " : ""}
           {connection.why}
         </p>
       )}
@@ -101,7 +101,7 @@ function App() {
         {loaded ? (
           <View route={route} />
         ) : connection.state === "lost" ? (
-          <Empty title="The swarm cannot be shown.">It is tried again by itself.</Empty>
+          <Empty title="Cannot load the swarm's state.">Retrying automatically.</Empty>
         ) : (
           <p class="loading">Loading…</p>
         )}

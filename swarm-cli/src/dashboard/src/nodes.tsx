@@ -73,7 +73,7 @@ export function Nodes() {
         <Search label="Filter by name, label or state" value={text} set={setText} />
       </header>
       {found.length === 0 ? (
-        <Empty title="No node has that." />
+        <Empty title="No matching nodes." />
       ) : (
         <Rows
           label="Nodes"
@@ -132,13 +132,13 @@ export function NodePage({ id }: { id: string }) {
           ["Engine", description?.Engine?.EngineVersion ?? "unknown"],
           ["Platform", `${description?.Platform?.OS}/${description?.Platform?.Architecture}`],
           ["Labels", <Labels of={node.Spec.Labels} />],
-          ["Engine's labels", <Labels of={description?.Engine?.Labels} />],
+          ["Engine labels", <Labels of={description?.Engine?.Labels} />],
           ["ID", <code>{id}</code>],
         ]}
       />
       <h2>Tasks</h2>
       {tasks.length === 0 ? (
-        <Empty title="No tasks are here." />
+        <Empty title="No tasks on this node." />
       ) : (
         <Rows
           label="Tasks"

@@ -66,7 +66,7 @@ export function Networks() {
               {network.Name}{" "}
               <span class="dim">
                 {network.Driver}
-                {network.Ingress ? ", for published ports" : ""}
+                {network.Ingress ? ", ingress" : ""}
                 {network.Internal ? ", internal" : ""}
                 {network.Attachable ? ", attachable" : ""}{" "}
                 {network.IPAM?.Config?.map((each) => each.Subnet).join(", ")}
@@ -81,7 +81,7 @@ export function Networks() {
 
 function Members({ of }: { of: Network }) {
   const found = users(of);
-  if (found.length === 0) return <p class="dim">No service is on it.</p>;
+  if (found.length === 0) return <p class="dim">No services are attached.</p>;
   return (
     <ul class="members">
       {found.map((service) => {
@@ -94,7 +94,7 @@ function Members({ of }: { of: Network }) {
           <li key={service.ID}>
             <Link to={`services/${service.ID}`}>{service.Spec.Name}</Link>{" "}
             <span class="dim">
-              {address && `reached at ${address.replace(/\/.*/, "")}, `}
+              {address && `virtual IP ${address.replace(/\/.*/, "")}, `}
               {count(tasks.length, "task")}
               {addresses.length > 0 && `: ${addresses.slice(0, 20).join(", ").replace(/\/\d+/g, "")}`}
               {addresses.length > 20 && " …"}
@@ -135,7 +135,7 @@ export function StoredObjects({ kind }: { kind: "secrets" | "configs" }) {
                 <b>{object.Spec.Name}</b>
                 <span>
                   {by.length === 0 ? (
-                    <span class="dim">used by no service</span>
+                    <span class="dim">not used by any service</span>
                   ) : (
                     by.map((service) => (
                       <Link key={service.ID} to={`services/${service.ID}`} class="spaced">
@@ -187,7 +187,7 @@ export function Events() {
         <Search label="Filter by type, name or id" value={text} set={setText} />
       </header>
       {found.length === 0 ? (
-        <Empty title={events.length === 0 ? "Nothing happened lately." : "No event has that."} />
+        <Empty title={events.length === 0 ? "No recent events." : "No matching events."} />
       ) : (
         <Rows
           label="Events"

@@ -79,27 +79,27 @@ function Health() {
         warn={reachable.length < managers.length}
         note={
           spare < 0
-            ? `no quorum: ${quorum} are needed`
-            : `${leader?.Description?.Hostname ?? "nobody"} leads, ${spare || "none"} may fail`
+            ? `no quorum: ${quorum} required`
+            : `leader: ${leader?.Description?.Hostname ?? "none"}, fault tolerance: ${spare || "none"}`
         }
       />
       <Figure
         name="Nodes ready"
         value={`${ready}/${all.length}`}
         warn={ready < all.length}
-        note={ready < all.length ? `${all.length - ready} away` : "all there"}
+        note={ready < all.length ? `${all.length - ready} not ready` : "all ready"}
       />
       <Figure
         name="Services"
         value={`${met}/${tallies.length}`}
         warn={met < tallies.length}
-        note={met < tallies.length ? `${tallies.length - met} short of tasks` : "all as wanted"}
+        note={met < tallies.length ? `${tallies.length - met} missing tasks` : "all converged"}
       />
       <Figure
         name="Tasks running"
         value={`${running}/${wanted}`}
         warn={running < wanted}
-        note={running < wanted ? `${wanted - running} missing` : "all there"}
+        note={running < wanted ? `${wanted - running} missing` : "all running"}
       />
     </ul>
   );
@@ -160,7 +160,7 @@ function Legend() {
   return (
     <p class="legend dim" aria-hidden="true">
       <i class="cell running" /> running <i class="cell starting" /> starting
-      <i class="cell failed" /> failed lately <i class="cell leaving" /> stopping or lost
+      <i class="cell failed" /> recently failed <i class="cell leaving" /> stopping or lost
     </p>
   );
 }
@@ -232,9 +232,9 @@ function Attention() {
   const found = troubles();
   return (
     <section class="first" aria-labelledby="attention-heading">
-      <h2 id="attention-heading">Waiting and failing</h2>
+      <h2 id="attention-heading">Waiting and failed tasks</h2>
       {found.length === 0 ? (
-        <Empty title="Every task that should run does." />
+        <Empty title="No waiting or recently failed tasks." />
       ) : (
         <ul class="feed">
           {found.slice(0, 12).map((each) => (
@@ -261,7 +261,7 @@ function Updates({ of }: { of: Service[] }) {
   if (of.length === 0) return null;
   return (
     <section class="first" aria-labelledby="updates-heading">
-      <h2 id="updates-heading">Updates under way</h2>
+      <h2 id="updates-heading">Updates in progress</h2>
       <ul class="feed">
         {of.map((service) => (
           <li key={service.ID}>
@@ -283,9 +283,9 @@ function Changes() {
   const { changes } = swarm;
   return (
     <section aria-labelledby="changes-heading">
-      <h2 id="changes-heading">What changed</h2>
+      <h2 id="changes-heading">Recent changes</h2>
       {changes.length === 0 ? (
-        <Empty title="Nothing in the last minutes." />
+        <Empty title="No recent changes." />
       ) : (
         <ul class="feed" aria-live="off">
           {changes.slice(0, 16).map((change) => (

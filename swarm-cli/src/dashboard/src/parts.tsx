@@ -67,7 +67,7 @@ export function State(props: { look: Look; children?: ComponentChildren }) {
 export function TaskState({ task }: { task: Task }) {
   return (
     <State look={look(task)}>
-      {isOver(task) || isWanted(task) ? task.state : `${task.state}, to stop`}{" "}
+      {isOver(task) || isWanted(task) ? task.state : `${task.state}, marked for shutdown`}{" "}
       <span class="dim">{ago(task.since)}</span>
     </State>
   );

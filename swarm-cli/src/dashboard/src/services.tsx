@@ -111,7 +111,7 @@ export function Services() {
           Create one: <code>swarm service create --name web --publish 80:80 nginx</code>
         </Empty>
       ) : found.length === 0 ? (
-        <Empty title="No service has that." />
+        <Empty title="No matching services." />
       ) : (
         <Rows
           label="Services"
@@ -131,7 +131,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
   const { services } = useSwarm();
   useClock();
   const service = services.get(id);
-  if (!service) return <Empty title="This service is no longer there." />;
+  if (!service) return <Empty title="This service no longer exists." />;
   const spec = service.Spec;
   const status = service.UpdateStatus;
   return (
@@ -154,7 +154,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
       <Progress service={service} />
       <Facts
         of={[
-          [isProcess(spec) ? "Program" : "Image", <code>{program(spec)}</code>],
+          [isProcess(spec) ? "Command" : "Image", <code>{program(spec)}</code>],
           ["Mode", mode(spec)],
           [
             "Ports",
@@ -165,7 +165,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
             ),
           ],
           ["Labels", <Labels of={spec.Labels} />],
-          ["Changed", ago(Date.parse(service.UpdatedAt))],
+          ["Updated", ago(Date.parse(service.UpdatedAt))],
           ...(status?.State
             ? [["Last update", `${status.State.replaceAll("_", " ")}: ${status.Message}`] as [string, string]]
             : []),
@@ -201,7 +201,7 @@ function Tasks({ of }: { of: Task[] }) {
       (a.slot ? 0 : alphabetic(nodeName(a.node), nodeName(b.node))) ||
       b.created - a.created,
   );
-  if (sorted.length === 0) return <Empty title="It has no tasks." />;
+  if (sorted.length === 0) return <Empty title="This service has no tasks." />;
   return (
     <Rows
       label="Tasks"

@@ -46,13 +46,13 @@ function readable({ Spec: spec, PreviousSpec: previous }: Service): [string, Com
   const restart = task.RestartPolicy;
   const update = spec.UpdateConfig;
   const all: [string, ComponentChildren][] = [
-    [isProcess(spec) ? "Program" : "Image", <code>{program(spec)}</code>],
+    [isProcess(spec) ? "Command" : "Image", <code>{program(spec)}</code>],
     ["Command", isProcess(spec) ? undefined : lines(container?.Command)],
     ["Arguments", isProcess(spec) ? undefined : lines(container?.Args)],
     ["Mode", wanted === undefined ? mode(spec) : `${mode(spec)}, ${wanted}`],
     ["Environment", lines(program_?.Env)],
-    ["Reserved for each task", room(task.Resources?.Reservations)],
-    ["Limit of each task", room(task.Resources?.Limits)],
+    ["Reservations per task", room(task.Resources?.Reservations)],
+    ["Limits per task", room(task.Resources?.Limits)],
     ["Placement", lines(task.Placement?.Constraints)],
     ["Ports", lines(spec.EndpointSpec?.Ports?.map(portText))],
     [
@@ -76,15 +76,15 @@ function readable({ Spec: spec, PreviousSpec: previous }: Service): [string, Com
     ["Secrets", references(program_?.Secrets, "secrets")],
     ["Configs", references(program_?.Configs, "configs")],
     [
-      "Restarts",
+      "Restart policy",
       restart && `${restart.Condition ?? "any"}, after ${nanos(restart.Delay)}`,
     ],
     [
-      "Updates",
+      "Update policy",
       update &&
         `${update.Parallelism || "all"} at a time, ${update.Order ?? "stop-first"}, on failure ${update.FailureAction ?? "pause"}`,
     ],
-    ["Before the last change", previous && <code>{program(previous)}</code>],
+    ["Previous version", previous && <code>{program(previous)}</code>],
   ];
   return all.filter(([, value]) => value !== undefined && value !== null);
 }

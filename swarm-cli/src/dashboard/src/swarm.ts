@@ -329,7 +329,7 @@ async function follow(signal: AbortSignal): Promise<void> {
     readSoon();
     tell();
   }
-  if (!signal.aborted) throw new ApiError(0, "The daemon ended the connection.");
+  if (!signal.aborted) throw new ApiError(0, "The daemon closed the connection.");
 }
 
 /** The stream is open: what changes from now on, it tells. */
