@@ -1,12 +1,12 @@
-# Options of swarm's daemon, by the names of its flags: one a line, without the dashes.
+# Swarm daemon options, one per line. Keys are the flag names without the leading dashes.
 #
-# Files in /etc/swarm/daemon.d that end with .yaml come after this one, then variables of the
-# environment (SWARM_LOG_LEVEL), then flags. Nothing needs to be set.
+# In increasing precedence: this file, /etc/swarm/daemon.d/*.yaml, environment variables
+# (such as SWARM_LOG_LEVEL), flags. All options are optional.
 #
-#   swarm daemon --help          what there is
-#   swarm daemon --show-config   what holds now, and from where
-#   swarm daemon --validate      whether it is right
-#   systemctl reload swarm       take up changes; the log says what takes a restart
+#   swarm daemon --help          list all options
+#   swarm daemon --show-config   show the effective values and their sources
+#   swarm daemon --validate      check the configuration
+#   systemctl reload swarm       apply changes; the log lists those that need a restart
 
 #log-level: info
 #data-dir: /var/lib/swarm
