@@ -48,10 +48,10 @@ final class ConfigFile {
     if (node instanceof MappingNode mapping) {
       mapping.getValue().forEach(tuple -> entry("", tuple));
     } else {
-      wrong(node, "this is no list of options; write one a line, like \"log-level: debug\"");
+      wrong(node, "expected a mapping of options, one per line, like \"log-level: debug\"");
     }
     if (documents.hasNext()) {
-      wrong(documents.next(), "a second document begins here; options stand in one");
+      wrong(documents.next(), "unexpected second YAML document; put all options in one document");
     }
   }
 
@@ -73,9 +73,9 @@ final class ConfigFile {
       List<String> keys = List.of(DaemonOption.values()).stream().map(DaemonOption::key).toList();
       wrong(
           tuple.getKeyNode(),
-          "there is no option \""
+          "unknown option \""
               + Printable.of(key)
-              + "\"; the nearest is \""
+              + "\"; the closest match is \""
               + Nearest.to(key, keys)
               + "\"");
       return;
@@ -98,15 +98,16 @@ final class ConfigFile {
         if (item instanceof ScalarNode scalar && !isNothing(item)) {
           values.addAll(value(option, scalar));
         } else {
-          wrong(item, "\"" + option.key() + "\" takes text");
+          wrong(item, "\"" + option.key() + "\" must be a string");
         }
       }
       return values;
     }
     wrong(
         node,
-        "\"%s\" takes %s".formatted(option.key(), option.isList() ? "a value or a list" : "a value")
-            + "; without one, leave the line out");
+        "\"%s\" requires %s"
+                .formatted(option.key(), option.isList() ? "a value or a list" : "a value")
+            + "; remove the line to leave it unset");
     return List.of();
   }
 

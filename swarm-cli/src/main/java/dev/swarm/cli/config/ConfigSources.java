@@ -93,7 +93,7 @@ public record ConfigSources(
 
   private static String text(Path file) throws IOException {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new IOException(file + " does not exist or cannot be read: name another --config-file");
+      throw new IOException(file + " does not exist or cannot be read: check --config-file");
     }
     return TextFiles.read(file, BYTES_MAX);
   }

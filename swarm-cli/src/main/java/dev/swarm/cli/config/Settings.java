@@ -75,7 +75,12 @@ public final class Settings {
             .filter(name -> name.startsWith("SWARM_") && !known.contains(name))
             .filter(name -> !OTHER_VARIABLES.contains(name))
             .filter(name -> Nearest.isTypo(name, Nearest.to(name, known)))
-            .map(name -> name + " sets nothing; did you mean " + Nearest.to(name, known) + "?")
+            .map(
+                name ->
+                    name
+                        + " is not a known option and is ignored; did you mean "
+                        + Nearest.to(name, known)
+                        + "?")
             .toList();
   }
 
@@ -91,7 +96,7 @@ public final class Settings {
         case "false", "no", "off", "0" -> List.of();
         default ->
             throw new IllegalArgumentException(
-                "\"" + option.key() + "\" is true or false, not " + text);
+                "\"" + option.key() + "\" must be true or false, not " + text);
       };
     }
     return text.isEmpty() ? List.of() : List.of(text);

@@ -20,7 +20,7 @@ public final class TextFiles {
    */
   public static String read(Path file, int bytesMax) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new IOException(file + ": is a directory; name the file in it");
+      throw new IOException(file + ": is a directory; specify a file");
     }
     try (InputStream in = Files.newInputStream(file)) {
       return TextDecoder.read(in, file.toString(), bytesMax);

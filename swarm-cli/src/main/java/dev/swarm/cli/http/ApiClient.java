@@ -154,7 +154,7 @@ public final class ApiClient implements Closeable {
         return text;
       }
     }
-    return text.isEmpty() ? "status " + reply.status() + " without a reason" : text;
+    return text.isEmpty() ? "status " + reply.status() + " with no error message" : text;
   }
 
   @Override

@@ -143,7 +143,7 @@ final class HttpConnection implements Closeable {
         throw new EOFException("the daemon closed the connection in the middle of a reply");
       }
       if (line.length() >= limit) {
-        throw new IOException("the daemon's reply has a head of more than " + limit + " bytes");
+        throw new IOException("the daemon's reply has headers longer than " + limit + " bytes");
       }
       line.append((char) b);
     }

@@ -50,10 +50,10 @@ public final class HttpReply {
       try {
         return Integer.parseInt(line.substring(9, 12));
       } catch (NumberFormatException e) {
-        throw new IOException("what answers is not an HTTP server", e);
+        throw new IOException("invalid reply: the endpoint is not an HTTP server", e);
       }
     }
-    throw new IOException("what answers is not an HTTP server");
+    throw new IOException("invalid reply: the endpoint is not an HTTP server");
   }
 
   private static HttpReply of(

@@ -47,7 +47,7 @@ public final class Json {
   public static JsonNode read(InputStream in) throws IOException {
     byte[] bytes = in.readNBytes(BYTES_MAX + 1);
     if (bytes.length > BYTES_MAX) {
-      throw new IOException("the daemon's answer is longer than " + BYTES_MAX + " bytes");
+      throw new IOException("the daemon's reply is longer than " + BYTES_MAX + " bytes");
     }
     return parse(new String(bytes, StandardCharsets.UTF_8));
   }

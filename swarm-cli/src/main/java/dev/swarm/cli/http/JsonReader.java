@@ -66,7 +66,7 @@ final class JsonReader {
     } else {
       do {
         if (peek() != '"') {
-          throw error("a field's name is expected");
+          throw error("a field name is expected");
         }
         String name = string();
         if (peek() != ':') {
@@ -97,7 +97,7 @@ final class JsonReader {
   private void enter() throws IOException {
     at++;
     if (++depth > DEPTH_MAX) {
-      throw error("it is nested too deeply");
+      throw error("nested too deeply");
     }
   }
 
@@ -105,7 +105,7 @@ final class JsonReader {
   private boolean more(char end) throws IOException {
     int c = peek();
     if (c != ',' && c != end) {
-      throw error("a comma or " + end + " is due");
+      throw error("a comma or " + end + " is expected");
     }
     at++;
     return c == ',';
@@ -197,11 +197,11 @@ final class JsonReader {
         return escaped(from);
       }
       if (c < ' ') {
-        throw error("there is a control character in a string");
+        throw error("control character in a string");
       }
       at++;
     }
-    throw error("a string has no end");
+    throw error("unterminated string");
   }
 
   private String escaped(int from) throws IOException {
@@ -212,11 +212,11 @@ final class JsonReader {
         return string.toString();
       }
       if (c < ' ') {
-        throw error("there is a control character in a string");
+        throw error("control character in a string");
       }
       string.append(c == '\\' ? escape() : c);
     }
-    throw error("a string has no end");
+    throw error("unterminated string");
   }
 
   private char escape() throws IOException {
@@ -229,7 +229,7 @@ final class JsonReader {
       case 'r' -> '\r';
       case 't' -> '\t';
       case 'u' -> unicode();
-      default -> throw error("there is an unknown escape in a string");
+      default -> throw error("unknown escape in a string");
     };
   }
 
@@ -238,7 +238,7 @@ final class JsonReader {
     for (int i = 0; i < 4; i++) {
       int digit = at < text.length() ? Character.digit(text.charAt(at++), 16) : -1;
       if (digit < 0) {
-        throw error("there is a malformed escape in a string");
+        throw error("malformed escape in a string");
       }
       code = code << 4 | digit;
     }

@@ -63,16 +63,16 @@ class ConfigSourcesTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "log-levle: debug | :1: there is no option \"log-levle\"; the nearest is \"log-level\"",
-        "Engine: none | the nearest is \"engine\"",
-        "tlsverify: perhaps | :1: \"tlsverify\" is true or false, not perhaps",
-        "hostname: | :1: \"hostname\" takes a value; without one, leave the line out",
-        "hostname: [a, b] | :1: \"hostname\" takes a value",
-        "host: {a: b} | :1: \"host\" takes a value or a list",
-        "host: [[a]] | :1: \"host\" takes text",
-        "hostname | no list of options",
+        "log-levle: debug | :1: unknown option \"log-levle\"; the closest match is \"log-level\"",
+        "Engine: none | the closest match is \"engine\"",
+        "tlsverify: perhaps | :1: \"tlsverify\" must be true or false, not perhaps",
+        "hostname: | :1: \"hostname\" requires a value; remove the line to leave it unset",
+        "hostname: [a, b] | :1: \"hostname\" requires a value",
+        "host: {a: b} | :1: \"host\" requires a value or a list",
+        "host: [[a]] | :1: \"host\" must be a string",
+        "hostname | expected a mapping of options",
         "'a: b: c' | :1: not valid YAML",
-        "[data-dir]: x | there is no option",
+        "[data-dir]: x | unknown option",
       })
   void aMistakeIsSaidWithItsPlace(String text, String words) throws IOException {
     file("daemon.yaml", text + "\n");
@@ -141,7 +141,7 @@ class ConfigSourcesTest {
     assertEquals(List.of("unix:///a", "tcp://127.0.0.1:1"), settings.list(DaemonOption.HOST));
     assertEquals("", settings.text(DaemonOption.HOSTNAME));
     assertEquals(
-        List.of("SWARM_DATADIR sets nothing; did you mean SWARM_DATA_DIR?"),
+        List.of("SWARM_DATADIR is not a known option and is ignored; did you mean SWARM_DATA_DIR?"),
         Settings.misspelt(environment.keySet()));
     assertEquals(List.of(), Settings.misspelt(Set.of("PATH", "SWARM_DATA_DIR")));
   }

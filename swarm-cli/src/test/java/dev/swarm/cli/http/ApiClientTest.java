@@ -127,7 +127,7 @@ class ApiClientTest {
         request -> "SSH-2.0-OpenSSH\r\n",
         (api, daemon) -> {
           Exception e = assertThrows(IOException.class, () -> api.get(Target.of("x")));
-          assertEquals("what answers is not an HTTP server", e.getMessage());
+          assertEquals("invalid reply: the endpoint is not an HTTP server", e.getMessage());
         });
   }
 

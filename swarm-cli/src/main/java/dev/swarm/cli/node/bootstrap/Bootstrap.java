@@ -84,8 +84,8 @@ public final class Bootstrap implements Closeable {
     MemoryFile memory = MemoryFile.open(file, fresh);
     if (memory.isSettled() && node.standing() == LocalSwarm.Standing.OUTSIDE) {
       LOG.info(
-          "this machine has left its swarm, and joins none by itself: 'swarm join' does, or delete"
-              + " {} and restart",
+          "skipping bootstrap because this node has left its swarm: run 'swarm join', or delete {}"
+              + " and restart the daemon",
           file);
     }
     BootstrapServer server = BootstrapServer.start(options, memory, node, blocking, pause, random);
@@ -100,14 +100,14 @@ public final class Bootstrap implements Closeable {
         try {
           step();
         } catch (IOException | ApiRejection e) {
-          say("no swarm yet: " + Reason.of(e));
+          say("bootstrap is not complete yet: " + Reason.of(e));
         }
         if (!memory.isSettled() || memory.isCandidate()) {
           pause.pause(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
         }
       }
     } catch (InterruptedException | RejectedExecutionException e) {
-      LOG.debug("closed while it looked for a swarm", e);
+      LOG.debug("bootstrap was stopped during discovery", e);
     }
   }
 
@@ -144,7 +144,7 @@ public final class Bootstrap implements Closeable {
           return;
         }
       } catch (IOException e) {
-        LOG.debug("{} does not answer: {}", peer, Reason.of(e));
+        LOG.debug("bootstrap peer {} does not respond: {}", peer, Reason.of(e));
       }
     }
   }
@@ -157,11 +157,13 @@ public final class Bootstrap implements Closeable {
         if (round.result().isAsked()) {
           choose(round);
         } else {
-          say("the peers found a swarm without this machine, which is none of them, and joins it");
+          say(
+              "this machine is not in --bootstrap-peers: waiting for the peers to initialize a"
+                  + " swarm, then joining it");
         }
       }
       case Try.State.Asking(), Try.State.Overtaken _, Try.State.Chosen _ ->
-          say("waiting for machines to found a swarm with: " + round.missing(options.peers()));
+          say("waiting for bootstrap peers: " + round.missing(options.peers()));
     }
   }
 
@@ -172,10 +174,10 @@ public final class Bootstrap implements Closeable {
             .filter(known -> known.getManagersCount() > 0)
             .findFirst();
     if (swarm.isEmpty()) {
-      say("there is a swarm, and no manager of it answers");
+      say("a swarm already exists, but none of its managers responds");
       return;
     }
-    say("joining the swarm of " + String.join(", ", swarm.get().getManagersList()));
+    say("joining the existing swarm through " + String.join(", ", swarm.get().getManagersList()));
     memory.setCandidate(round.result().isAsked());
     node.join(swarm.get(), advertise(round));
     memory.settle();
@@ -190,12 +192,12 @@ public final class Bootstrap implements Closeable {
     } while (!attempt.question().equals(asked));
     switch (attempt.state()) {
       case Try.State.Chosen(String founder) when founder.equals(memory.machine()) -> {
-        say("founding a swarm, as " + options.expect() + " machines agreed");
+        say("initializing a new swarm: " + options.expect() + " peers agreed");
         node.found(advertise(looked));
         memory.settle();
       }
       case Try.State.Chosen(String founder) ->
-          say("waiting for the swarm that " + looked.place(founder) + " is to found");
+          say("waiting for " + looked.place(founder) + " to initialize the swarm");
       case Try.State.Overtaken(Ballot by) -> heard = by;
       case Try.State.Asking(), Try.State.Complete(), Try.State.Settled() -> {}
     }
@@ -215,7 +217,7 @@ public final class Bootstrap implements Closeable {
           .filter(each -> each.getValue().getMachine().equals(machine))
           .map(each -> each.getKey().host())
           .findFirst()
-          .orElse("a machine that does not answer, or has lost its disk,");
+          .orElse("the elected peer (unreachable, or its data was lost)");
     }
   }
 
@@ -234,7 +236,7 @@ public final class Bootstrap implements Closeable {
         Try.Heard heardNow = new Try.Heard(answer.getMachine(), BootstrapWire.of(answer));
         result = result.on(question, call.getKey().toString(), heardNow);
       } catch (CompletionException e) {
-        LOG.debug("{} does not answer: {}", call.getKey(), Reason.of(e));
+        LOG.debug("bootstrap peer {} does not respond: {}", call.getKey(), Reason.of(e));
       }
     }
     return new Round(result, answers);

@@ -94,7 +94,7 @@ final class BootstrapServer implements Closeable {
         call.close();
       }
     } catch (IOException e) {
-      LOG.debug("no call", e);
+      LOG.debug("cannot accept a bootstrap connection", e);
       pause.pause(AFTER_FAILURE); // there may be no descriptor left
     }
   }
@@ -125,7 +125,10 @@ final class BootstrapServer implements Closeable {
               BootstrapWire.of(memory.machine(), answer, node.invitation()).toByteArray(),
               BootstrapCall.answering(challenge, question));
     } catch (IOException e) {
-      LOG.debug("{} was not answered: {}", call.getRemoteSocketAddress(), Reason.of(e));
+      LOG.debug(
+          "cannot answer the bootstrap request from {}: {}",
+          call.getRemoteSocketAddress(),
+          Reason.of(e));
     } finally {
       calls.release();
     }
@@ -136,7 +139,7 @@ final class BootstrapServer implements Closeable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("the socket is closed all the same", e);
+      LOG.debug("error while closing the bootstrap socket", e);
     }
   }
 }

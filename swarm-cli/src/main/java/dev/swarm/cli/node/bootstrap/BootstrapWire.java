@@ -35,7 +35,7 @@ final class BootstrapWire {
       case ACCEPT ->
           new Question.Accept(of(wire.getAccept().getBallot()), wire.getAccept().getFounder());
       case PROMOTE, KIND_NOT_SET ->
-          throw new IOException("a question that this version does not know");
+          throw new IOException("bootstrap request type not supported by this version");
     };
   }
 
@@ -61,7 +61,8 @@ final class BootstrapWire {
       case AGREED -> new Answer.Agreed();
       case OVERTAKEN -> new Answer.Overtaken(of(wire.getOvertaken()));
       case SETTLED -> new Answer.Settled();
-      case KIND_NOT_SET -> throw new IOException("an answer that this version does not know");
+      case KIND_NOT_SET ->
+          throw new IOException("bootstrap response type not supported by this version");
     };
   }
 

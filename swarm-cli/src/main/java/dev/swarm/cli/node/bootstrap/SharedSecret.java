@@ -43,14 +43,16 @@ public final class SharedSecret {
   public SharedSecret(String text) {
     if (text.length() < CHARACTERS_MIN) {
       throw new TooShort(
-          "has less than " + CHARACTERS_MIN + " characters: 'openssl rand -hex 32' makes a secret");
+          "has fewer than "
+              + CHARACTERS_MIN
+              + " characters: generate a secret with 'openssl rand -hex 32'");
     }
     try {
       Mac derive = Mac.getInstance("HmacSHA256");
       derive.init(new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
       key = new SecretKeySpec(derive.doFinal(PURPOSE.getBytes(StandardCharsets.UTF_8)), "AES");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has HMAC with SHA-256", e);
+      throw new IllegalStateException("HMAC-SHA256 is not available in this JVM", e);
     }
   }
 
@@ -70,7 +72,7 @@ public final class SharedSecret {
       out.write(sealed);
       out.flush();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has AES-GCM", e);
+      throw new IllegalStateException("AES-GCM is not available in this JVM", e);
     }
   }
 
@@ -83,7 +85,7 @@ public final class SharedSecret {
     byte[] nonce = in.readNBytes(NONCE_BYTES);
     int length = in.readInt();
     if (length < 0 || length > MESSAGE_BYTES_MAX) {
-      throw new IOException("this is no message between machines that found a swarm");
+      throw new IOException("not a valid bootstrap message");
     }
     byte[] sealed = in.readNBytes(length);
     try {
@@ -92,7 +94,7 @@ public final class SharedSecret {
       cipher.updateAAD(context);
       return cipher.doFinal(sealed);
     } catch (GeneralSecurityException e) {
-      throw new IOException("it has another secret", e);
+      throw new IOException("the peer uses a different bootstrap secret", e);
     }
   }
 }

@@ -29,7 +29,7 @@ final class AnyManager {
       }
     }
     throw ApiRejection.unavailable(
-        "this takes a manager of the swarm, and none answers ("
+        "this operation requires a swarm manager, but none responds ("
             + String.join("; ", silences)
             + ")");
   }

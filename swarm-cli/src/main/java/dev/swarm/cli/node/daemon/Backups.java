@@ -45,7 +45,7 @@ final class Backups {
       Snapshot kept = BackupFile.read(backup, key, random);
       return RestoredCluster.of(kept, new RandomIds(random), random, clock.now());
     } catch (IOException | CredentialException e) {
-      throw ApiRejection.badRequest("the swarm was not restored: " + e.getMessage());
+      throw ApiRejection.badRequest("cannot restore the swarm: " + e.getMessage());
     }
   }
 

@@ -40,16 +40,17 @@ final class BootstrapFlags {
     }
     if (peers.isEmpty()) {
       throw wrong(
-          "--bootstrap-expect and --bootstrap-secret-file need --bootstrap-peers: where the"
-              + " machines are, this one included");
+          "--bootstrap-expect and --bootstrap-secret-file need --bootstrap-peers, the addresses of"
+              + " all peers including this machine");
     }
     if (file.isEmpty()) {
       throw wrong(
-          "--bootstrap-peers needs --bootstrap-secret-file: by it the machines know each other");
+          "--bootstrap-peers needs --bootstrap-secret-file, which the peers use to authenticate"
+              + " each other");
     }
     List<HostPort> places = peers.stream().map(BootstrapFlags::peer).toList();
     if (new HashSet<>(places).size() < places.size()) {
-      throw wrong("--bootstrap-peers names a machine twice");
+      throw wrong("--bootstrap-peers lists the same peer twice");
     }
     return Optional.of(
         new BootstrapOptions(
@@ -68,7 +69,7 @@ final class BootstrapFlags {
     } catch (IllegalArgumentException e) {
       throw wrong("--bootstrap-peers: '" + HostPort.excerpt(text) + "' " + e.getMessage());
     }
-    throw wrong("--bootstrap-peers: '" + text + "' names no machine");
+    throw wrong("--bootstrap-peers: '" + text + "' has no host name or IP address");
   }
 
   /** Two groups of so many always share a machine: so there cannot be two founders. */
@@ -77,10 +78,10 @@ final class BootstrapFlags {
     int expected = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
     if (expected < least || expected > peers) {
       throw wrong(
-          "--bootstrap-expect is how many of the %d machines in --bootstrap-peers must be there to"
+          "--bootstrap-expect (how many of the %d peers in --bootstrap-peers are required to"
                   .formatted(peers)
-              + " found a swarm: from %d to %d, not %s"
-                  .formatted(least, peers, text.isEmpty() ? "nothing" : text));
+              + " initialize a swarm) must be from %d to %d, not %s"
+                  .formatted(least, peers, text.isEmpty() ? "empty" : text));
     }
     return expected;
   }
@@ -89,7 +90,7 @@ final class BootstrapFlags {
     String flag = "--bootstrap-secret-file " + file;
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-        throw wrong(flag + " can be read by everybody: 'chmod 600' it");
+        throw wrong(flag + " is world-readable: run 'chmod 600' on it");
       }
       return new SharedSecret(TextFiles.read(file, SECRET_BYTES_MAX).strip());
     } catch (IOException e) {
@@ -105,9 +106,7 @@ final class BootstrapFlags {
       return new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
     } catch (IllegalArgumentException | UnknownHostException e) {
       throw new IllegalArgumentException(
-          "--bootstrap-addr is an address of this machine and a port, like 10.0.0.7:2378, not "
-              + text,
-          e);
+          "--bootstrap-addr must be a local address and port, like 10.0.0.7:2378, not " + text, e);
     }
   }
 

@@ -164,7 +164,7 @@ final class Daemon implements AutoCloseable {
     try {
       return Optional.of(EnginePlugin.in(options.enginePlugins().get()));
     } catch (IOException e) {
-      LOG.warn("this node gets no networks that span nodes: {}", Reason.of(e));
+      LOG.warn("overlay networks are unavailable on this node: {}", Reason.of(e));
       return Optional.empty();
     }
   }
@@ -178,8 +178,8 @@ final class Daemon implements AutoCloseable {
   private static void warnOfMissing(Path engine) {
     if (!Files.exists(engine)) {
       LOG.warn(
-          "there is no engine at {}: this node takes tasks once one is there; name another socket"
-              + " with --engine, or none with --engine none",
+          "no container engine found at {}: this node accepts tasks once the engine is available;"
+              + " use --engine to set another socket, or --engine none",
           engine);
     }
   }

@@ -81,7 +81,7 @@ public final class DaemonCommand {
     }
     Settings.misspelt(environment.keySet()).forEach(DaemonCommand::say);
     if (isOn(line, CommandLineOnly.CHECK)) {
-      System.out.println("A daemon can start with these options.");
+      System.out.println("The configuration is valid.");
       return 0;
     }
     return start(options, new Reload(sources, settings));

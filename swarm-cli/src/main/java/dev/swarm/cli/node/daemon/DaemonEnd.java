@@ -39,7 +39,7 @@ final class DaemonEnd {
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      say.accept("not everything could be closed: " + Reason.of(e));
+      say.accept("error during shutdown: " + Reason.of(e));
     } finally {
       over.countDown();
     }

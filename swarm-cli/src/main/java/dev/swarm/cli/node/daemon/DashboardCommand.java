@@ -86,7 +86,7 @@ public final class DashboardCommand implements Callable<Integer> {
   private Endpoint daemon() {
     if (port.isPresent() && (port.get() < 1 || port.get() > PORT_MAX)) {
       throw new CommandLine.ParameterException(
-          spec.commandLine(), "--port is a number from 1 to 65535, not " + port.get());
+          spec.commandLine(), "--port must be a number from 1 to 65535, not " + port.get());
     }
     try {
       return Endpoint.parse(host);

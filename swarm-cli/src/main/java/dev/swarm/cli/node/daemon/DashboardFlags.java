@@ -50,17 +50,18 @@ record DashboardFlags(String address, String cert, String key, String ca, String
     }
     if (cert.isEmpty() || key.isEmpty()) {
       throw new IllegalArgumentException(
-          "--dashboard-addr needs the PEM files --dashboard-tlscert and --dashboard-tlskey; 'swarm"
-              + " dashboard' serves it on this machine without");
+          "--dashboard-addr needs the PEM files --dashboard-tlscert and --dashboard-tlskey; for"
+              + " local access without TLS, use 'swarm dashboard'");
     }
     if (ca.isEmpty() && password.isEmpty()) {
       throw new IllegalArgumentException(
-          "--dashboard-addr would let everybody manage the swarm: add --dashboard-password-file or"
-              + " --dashboard-tlscacert, or both");
+          "--dashboard-addr would let unauthenticated clients manage the swarm: add"
+              + " --dashboard-password-file or --dashboard-tlscacert, or both");
     }
     if (sockets.isEmpty()) {
       throw new IllegalArgumentException(
-          "--dashboard-addr needs a unix:// socket among the --host: it reaches the daemon there");
+          "--dashboard-addr needs a unix:// socket in --host: the dashboard connects to the daemon"
+              + " through it");
     }
     return Optional.of(
         new StandingDashboard(
@@ -80,7 +81,8 @@ record DashboardFlags(String address, String cert, String key, String ca, String
     for (DaemonOption option : new TreeMap<>(others).keySet()) {
       if (!others.getOrDefault(option, "").isEmpty()) {
         throw new IllegalArgumentException(
-            option.flag().display() + " needs --dashboard-addr: where it is to be served");
+            option.flag().display()
+                + " needs --dashboard-addr, the address on which to serve the dashboard");
       }
     }
   }
@@ -95,8 +97,7 @@ record DashboardFlags(String address, String cert, String key, String ca, String
       return new InetSocketAddress(InetAddress.getByName(written.host()), written.port());
     } catch (IllegalArgumentException | UnknownHostException e) {
       throw new IllegalArgumentException(
-          "--dashboard-addr is an address of this machine and a port, like 10.0.0.7:8443, not "
-              + address,
+          "--dashboard-addr must be a local address and port, like 10.0.0.7:8443, not " + address,
           e);
     }
   }

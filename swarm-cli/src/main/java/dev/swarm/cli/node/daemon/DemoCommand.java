@@ -54,11 +54,11 @@ public final class DemoCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (port.isPresent() && (port.get() < 1 || port.get() > PORT_MAX)) {
       throw new CommandLine.ParameterException(
-          spec.commandLine(), "--port is a number from 1 to 65535, not " + port.get());
+          spec.commandLine(), "--port must be a number from 1 to 65535, not " + port.get());
     }
     if (engine && port.isPresent()) {
       throw new CommandLine.ParameterException(
-          spec.commandLine(), "--port is for the demo without --engine: there, it is 8080");
+          spec.commandLine(), "--port cannot be used with --engine, which always uses port 8080");
     }
     LibraryLogs.bridge();
     // UTF-8 whatever the locale, as the client commands between our lines have it.

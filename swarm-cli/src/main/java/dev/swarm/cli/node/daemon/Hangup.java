@@ -30,9 +30,9 @@ final class Hangup {
           .getMethod("handle", signal, handler)
           .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), ours);
     } catch (InvocationTargetException e) {
-      throw new IllegalStateException("this JVM leaves no SIGHUP to the program", e.getCause());
+      throw new IllegalStateException("this JVM does not allow a SIGHUP handler", e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this JVM knows no signals", e);
+      throw new IllegalStateException("this JVM does not support signal handlers", e);
     }
   }
 }

@@ -21,7 +21,8 @@ final class HeldSocket {
     try {
       return EnginePlugin.handedIn();
     } catch (IOException e) {
-      DaemonCommand.say("the engine cannot be answered on standard input: " + Reason.of(e));
+      DaemonCommand.say(
+          "cannot serve the network driver socket passed as standard input: " + Reason.of(e));
       return Optional.empty();
     }
   }
@@ -32,9 +33,9 @@ final class HeldSocket {
    */
   static void standIn(EnginePlugin plugin) {
     DaemonCommand.say(
-        "it answers the engine's calls to its network driver for another %d s, and ends then"
+        "answering the engine's network driver requests for another %d s, then exiting"
             .formatted(STAND_IN.toSeconds()));
-    plugin.plugin().disconnect("the swarm daemon of this node cannot run; its log says why");
+    plugin.plugin().disconnect("the swarm daemon on this node cannot start; see the daemon log");
     try {
       Thread.sleep(STAND_IN);
     } catch (InterruptedException e) {

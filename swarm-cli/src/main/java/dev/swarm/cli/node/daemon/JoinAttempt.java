@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JoinAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(JoinAttempt.class);
-  private static final String GIVEN_UP = "This node has left before it had joined.";
+  private static final String GIVEN_UP = "The join was cancelled because this node left the swarm.";
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
 
   /** One exchange with the managers; blocks. */
@@ -98,7 +98,7 @@ final class JoinAttempt {
           throw e;
         }
         if (!e.getMessage().equals(lastError)) {
-          LOG.warn("not yet in the swarm, trying again: {}", e.getMessage());
+          LOG.warn("cannot join the swarm yet, retrying: {}", e.getMessage());
         }
         lastError = e.getMessage();
       }

@@ -73,7 +73,7 @@ final class Joining {
       throw rejection(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ApiRejection.unavailable("interrupted while a manager was asked");
+      throw ApiRejection.unavailable("interrupted while contacting a manager");
     }
   }
 
@@ -130,7 +130,7 @@ final class Joining {
     throw failure.orElseGet(
         () ->
             new JoinException(
-                JoinException.Kind.ADDRESS, "at least one manager's address is needed"));
+                JoinException.Kind.ADDRESS, "at least one manager address is required"));
   }
 
   private static HostPort manager(String text) throws JoinException {

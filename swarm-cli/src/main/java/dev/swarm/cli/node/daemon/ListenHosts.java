@@ -41,8 +41,8 @@ final class ListenHosts {
       if (!tlsVerify) {
         if (!ca.isEmpty() || !cert.isEmpty() || !key.isEmpty()) {
           throw new IllegalArgumentException(
-              "--tlscacert, --tlscert and --tlskey need --tlsverify: clients must show a"
-                  + " certificate too");
+              "--tlscacert, --tlscert and --tlskey need --tlsverify: TLS without client"
+                  + " certificates is not supported");
         }
         return Optional.empty();
       }
@@ -68,15 +68,14 @@ final class ListenHosts {
         tcp.add(tcp(host, tls, flags.insecureTcp()));
       } else if (host.startsWith("fd://")) {
         throw new IllegalArgumentException(
-            "--host fd:// takes a socket from systemd, which this daemon cannot: use"
+            "--host fd:// (systemd socket activation) is not supported: use"
                 + " unix:///an/absolute/path");
       } else {
         sockets.add(unixPath("--host", host));
       }
     }
     if (tls.isPresent() && tcp.isEmpty()) {
-      throw new IllegalArgumentException(
-          "--tlsverify protects tcp:// hosts, and --host names none");
+      throw new IllegalArgumentException("--tlsverify requires a tcp:// address in --host");
     }
     return new Listen(sockets, tcp);
   }
@@ -88,7 +87,7 @@ final class ListenHosts {
     String path = url.startsWith("unix://") ? url.substring("unix://".length()) : url;
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException(
-          option + " is unix:///an/absolute/path" + orTcp(option) + ", not " + url);
+          option + " must be unix:///an/absolute/path" + orTcp(option) + ", not " + url);
     }
     return Path.of(path);
   }
@@ -110,8 +109,8 @@ final class ListenHosts {
       throw new IllegalArgumentException(
           "--host "
               + host
-              + " would let anyone on the network be root here: use --tlsverify, or 127.0.0.1, or"
-              + " --insecure-tcp if that is what you want");
+              + " would give anyone on the network root access to this machine: use --tlsverify,"
+              + " listen on 127.0.0.1, or accept the risk with --insecure-tcp");
     }
     return new Tcp(at, tls);
   }
@@ -121,7 +120,7 @@ final class ListenHosts {
       return name.isEmpty() ? new InetSocketAddress(0).getAddress() : InetAddress.getByName(name);
     } catch (UnknownHostException e) {
       throw new IllegalArgumentException(
-          "--host " + host + ": " + name + " is no address of this machine", e);
+          "--host " + host + ": " + name + " is not an address of this machine", e);
     }
   }
 
@@ -130,7 +129,7 @@ final class ListenHosts {
       return HostPort.parse(text, otherwise);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "--host " + host + " " + e.getMessage() + "; write tcp://ADDRESS:PORT", e);
+          "--host " + host + " " + e.getMessage() + "; use tcp://ADDRESS:PORT", e);
     }
   }
 }

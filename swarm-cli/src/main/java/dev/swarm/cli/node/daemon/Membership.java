@@ -120,7 +120,8 @@ final class Membership implements AutoCloseable {
             "swarm-agent",
             fault ->
                 LOG.error(
-                    "a fault in this node's agent; its other work goes on. Please report it",
+                    "internal error in this node's agent, which keeps running; please report this"
+                        + " bug",
                     fault));
     channels = new DispatcherChannels(blocking, clock);
     engines = NodeEngines.open(options, directory, initial.nodeId(), networks, clock);
@@ -280,10 +281,10 @@ final class Membership implements AutoCloseable {
     try {
       Manager started = manager.start(UnaryOperator.identity());
       if (state.managers().size() <= 1) {
-        await(started.ready(), MANAGER_READY_WITHIN, "there is no leader yet");
+        await(started.ready(), MANAGER_READY_WITHIN, "no leader was elected");
       }
     } catch (IOException e) {
-      LOG.warn("going on without this node's manager: {}", e.getMessage());
+      LOG.warn("this node's manager is not ready, continuing without it: {}", e.getMessage());
       manager.follow();
     }
   }
@@ -295,9 +296,9 @@ final class Membership implements AutoCloseable {
     Optional<Manager> own = manager.get();
     if (own.isPresent() && !own.get().isReady()) {
       try {
-        await(own.get().ready(), OTHERS_AWAITED, "there is no leader yet");
+        await(own.get().ready(), OTHERS_AWAITED, "no leader was elected");
       } catch (IOException e) {
-        LOG.debug("a call is not answered yet: {}", e.getMessage());
+        LOG.debug("the manager is not ready for requests yet: {}", e.getMessage());
       }
     }
   }
@@ -308,7 +309,7 @@ final class Membership implements AutoCloseable {
     if (!now.equals(issuer)) {
       issuer = now;
       // A rotation of the root waits until every node has said so.
-      worker.reconnect("its certificate is another root's");
+      worker.reconnect("this node's certificate was issued by a different root CA");
     }
   }
 
@@ -319,7 +320,7 @@ final class Membership implements AutoCloseable {
   private final class AroundManager implements OwnManager.Surroundings {
     @Override
     public void changed() {
-      worker.reconnect("this node's manager came or went");
+      worker.reconnect("this node's manager started or stopped");
     }
 
     @Override
@@ -368,7 +369,8 @@ final class Membership implements AutoCloseable {
       }
     }
     throw last == null
-        ? new JoinException(JoinException.Kind.UNREACHABLE, "this node knows no manager")
+        ? new JoinException(
+            JoinException.Kind.UNREACHABLE, "this node has no known manager address")
         : last;
   }
 
@@ -427,7 +429,7 @@ final class Membership implements AutoCloseable {
         identity.replace(next);
         worker.reconnect("the cluster has a new root certificate");
       } catch (CredentialException | IOException e) {
-        LOG.error("the cluster's new root certificate is not taken: {}", e.getMessage());
+        LOG.error("cannot install the cluster's new root certificate: {}", e.getMessage());
       }
     }
 
@@ -444,7 +446,7 @@ final class Membership implements AutoCloseable {
       NodeRole role = node.getRole();
       if (role != identity.current().role() && !told.equals(Optional.of(role))) {
         LOG.info(
-            "the managers gave this node the role {}: its certificate is renewed for it",
+            "this node's role changed to {}; renewing its certificate",
             role.name().toLowerCase(Locale.ROOT));
       }
       told = Optional.of(role);
@@ -461,7 +463,7 @@ final class Membership implements AutoCloseable {
     try {
       files.store(current);
     } catch (IOException e) {
-      problem = "the list of managers cannot be stored: " + e.getMessage();
+      problem = "cannot store the list of managers: " + e.getMessage();
       LOG.error(problem);
     }
   }
@@ -487,8 +489,7 @@ final class Membership implements AutoCloseable {
       await(
           seen,
           within,
-          "this node did not register with the managers in time; it goes on trying, and 'swarm"
-              + " info' shows how far it is");
+          "this node keeps retrying (see 'swarm info'), but did not register with the managers");
       return true;
     } catch (IOException e) {
       LOG.warn(e.getMessage());
@@ -504,7 +505,7 @@ final class Membership implements AutoCloseable {
   void awaitEntered(Duration within) throws IOException {
     Optional<Manager> own = manager.get();
     if (own.isPresent()) {
-      await(own.get().entered(), within, "the managers have not taken note of it");
+      await(own.get().entered(), within, "the managers did not record the new address");
     } else if (isManager()) {
       throw new IOException(manager.problem());
     }
@@ -528,7 +529,10 @@ final class Membership implements AutoCloseable {
     return own.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            await(own.get().health(), HEALTH_WITHIN, "the manager did not say how the swarm is"));
+            await(
+                own.get().health(),
+                HEALTH_WITHIN,
+                "the manager did not report the swarm's health"));
   }
 
   /**
@@ -541,7 +545,7 @@ final class Membership implements AutoCloseable {
     List<String> before = state.managers().stream().map(LocalNode.Peer::addr).toList();
     try {
       // Who takes it in tells of all managers, and that is kept.
-      await(worker.seek(addresses), within, "no manager there has taken this node in");
+      await(worker.seek(addresses), within, "no manager at the given address accepted this node");
     } catch (IOException e) {
       var _ = worker.seek(before);
       throw e;
@@ -554,8 +558,7 @@ final class Membership implements AutoCloseable {
     return own.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            await(
-                own.get().upToDate(), UP_TO_DATE_WITHIN, "the swarm's newest state is not known"));
+            await(own.get().upToDate(), UP_TO_DATE_WITHIN, "cannot read the latest swarm state"));
   }
 
   /** Where this node stands, for who measures it. */
@@ -685,7 +688,7 @@ final class Membership implements AutoCloseable {
 
   /** Stops and removes every task of this node. */
   void removeTasks() throws IOException {
-    await(worker.leave(), STOPPED_WITHIN, "the node's tasks did not stop in time");
+    await(worker.leave(), STOPPED_WITHIN, "the node's tasks did not stop");
   }
 
   private static <T> T await(CompletionStage<T> stage, Duration within, String otherwise)
@@ -706,10 +709,9 @@ final class Membership implements AutoCloseable {
   /** This node's program, or this membership, is about to begin anew: its tasks are to stay. */
   void takeBreak() {
     try {
-      await(
-          worker.takeBreak(), BREAK_TAKEN_WITHIN, "no manager was told that this node comes back");
+      await(worker.takeBreak(), BREAK_TAKEN_WITHIN, "no manager acknowledged the restart notice");
     } catch (IOException e) {
-      LOG.info("the managers will miss this node: {}", Reason.of(e));
+      LOG.info("the managers may mark this node Down while it is stopped: {}", Reason.of(e));
     }
   }
 

@@ -23,7 +23,7 @@ record NewCluster(InitRequest request) {
     if (!asked.getCaConfig().getSigningCaCert().isEmpty()
         || !asked.getCaConfig().getSigningCaKey().isEmpty()) {
       throw ApiRejection.badRequest(
-          "a new swarm makes its own root certificate: give it another one afterwards, with"
+          "a new swarm generates its own root certificate: replace it after initialization with"
               + " \"docker swarm ca --rotate\"");
     }
     // Clients always say whether managers are locked. That those of a cluster that goes on are not

@@ -106,8 +106,7 @@ final class NodeAddresses {
       throw ApiRejection.badRequest(
           "'" + host + "' is neither an address of this machine nor the name of an interface");
     } catch (SocketException e) {
-      throw ApiRejection.unavailable(
-          "the interfaces of this machine cannot be read: " + e.getMessage());
+      throw ApiRejection.unavailable("cannot list the network interfaces: " + e.getMessage());
     }
   }
 
@@ -122,7 +121,7 @@ final class NodeAddresses {
               + of.getName()
               + " has "
               + found.size()
-              + " IPv4 addresses: name the address itself");
+              + " IPv4 addresses: specify an IP address instead");
     }
     return found.getFirst();
   }
@@ -143,8 +142,7 @@ final class NodeAddresses {
         }
       }
     } catch (SocketException e) {
-      throw ApiRejection.unavailable(
-          "the interfaces of this machine cannot be read: " + e.getMessage());
+      throw ApiRejection.unavailable("cannot list the network interfaces: " + e.getMessage());
     }
     return switch (found.size()) {
       case 1 -> found.getFirst();

@@ -70,12 +70,13 @@ final class OptionReader {
     checkWords();
     Path dataDir = Path.of(settings.text(DATA_DIR));
     if (Files.exists(dataDir) && !Files.isDirectory(dataDir)) {
-      throw wrong("--data-dir " + dataDir + " is a file: name a directory, or one to be made");
+      throw wrong(
+          "--data-dir " + dataDir + " is a file: specify a directory, which is created if missing");
     }
     String hostname = settings.text(HOSTNAME);
     if (!hostname.isEmpty() && !HOSTNAME_FORM.matcher(hostname).matches()) {
       throw wrong(
-          "--hostname is up to 253 letters, digits, '-', '_' and '.', not '" + hostname + "'");
+          "--hostname must be up to 253 letters, digits, '-', '_' and '.', not '" + hostname + "'");
     }
     Optional<Path> engine = unlessNone(ENGINE).map(url -> ListenHosts.unixPath("--engine", url));
     Listen listen = ListenHosts.parse(settings.list(HOST), tcpFlags());
@@ -117,7 +118,7 @@ final class OptionReader {
       throw wrong(
           "--registry-config "
               + directory
-              + " is not a directory: name the directory that contains config.json");
+              + " is not a directory: specify the directory that contains config.json");
     }
     return Optional.of(Path.of(directory).toAbsolutePath());
   }
@@ -129,7 +130,8 @@ final class OptionReader {
       }
     }
     if (!LOG_LEVEL.flag().choices().contains(logLevel(settings))) {
-      throw wrong("--log-level is debug, info, warn or error, not " + settings.text(LOG_LEVEL));
+      throw wrong(
+          "--log-level must be debug, info, warn or error, not " + settings.text(LOG_LEVEL));
     }
     for (String pool : settings.list(ADDRESS_POOL)) {
       if (!LOCAL_POOL.matcher(pool).matches()) {
@@ -138,7 +140,7 @@ final class OptionReader {
     }
     for (String runtime : settings.list(RUNTIME)) {
       if (!runtime.equals("process")) {
-        throw wrong("--runtime knows process, not " + runtime);
+        throw wrong("--runtime must be process, not " + runtime);
       }
     }
   }
@@ -156,7 +158,7 @@ final class OptionReader {
     String address = address("--swarm-default-advertise-addr", settings.text(ADVERTISE_ADDR));
     if (UNSPECIFIED.matcher(address).matches()) {
       throw wrong(
-          "--swarm-default-advertise-addr is what other nodes dial: %s stands for all of them"
+          "--swarm-default-advertise-addr must be an address that other nodes can connect to, not the wildcard address %s"
               .formatted(address));
     }
     return address;
@@ -169,8 +171,8 @@ final class OptionReader {
     } catch (ApiRejection e) {
       throw wrong(
           flag
-              + " is an address of this machine or the name of an interface, with a port or without"
-              + " (like 10.0.0.7:2377 or eth0): "
+              + " must be a local address or an interface name, with an optional port (like"
+              + " 10.0.0.7:2377 or eth0): "
               + e.sentence());
     }
   }

@@ -127,10 +127,10 @@ final class OwnManager implements AutoCloseable {
     public Manager start(boolean again) throws IOException {
       try {
         Manager started = started(again ? options().comingBack() : options());
-        LOG.info("this node is a manager now");
+        LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {
-        throw new IOException("the change of this node's role failed: " + e.getMessage(), e);
+        throw new IOException("cannot change this node's role: " + e.getMessage(), e);
       }
     }
 
@@ -153,7 +153,7 @@ final class OwnManager implements AutoCloseable {
     @Override
     public void clear() throws IOException {
       files.deleteManager();
-      LOG.info("this node is a worker now");
+      LOG.info("this node is now a worker");
     }
 
     @Override
@@ -168,7 +168,7 @@ final class OwnManager implements AutoCloseable {
 
     @Override
     public void failed(String why, Duration pause) {
-      LOG.error("{}; trying again in {} s", why, pause.toSeconds());
+      LOG.error("{}; retrying in {} s", why, pause.toSeconds());
     }
   }
 

@@ -51,8 +51,8 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
   private static final int LEFT_SECONDS_MAX = 10;
   private static final int DNS_PORT = 53;
   private static final String MISSES_GOSSIP =
-      "this node gets no tasks on overlay networks: its managers are stock engines, whose nodes"
-          + " find one another by gossip, and the daemon was started with --no-gossip";
+      "this node gets no tasks on overlay networks: its managers run Docker Engine, whose overlay"
+          + " networks require gossip, but the daemon was started with --no-gossip";
 
   private final ThreadEventLoop kernelLoop = loop("swarm-networks");
   private final ThreadEventLoop namesLoop = loop("swarm-names");
@@ -128,7 +128,7 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
           });
       return Optional.of(networks);
     } catch (KernelException e) {
-      String why = "this node has no networks that span nodes: " + Reason.of(e);
+      String why = "overlay networks are unavailable on this node: " + Reason.of(e);
       LOG.warn(why);
       plugin.get().plugin().disconnect(why);
       return Optional.empty();
@@ -144,7 +144,9 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
   private static ThreadEventLoop loop(String name) {
     return new ThreadEventLoop(
         name,
-        fault -> LOG.error("a fault in {}; its other work goes on. Please report it", name, fault));
+        fault ->
+            LOG.error(
+                "internal error in {}, which keeps running; please report this bug", name, fault));
   }
 
   @Override
@@ -195,7 +197,7 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
   List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (!plane.problem().isEmpty()) {
-      warnings.add("the swarm's networks are not as they should be here: " + plane.problem());
+      warnings.add("swarm networks are not fully configured on this node: " + plane.problem());
     }
     if (!gossip.problem().isEmpty()) {
       warnings.add(gossip.problem());
@@ -229,7 +231,7 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
       plane.leave().toCompletableFuture().get(LEFT_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn(
-          "what is left of the swarm's networks goes later{}",
+          "cleanup of the swarm's networks is incomplete and will continue later{}",
           plane.problem().isEmpty() ? "" : ": " + plane.problem());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -75,7 +75,10 @@ final class OwnPlaces {
               .withDeadlineAfter(ASKED.toMillis(), TimeUnit.MILLISECONDS)
               .detachNetwork(DetachNetworkRequest.newBuilder().setAttachmentId(place.id()).build());
     } catch (StatusRuntimeException e) {
-      LOG.debug("a place on {} is left to expire: {}", place.network(), e.getStatus());
+      LOG.debug(
+          "cannot release the attachment to network {}, leaving it to expire: {}",
+          place.network(),
+          e.getStatus());
     }
   }
 
@@ -88,7 +91,7 @@ final class OwnPlaces {
     } catch (TimeoutException e) {
       var _ = engine.remove(id);
       throw ApiRejection.unavailable(
-          "attaching to network %s took too long: is the swarm's manager reachable?"
+          "attaching to network %s timed out: is the swarm's manager reachable?"
               .formatted(network));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

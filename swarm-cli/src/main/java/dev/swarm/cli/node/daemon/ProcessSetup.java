@@ -39,7 +39,7 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
    */
   static ProcessSetup of(String user, String range) throws IOException {
     if (!Files.isDirectory(Path.of("/proc/self"))) {
-      throw new IOException("--runtime process needs Linux, and /proc");
+      throw new IOException("--runtime process requires Linux with /proc mounted");
     }
     boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     return new ProcessSetup(users(user, range, root, Accounts.ofThisHost()), SystemPrograms.find());
@@ -48,18 +48,19 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
   static TaskUsers users(String user, String range, boolean root, Accounts accounts) {
     if (!user.isEmpty() && !range.isEmpty()) {
       throw new IllegalArgumentException(
-          "give either --process-users, a user for each task, or --process-user, one for all");
+          "specify either --process-users (one user per task) or --process-user (one user for all"
+              + " tasks), not both");
     }
     if (root && user.isEmpty() && range.isEmpty()) {
       throw new IllegalArgumentException(
-          "--runtime process: a daemon that is root runs processes only as other users; add"
-              + " --process-users FIRST-LAST (a user for each task, like 200000-265535) or"
-              + " --process-user NAME (one for all)");
+          "--runtime process: a root daemon must run tasks as another user; add --process-users"
+              + " FIRST-LAST (one user per task, like 200000-265535) or --process-user NAME (one"
+              + " user for all tasks)");
     }
     if (!root && !(user.isEmpty() && range.isEmpty())) {
       throw new IllegalArgumentException(
-          "--process-user and --process-users need a daemon that is root; this one runs processes"
-              + " as itself");
+          "--process-user and --process-users require a daemon that runs as root; this daemon runs"
+              + " tasks as its own user");
     }
     if (!user.isEmpty()) {
       return shared(user, accounts.passwd());
@@ -83,7 +84,7 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
       return new TaskUser(Integer.parseInt(uid), Integer.parseInt(gid));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "--process-user: the user " + name + " has no number that can be used", e);
+          "--process-user: the user " + name + " has an invalid UID or GID", e);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--process-user: " + e.getMessage(), e);
     }
@@ -111,7 +112,7 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
     for (String line : lines) {
       String[] fields = line.split(":", -1);
       if (fields.length > 2 && meets(range, fields[2], "1")) {
-        throw taken(range, fields[2] + " is the " + what + " " + fields[0] + "'s");
+        throw taken(range, fields[2] + " is already the ID of the " + what + " " + fields[0]);
       }
     }
   }
@@ -123,7 +124,8 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
       if (fields.length > 2 && meets(range, fields[1], fields[2])) {
         throw taken(
             range,
-            "%s gives %s %s from %s to %s".formatted(file, fields[2], what, fields[1], fields[0]));
+            "%s already assigns %s %s starting at %s to %s"
+                .formatted(file, fields[2], what, fields[1], fields[0]));
       }
     }
   }

@@ -36,11 +36,11 @@ final class Promotion {
       for (Node node : nodes) {
         if (node.getId().equals(nodeId) && !isToBeManager(node) && managers < most) {
           var _ = control.updateNode(manager(node));
-          LOG.info("node {} is to be a manager, as its file says", nodeId);
+          LOG.info("promoting node {} to manager, as its bootstrap configuration requests", nodeId);
         }
       }
     } catch (StatusRuntimeException e) {
-      LOG.debug("node {} is no manager yet", nodeId, e); // it asks again
+      LOG.debug("cannot promote node {} yet", nodeId, e); // it asks again
     }
   }
 

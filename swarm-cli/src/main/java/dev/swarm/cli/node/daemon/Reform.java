@@ -46,7 +46,7 @@ final class Reform {
   private static ApiRejection only(String why) {
     return new ApiRejection(
         500,
-        "this manager goes on alone now, but the rest of the request did not take effect (use"
+        "this node is now the only manager, but the rest of the request did not take effect (use"
             + " \"swarm update\"): "
             + why);
   }

@@ -45,10 +45,10 @@ final class Reload {
       next = sources.read();
       daemon.reload(OptionReader.read(next));
     } catch (ConfigError e) {
-      e.problems().forEach(problem -> LOG.error("nothing was reloaded: {}", problem));
+      e.problems().forEach(problem -> LOG.error("configuration not reloaded: {}", problem));
       return;
     } catch (IOException | RuntimeException e) {
-      LOG.error("nothing was reloaded: {}", Reason.of(e));
+      LOG.error("configuration not reloaded: {}", Reason.of(e));
       return;
     }
     List<DaemonOption> changed = current.changed(next);
@@ -56,7 +56,7 @@ final class Reload {
     ProgramLog.setLevel(logLevel());
     LOG.info("reloaded {}", names(changed, true));
     if (!changed.stream().allMatch(DaemonOption::reloadable)) {
-      LOG.warn("to take up {}, restart this daemon", names(changed, false));
+      LOG.warn("restart this daemon to apply {}", names(changed, false));
     }
   }
 
@@ -66,6 +66,6 @@ final class Reload {
             .filter(option -> option.reloadable() == reloadable)
             .map(DaemonOption::key)
             .toList();
-    return names.isEmpty() ? "the files of certificates" : String.join(", ", names);
+    return names.isEmpty() ? "the certificate files" : String.join(", ", names);
   }
 }

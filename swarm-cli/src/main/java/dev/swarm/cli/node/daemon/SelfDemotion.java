@@ -54,7 +54,7 @@ final class SelfDemotion {
       }
     } catch (StatusRuntimeException e) {
       LOG.info(
-          "the managers' last answer before this one left their log: {}",
+          "last response from the managers before this node left the Raft group: {}",
           e.getStatus().getDescription());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

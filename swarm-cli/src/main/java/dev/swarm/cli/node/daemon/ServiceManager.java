@@ -41,7 +41,7 @@ final class ServiceManager {
         send(socket.get(), state);
       }
     } catch (Throwable e) { // what a method handle throws
-      LOG.warn("systemd could not be told {}: {}", state, String.valueOf(e.getMessage()));
+      LOG.warn("cannot notify systemd of {}: {}", state, String.valueOf(e.getMessage()));
     }
   }
 
@@ -67,7 +67,7 @@ final class ServiceManager {
           (long) sendTo.invoke(descriptor, message, message.byteSize() - 1, 0, to, address.length);
       long _ = (long) close.invoke(descriptor);
       if (sent < 0) {
-        throw new IllegalStateException("nothing can be sent to " + path);
+        throw new IllegalStateException("cannot send to " + path);
       }
     }
   }
@@ -76,7 +76,7 @@ final class ServiceManager {
   private static byte[] address(String path) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length == 0 || name.length >= PATH_BYTES_MAX) {
-      throw new IllegalArgumentException(SOCKET + " is no socket's path");
+      throw new IllegalArgumentException(SOCKET + " is not a valid socket path");
     }
     if (name[0] == '@') {
       name[0] = 0;

@@ -24,7 +24,7 @@ record StandingDashboard(
     InetSocketAddress address, TlsFiles tls, Optional<Path> password, Path socket) {
   StandingDashboard {
     if (tls.ca().isEmpty() && password.isEmpty()) {
-      throw new IllegalArgumentException("a dashboard that is open to everybody");
+      throw new IllegalArgumentException("the dashboard requires a password or a client CA");
     }
   }
 

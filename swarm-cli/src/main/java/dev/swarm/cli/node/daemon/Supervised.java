@@ -136,7 +136,7 @@ final class Supervised<T> implements AutoCloseable {
     } catch (IOException e) {
       failure = Optional.of(e);
     } catch (RuntimeException e) {
-      LOG.error("a fault while this node's role was changed; trying again", e);
+      LOG.error("internal error while changing this node's role; retrying", e);
       failure = Optional.of(e);
     } finally {
       rest(failure);

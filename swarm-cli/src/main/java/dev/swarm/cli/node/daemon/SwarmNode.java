@@ -122,11 +122,12 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       String why =
           "this node's certificate cannot be used now (%s): run 'swarm node readmit %s' on a manager"
                   .formatted(e.getMessage(), identity.get().nodeId())
-              + " and here the command that it prints, or leave the swarm with --force";
+              + ", then run the command that it prints on this node, or leave the swarm with"
+              + " --force";
       standing = new LocalNodeState.Expired(identity.get(), state.get(), unlock, why);
       LOG.error(why);
     } catch (IOException | RuntimeException e) {
-      failed("this node could not resume its place in the swarm: " + Reason.of(e));
+      failed("this node cannot resume its swarm membership: " + Reason.of(e));
     }
   }
 
@@ -163,7 +164,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       Manager.dropped(directory.manager()).ifPresent(warnings::add);
     } catch (IOException e) {
-      warnings.add("what this manager lost cannot be read: " + Reason.of(e));
+      warnings.add("cannot read the record of dropped Raft log entries: " + Reason.of(e));
     }
     return warnings;
   }
@@ -189,8 +190,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       return backups.of(state, key);
     } catch (IOException e) {
       throw ApiRejection.unavailable(
-          "there is no backup without a leader, who alone knows the newest state ('swarm health'"
-              + " says what to do): "
+          "cannot create a backup without a leader, because only the leader has the latest state"
+              + " (run 'swarm health' for advice): "
               + Reason.of(e));
     }
   }
@@ -272,8 +273,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       if (!(standing instanceof LocalNodeState.Outside)) {
         throw ApiRejection.unavailable(
-            "A swarm is restored on a node that is in none, and this one is in one. Use \"docker"
-                + " swarm leave\" first, which ends its tasks, or another machine.");
+            "Cannot restore on a node that is already part of a swarm. Use \"docker swarm leave\""
+                + " first, which stops its tasks, or restore on another machine.");
       }
       String listenText = listen(request.listenAddr(), options.listenAddr());
       InetSocketAddress listen = NodeAddresses.listen(listenText);
@@ -323,7 +324,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       directory.store(after);
     } catch (IOException e) {
-      throw new ApiRejection(500, "the new address cannot be stored: " + e.getMessage());
+      throw new ApiRejection(500, "cannot store the new address: " + e.getMessage());
     }
     now.close();
     // Only now does nobody seal anything anew any more.
@@ -337,7 +338,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       resume(identity, before, unlock);
       throw e instanceof ApiRejection rejection
           ? rejection
-          : new ApiRejection(500, "this manager could not go on alone: " + Reason.of(e));
+          : new ApiRejection(500, "cannot force a new cluster on this manager: " + Reason.of(e));
     }
     standing = new LocalNodeState.Member(alone);
     alone.reform(cluster);
@@ -394,7 +395,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       moved.awaitEntered(SEEN_WITHIN);
     } catch (IOException e) {
       throw ApiRejection.unavailable(
-          "This node is to be found at %s from now on, but %s. It goes on trying: 'swarm health' on another manager says how it is."
+          "This node now advertises %s, but %s. It keeps retrying: run 'swarm health' on another manager to check."
               .formatted(after.advertise(), Reason.of(e)));
     }
     moved.awaitSeen(SEEN_WITHIN);
@@ -410,7 +411,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
               Membership.start(
                   options, directory, identity, state, networks, new Beginning.Resume(unlock)));
     } catch (IOException | RuntimeException e) {
-      failed("this node could not resume its place in the swarm: " + Reason.of(e));
+      failed("this node cannot resume its swarm membership: " + Reason.of(e));
     }
   }
 
@@ -436,7 +437,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       directory.storeJoin(request);
       attempt = attempt(request);
     } catch (IOException e) {
-      throw new ApiRejection(500, "the join cannot be stored: " + e.getMessage());
+      throw new ApiRejection(500, "cannot store the join request: " + e.getMessage());
     } finally {
       end();
     }
@@ -456,12 +457,13 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
               .orElseThrow(
                   () ->
                       ApiRejection.unavailable(
-                          "Only a worker that is in a swarm finds back into it, and this node is in"
-                              + " none: use \"docker swarm join\" with a token."));
+                          "Cannot rejoin: this node is not an active member of a swarm. Use"
+                              + " \"docker swarm join\" with a token."));
       if (member.isManager()) {
         throw ApiRejection.unavailable(
-            "This node was a manager, and what it knows is older or newer than what was restored."
-                + " Use \"docker swarm leave --force\" and \"docker swarm join\" with a token.");
+            "Cannot rejoin: this node was a manager, and its state may differ from the restored"
+                + " state. Use \"docker swarm leave --force\" and \"docker swarm join\" with a"
+                + " token.");
       }
       member.rejoin(addresses.stream().map(text -> manager(text).toString()).toList(), SEEN_WITHIN);
     } catch (IOException e) {
@@ -483,8 +485,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
               LocalNodeState.Attempting _,
               LocalNodeState.Failed _ ->
               throw ApiRejection.unavailable(
-                  "Only a node that is in a swarm, and can read its own files, finds back into"
-                      + " it.");
+                  "Cannot rejoin: this node must be part of a swarm and able to read its own state"
+                      + " files.");
         };
     Joining.Granted granted =
         Joining.back(before.identity(), addresses, token, clock, random, blocking);
@@ -495,7 +497,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       files.storeRenewed(granted.identity(), _ -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
-      throw new ApiRejection(500, "the new certificate cannot be stored: " + e.getMessage());
+      throw new ApiRejection(500, "cannot store the new certificate: " + e.getMessage());
     }
     resume(granted.identity(), before.place().knowing(granted.manager()), unlock);
     Membership back = membership().orElseThrow(() -> new ApiRejection(500, status().error()));
@@ -563,7 +565,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       directory.forgetJoin();
     } catch (IOException e) {
       LOG.warn(
-          "this node has joined, but its stored request to join could not be deleted:" + " {}",
+          "this node has joined, but its stored join request could not be deleted: {}",
           e.getMessage());
     } finally {
       changing.unlock();
@@ -591,7 +593,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       directory.delete();
     } catch (IOException e) {
-      failed("the files of this node's swarm could not be removed: " + e.getMessage());
+      failed("cannot remove this node's swarm state files: " + e.getMessage());
     }
   }
 
@@ -646,7 +648,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
 
   private void leaveBroken(String why, boolean force) {
     if (!force) {
-      throw ApiRejection.unavailable(why + " (use --force to leave all the same)");
+      throw ApiRejection.unavailable(why + " (use --force to leave anyway)");
     }
     forgetAll();
   }
@@ -660,9 +662,9 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       now.removeTasks();
     } catch (IOException e) {
       if (!force) {
-        throw new ApiRejection(500, e.getMessage() + "; use --force to leave all the same");
+        throw new ApiRejection(500, e.getMessage() + "; use --force to leave anyway");
       }
-      LOG.warn("leaving the swarm, as --force asks, although {}", e.getMessage());
+      LOG.warn("leaving the swarm because of --force, despite this error: {}", e.getMessage());
     }
     now.close();
     forgetAll();
@@ -748,7 +750,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
   private void begin() {
     if (!changing.tryLock()) {
       throw ApiRejection.unavailable(
-          "This node is just joining or leaving a swarm; try again when that is done");
+          "This node is currently joining or leaving a swarm; try again when it has finished");
     }
   }
 

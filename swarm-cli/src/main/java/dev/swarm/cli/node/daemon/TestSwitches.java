@@ -49,7 +49,9 @@ final class TestSwitches {
         () -> {
           requests
               .submit((draft, context) -> Verdict.accept(rotation(draft.nodes().values()), s -> s))
-              .whenComplete((done, failure) -> LOG.info("told all nodes to renew", failure));
+              .whenComplete(
+                  (done, failure) ->
+                      LOG.info("requested certificate renewal on all nodes", failure));
           rotateEvery(period, requests, loop);
         });
   }

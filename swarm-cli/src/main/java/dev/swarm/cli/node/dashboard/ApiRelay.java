@@ -59,7 +59,7 @@ final class ApiRelay {
       ErrorReply.send(
           response,
           ApiRejection.notFound(
-              "the dashboard does not pass on " + request.getMethod() + " /" + path),
+              "the dashboard does not forward " + request.getMethod() + " /" + path),
           callback);
       return;
     }
@@ -96,7 +96,7 @@ final class ApiRelay {
     try (InputStream in = Content.Source.asInputStream(request)) {
       byte[] body = in.readNBytes(BODY_BYTES_MAX + 1);
       if (body.length > BODY_BYTES_MAX) {
-        throw new ApiRejection(413, "the request is longer than any that the daemon takes");
+        throw new ApiRejection(413, "the request body exceeds the daemon's size limit");
       }
       return body;
     }

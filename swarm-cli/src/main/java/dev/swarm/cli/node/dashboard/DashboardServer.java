@@ -54,7 +54,7 @@ public final class DashboardServer implements AutoCloseable {
       Clock clock)
       throws IOException {
     if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
-      throw new IllegalArgumentException("a dashboard that leaves this machine needs TLS");
+      throw new IllegalArgumentException("a dashboard on a non-loopback address requires TLS");
     }
     Server server = new Server(new VirtualThreadPool());
     HttpConfiguration configuration = new HttpConfiguration();

@@ -69,7 +69,8 @@ final class Door extends Handler.Wrapper {
       return super.handle(request, response, callback);
     }
     if (path.startsWith(ApiRelay.PREFIX)) {
-      ErrorReply.send(response, new ApiRejection(401, "sign in first: reload the page"), callback);
+      ErrorReply.send(
+          response, new ApiRejection(401, "not signed in: reload the page to sign in"), callback);
     } else if (PageFiles.isForEverybody(path)) {
       return super.handle(request, response, callback);
     } else {

@@ -60,13 +60,16 @@ final class Gate extends Handler.Wrapper {
       ErrorReply.send(
           response,
           new ApiRejection(
-              421, "this dashboard is not served as " + host + ": use the address it was given"),
+              421,
+              "this dashboard is not served under the host name "
+                  + host
+                  + ": use its configured address"),
           callback);
       return true;
     }
     if (isFromElsewhere(request, host)) {
       ErrorReply.send(
-          response, new ApiRejection(403, "another site's page made this request"), callback);
+          response, new ApiRejection(403, "cross-site requests are not allowed"), callback);
       return true;
     }
     return super.handle(request, response, callback);

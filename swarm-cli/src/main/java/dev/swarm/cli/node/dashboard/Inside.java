@@ -25,7 +25,7 @@ final class Inside extends Handler.Abstract {
     } else if (request.getMethod().equals("GET") && files.has(path)) {
       files.send(path.substring(1), 200, response, callback);
     } else {
-      ErrorReply.send(response, ApiRejection.notFound("there is no page " + path), callback);
+      ErrorReply.send(response, ApiRejection.notFound("page not found: " + path), callback);
     }
     return true;
   }

@@ -41,7 +41,7 @@ final class PageFiles {
     for (String name : NAMES) {
       try (InputStream in = PageFiles.class.getResourceAsStream(name)) {
         if (in == null) {
-          throw new IllegalStateException("the program was built without " + name);
+          throw new IllegalStateException("this build is missing the dashboard file " + name);
         }
         files.put(name, in.readAllBytes());
       } catch (IOException e) {
@@ -62,7 +62,7 @@ final class PageFiles {
   void send(String name, int status, Response response, Callback callback) {
     byte[] file = files.get(name.isEmpty() ? "index.html" : name);
     if (file == null) {
-      throw new IllegalArgumentException("no file " + name);
+      throw new IllegalArgumentException("unknown dashboard file " + name);
     }
     String type = name.isEmpty() ? "html" : name.substring(name.lastIndexOf('.') + 1);
     response.setStatus(status);

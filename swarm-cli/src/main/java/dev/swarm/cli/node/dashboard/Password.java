@@ -60,15 +60,18 @@ public final class Password implements Entrance {
     }
     if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
       throw new IOException(
-          "everybody on this machine can read the password file " + file + ": chmod 600 it");
+          "all users of this machine can read the password file "
+              + file
+              + ": run 'chmod 600' on it");
     }
     if (Files.size(file) > LENGTH_MAX) {
-      throw new IOException("the password file " + file + " is too long for one line");
+      throw new IOException(
+          "the password file " + file + " is too large: it must contain a single line");
     }
     String password = TextFiles.read(file, LENGTH_MAX).strip();
     if (password.length() < LENGTH_MIN) {
       throw new IOException(
-          "the password in " + file + " is too short: take " + LENGTH_MIN + " characters or more");
+          "the password in " + file + " is too short: use " + LENGTH_MIN + " characters or more");
     }
     return new Password(password, clock);
   }
@@ -97,7 +100,7 @@ public final class Password implements Entrance {
     try {
       return MessageDigest.getInstance("SHA-256").digest(password.getBytes(StandardCharsets.UTF_8));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 }

@@ -48,10 +48,10 @@ final class Cluster {
       node.start();
     }
     observer.await("manager0 did not start", START_WITHIN, observer::answers);
-    narrator.tell("manager0 founds a swarm of its own.");
+    narrator.tell("manager0 initializes a new swarm.");
     commands.run(
         manager, "init", "--advertise-addr", managerAddress, "--listen-addr", managerAddress);
-    narrator.tell("The workers join it with the line that init printed.");
+    narrator.tell("The workers join it with the command that init printed.");
     String token = asking(observer::workerToken);
     for (DemoNode worker : workers) {
       try (Observer other = new Observer(worker, sleeper)) {
@@ -107,7 +107,7 @@ final class Cluster {
   <T> T asking(Question<T> question) throws DemoFailure, InterruptedException {
     List<T> answers = new ArrayList<>();
     observer.await(
-        "lost contact: no answer",
+        "lost contact: no response",
         SETTLE_WITHIN,
         () -> {
           answers.add(question.ask());

@@ -69,10 +69,10 @@ final class Commands {
       throws DemoFailure, InterruptedException {
     if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new DemoFailure(name(words) + " is not done after " + SECONDS_MAX + " s");
+      throw new DemoFailure(name(words) + " did not finish within " + SECONDS_MAX + " s");
     }
     if (strict && process.exitValue() != 0) {
-      throw new DemoFailure(name(words) + " ended with exit code " + process.exitValue());
+      throw new DemoFailure(name(words) + " exited with code " + process.exitValue());
     }
   }
 
@@ -80,7 +80,7 @@ final class Commands {
     try {
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
-      return "(what it said is lost: " + e.getMessage() + ")";
+      return "(cannot read its output: " + e.getMessage() + ")";
     }
   }
 

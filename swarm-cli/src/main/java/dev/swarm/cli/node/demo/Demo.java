@@ -94,7 +94,7 @@ public final class Demo {
     narrator.line(
         String.format(
             Locale.ROOT,
-            "%nThe daemons stop, and %s is deleted. It all took %.0f s.",
+            "%nStopping the daemons and deleting %s. The demo took %.0f s.",
             directory.path(),
             seconds));
   }
@@ -117,8 +117,9 @@ public final class Demo {
     }
     keep(manager, workers);
     narrator.tell(
-        "A swarm of three nodes on this machine: manager0, worker0 and worker1, each a daemon",
-        "in a process of its own. Their files and logs are in " + directory.path() + ".");
+        "Starting a swarm of three nodes on this machine: manager0, worker0 and worker1, each a"
+            + " daemon",
+        "in its own process. Their files and logs are in " + directory.path() + ".");
     introduce(manager);
     Path server = directory.webServer(page.port());
     try (Observer observer = new Observer(manager, sleeper)) {
@@ -140,15 +141,13 @@ public final class Demo {
     List<String> missing = Rack.missing();
     if (!root || !missing.isEmpty()) {
       throw new DemoFailure(
-          "--engine takes root, and Debian's docker.io, iproute2, nftables, conntrack and"
-              + " busybox-static"
+          "--engine requires root and the Debian packages docker.io, iproute2, nftables, conntrack"
+              + " and busybox-static"
               + (missing.isEmpty() ? "" : ": this machine lacks " + String.join(", ", missing)));
     }
     narrator.tell(
-        "Three machines, made of network namespaces of this one: manager0, worker0 and worker1,",
-        "each with a Docker Engine of its own. Their files and logs are in "
-            + directory.path()
-            + ".");
+        "Simulating three machines with network namespaces: manager0, worker0 and worker1,",
+        "each with its own Docker Engine. Their files and logs are in " + directory.path() + ".");
     Rack machines = new Rack(directory.path());
     synchronized (nodes) {
       rack = Optional.of(machines);
@@ -181,7 +180,9 @@ public final class Demo {
               all, cluster, machines, directory.path(), commands, observer, narrator, sleeper)
           .tell();
       if (keep) {
-        stay("http://" + machines.address(manager.name()) + ":8080 for the nodes", manager);
+        stay(
+            "http://" + machines.address(manager.name()) + ":8080 (reachable from the nodes)",
+            manager);
       }
     }
   }
@@ -198,17 +199,16 @@ public final class Demo {
   }
 
   private void introduce(DemoNode manager) {
-    narrator.tell("To ask the manager yourself meanwhile, in another terminal:");
+    narrator.tell("To query the manager during the demo, run this in another terminal:");
     narrator.line("\nexport SWARM_HOST=" + manager.host());
   }
 
   private void stay(String page, DemoNode manager) throws InterruptedException {
     narrator.tell(
-        "The swarm stays: the page is at " + page + ", the manager at",
+        "The swarm keeps running: the page is at " + page + ", the manager at",
         manager.host() + ".",
-        "Ctrl-C here, or kill "
-            + ProcessHandle.current().pid()
-            + " elsewhere, stops it and removes everything.");
+        "To stop it and remove everything, press Ctrl-C or run: kill "
+            + ProcessHandle.current().pid());
     signalled.await();
     new CountDownLatch(1).await();
   }
@@ -221,7 +221,7 @@ public final class Demo {
       stopNodes();
       directory.delete();
     } catch (DemoFailure | IOException e) {
-      System.err.println("swarm demo: not all is removed: " + e.getMessage());
+      System.err.println("swarm demo: cleanup is incomplete: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -240,13 +240,13 @@ public final class Demo {
       if (failure.isEmpty() || !logs) {
         directory.delete();
       }
-      failure.ifPresent(why -> narrator.trouble("The demo ends early: " + why + "."));
+      failure.ifPresent(why -> narrator.trouble("The demo failed: " + why + "."));
       if (failure.isPresent() && logs) {
         deaths.stream().filter(death -> !failure.get().equals(death)).forEach(narrator::line);
         narrator.line("The daemons are stopped; their logs are " + directory.path() + "/*.log.");
       }
     } catch (DemoFailure | IOException e) {
-      narrator.trouble("Not all is removed: " + e.getMessage());
+      narrator.trouble("Cleanup is incomplete: " + e.getMessage());
       return 1;
     }
     return failure.isEmpty() ? 0 : 1;

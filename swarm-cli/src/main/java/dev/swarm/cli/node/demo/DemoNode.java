@@ -125,7 +125,7 @@ final class DemoNode {
   synchronized Optional<String> death() {
     return daemon == null || daemon.isAlive()
         ? Optional.empty()
-        : Optional.of(name + "'s daemon ended with exit code " + daemon.exitValue() + lastWords());
+        : Optional.of(name + "'s daemon exited with code " + daemon.exitValue() + lastWords());
   }
 
   private String lastWords() {

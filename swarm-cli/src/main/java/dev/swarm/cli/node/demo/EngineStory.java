@@ -74,8 +74,10 @@ final class EngineStory {
     cluster.found();
     deploy();
     narrator.tell(
-        "A visitor from outside calls port " + PORT + " of each node. Every one answers, with any",
-        "of the pages; those see the visitor's own address, and find the store by its name.");
+        "An external client calls port "
+            + PORT
+            + " on each node. The routing mesh forwards it to any",
+        "page task, which sees the client's real address and resolves the store by DNS name.");
     visitEach(nodes);
     loseWorker();
   }
@@ -84,7 +86,7 @@ final class EngineStory {
     Path file = Files.writeString(directory.resolve("stack.yml"), STACK);
     narrator.tell(
         "A stack of two services: a web page, published on port " + PORT + ", and a store that",
-        "the page asks. The Compose file is " + file + ".");
+        "the page calls. The Compose file is " + file + ".");
     DemoNode manager = nodes.getFirst();
     commands.run(manager, "stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
     commands.run(manager, "stack", "ps", "shop");
@@ -108,7 +110,7 @@ final class EngineStory {
         return rack.visit(address, PORT);
       } catch (IOException | DemoFailure e) {
         if (sleeper.nanoTime() - start > Cluster.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailure("the page does not answer: " + e.getMessage(), e);
+          throw new DemoFailure("the page does not respond: " + e.getMessage(), e);
         }
         sleeper.rest(LOOK_EVERY);
       }
@@ -120,11 +122,11 @@ final class EngineStory {
     narrator.tell(victim.name() + " loses power, with its engine and its containers.");
     rack.losePower(victim.name());
     observer.await(
-        "the swarm did not notice",
+        "the node was not marked Down",
         Cluster.SETTLE_WITHIN,
         () -> "down".equals(observer.nodeStates().get(victim.name())));
     observer.await(
-        "the tasks did not move",
+        "the tasks were not rescheduled",
         Cluster.SETTLE_WITHIN,
         () ->
             observer.running("shop_page").values().stream()
@@ -133,7 +135,7 @@ final class EngineStory {
                 == 3);
     commands.run(nodes.getFirst(), "node", "ls");
     commands.run(nodes.getFirst(), "stack", "ps", "--filter", "desired-state=running", "shop");
-    narrator.tell("Its tasks run elsewhere, and the other nodes answer:");
+    narrator.tell("Its tasks were rescheduled, and the remaining nodes still respond:");
     visitEach(nodes.subList(0, nodes.size() - 1));
   }
 }

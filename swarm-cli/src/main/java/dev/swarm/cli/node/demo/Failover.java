@@ -36,18 +36,18 @@ final class Failover {
       throws DemoFailure, InterruptedException {
     startNanos = sleeper.nanoTime();
     node.losePower();
-    report(node.name() + " is off, and the page with it");
+    report(node.name() + " is off and the page is down");
     observer.await(
-        "nobody took over from " + node.name(),
+        "no replacement took over from " + node.name(),
         PATIENCE,
         () -> {
           if (!answering && page.answers()) {
             answering = true;
-            report("the page answers again");
+            report("the page responds again");
           }
           if (!down && "down".equals(observer.nodeStates().get(node.name()))) {
             down = true;
-            report("the manager takes " + node.name() + " for down");
+            report("the manager marks " + node.name() + " as Down");
           }
           RunningTask now = observer.running(service).get(slot);
           if (!running && now != null && !now.id().equals(lost.id())) {

@@ -108,7 +108,7 @@ final class Rack {
     while (!Files.readString(log).contains("up")) {
       if (process.waitFor(50, TimeUnit.MILLISECONDS) || end-- == 0) {
         process.destroyForcibly();
-        throw new DemoFailure(name + " does not start: " + Files.readString(log).strip());
+        throw new DemoFailure(name + " did not start: " + Files.readString(log).strip());
       }
     }
     return process;
@@ -177,7 +177,7 @@ final class Rack {
       if (engine.waitFor(100, TimeUnit.MILLISECONDS)) {
         List<String> lines = Files.readAllLines(log);
         throw new DemoFailure(
-            name + "'s engine ended" + (lines.isEmpty() ? "" : ": " + lines.getLast()));
+            name + "'s engine exited" + (lines.isEmpty() ? "" : ": " + lines.getLast()));
       }
     }
     run(List.of("docker", "-H", engine(name), "import", image.toString(), "busybox:latest"));

@@ -61,14 +61,13 @@ final class Story {
   }
 
   private void retire() throws DemoFailure, InterruptedException {
-    narrator.tell("From now on manager0 shall only manage, and run no tasks itself.");
+    narrator.tell("Drain manager0, so that it only manages the swarm and runs no tasks.");
     commands.run(manager, "node", "update", "--availability", "drain", manager.name());
   }
 
   private void deploy() throws DemoFailure, InterruptedException {
     narrator.tell(
-        "A service: one replica of a small web server, as a plain process of the node it lands"
-            + " on.");
+        "Create a service: one replica of a small web server, run as a plain process on its node.");
     commands.run(
         manager,
         "service",
@@ -84,14 +83,14 @@ final class Story {
         program.toString());
     commands.run(manager, "service", "ls");
     commands.run(manager, "service", "ps", SERVICE);
-    narrator.tell("Open " + page.url() + " in a browser, if you like. It says:");
+    narrator.tell("You can open " + page.url() + " in a browser. It shows:");
     narrator.line(visit());
   }
 
   private void loseWorker() throws DemoFailure, InterruptedException {
     RunningTask task = cluster.asking(() -> observer.running(SERVICE)).get(SLOT);
     if (task == null) {
-      throw new DemoFailure(SERVICE + "." + SLOT + " does not run any more");
+      throw new DemoFailure(SERVICE + "." + SLOT + " is no longer running");
     }
     DemoNode victim = worker(task.node());
     narrator.tell(
@@ -104,26 +103,27 @@ final class Story {
         new Failover(observer, page, sleeper, narrator).watch(victim, SERVICE, SLOT, task);
     narrator.line(
         String.format(
-            Locale.ROOT, "The failover took %.1f s, and nobody had to do anything.", seconds));
+            Locale.ROOT, "The failover took %.1f s and needed no manual action.", seconds));
     narrator.tell(
         SERVICE
             + "."
             + SLOT
-            + " has a new task; the row below it is the lost one, as last heard of.");
+            + " has a new task; the row below is the lost task in its last reported state.");
     commands.run(manager, "node", "ls");
     commands.run(manager, "service", "ps", SERVICE);
 
     narrator.tell(
-        "Power is back at " + victim.name() + ": its daemon starts and finds its swarm again.");
+        "Power is back at " + victim.name() + ": its daemon starts and reconnects to the swarm.");
     victim.start();
     cluster.awaitReady(victim.name() + " did not come back");
     commands.run(manager, "node", "ls");
-    narrator.tell("There is room for a second replica now.");
+    narrator.tell("With both workers available, scale the service to two replicas.");
     commands.run(manager, "service", "scale", SERVICE + "=2");
     commands.run(manager, "service", "ps", SERVICE);
     narrator.tell(
-        "Both serve the page: these nodes share one machine and its ports, and its kernel spreads",
-        "the visitors.");
+        "Both replicas serve the page: the nodes share this machine's ports, and the kernel"
+            + " balances",
+        "the connections.");
     visitBoth();
   }
 
@@ -132,18 +132,18 @@ final class Story {
     narrator.tell(
         "Now the manager's daemon crashes: kill -9 of process "
             + manager.pid()
-            + ". The page does not mind:");
+            + ". The page stays up:");
     manager.kill();
     narrator.line(visit());
-    narrator.tell("It starts again and reads its log.");
+    narrator.tell("The manager restarts and replays its Raft log.");
     long start = sleeper.nanoTime();
     manager.start();
     observer.await("manager0 did not come back", Cluster.START_WITHIN, observer::answers);
-    cluster.awaitReady("the workers did not find their manager again");
+    cluster.awaitReady("the workers did not reconnect to the manager");
     narrator.line(
         String.format(
             Locale.ROOT,
-            "After %.1f s it leads again and has heard of all its nodes.",
+            "After %.1f s it is the leader again and all nodes have reconnected.",
             (sleeper.nanoTime() - start) / NANOS_A_SECOND));
     commands.run(manager, "service", "ls");
     commands.run(manager, "service", "ps", SERVICE);
@@ -157,22 +157,22 @@ final class Story {
               + " now");
     }
     narrator.line("");
-    narrator.line("Nothing was restarted: the web servers still are " + list(after) + ".");
+    narrator.line("Nothing was restarted: the web servers are still " + list(after) + ".");
   }
 
   /** The end of the service; returns when its processes are gone. */
   void removeService() throws DemoFailure, InterruptedException {
-    narrator.tell("That was it. Away with the service.");
+    narrator.tell("Finally, remove the service.");
     commands.run(manager, "service", "rm", SERVICE);
     observer.await(
-        "the web servers did not end",
+        "the web servers did not stop",
         Cluster.SETTLE_WITHIN,
         () -> servers().isEmpty() && !page.answers());
   }
 
   private String visit() throws DemoFailure, InterruptedException {
     // Running means started; a moment later it listens.
-    awaitHere("the page does not answer", page::answers);
+    awaitHere("the page did not respond", page::answers);
     return cluster.asking(page::fetch);
   }
 
@@ -217,7 +217,8 @@ final class Story {
         return worker;
       }
     }
-    throw new DemoFailure("the service runs on " + name + ", which is no worker of the demo");
+    throw new DemoFailure(
+        "the service runs on " + name + ", which is not one of the demo's workers");
   }
 
   private static String list(SortedSet<Long> processes) {

@@ -70,7 +70,7 @@ public final class WebServer implements Runnable {
         open.getOutputStream().write(answer(request, html));
       }
     } catch (IOException e) {
-      System.err.println("a visitor was lost: " + e.getMessage());
+      System.err.println("client connection failed: " + e.getMessage());
     }
   }
 

@@ -246,12 +246,13 @@ public final class EngineApiServer implements AutoCloseable {
   private static Connector tcpConnector(Server server, Tcp tcp) throws IOException {
     if (tcp.isOpenToStrangers()) {
       LOG.warn(
-          "{} has neither TLS nor a password: everyone who can reach it is root on this machine",
+          "{} has neither TLS nor a password: anyone who can reach it has root access to this"
+              + " machine",
           tcp);
     } else if (tcp.tls().isEmpty()) {
       LOG.warn(
-          "{} has neither TLS nor a password: every user and program of this machine that can"
-              + " reach it is root here; unix sockets have permissions",
+          "{} has neither TLS nor a password: any local user or process that can reach it has root"
+              + " access to this machine; use a unix socket to restrict access",
           tcp);
     }
     ConnectionFactory[] factories =

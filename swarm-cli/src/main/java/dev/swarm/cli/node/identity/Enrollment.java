@@ -133,7 +133,7 @@ final class Enrollment {
       NodeIdentity identity = NodeIdentity.of(root, chain.toByteArray(), keys.getPrivate());
       identity.requireValidAt(clock.now());
       if (!identity.nodeId().equals(nodeId)) {
-        throw new CredentialException("it names another node");
+        throw new CredentialException("it was issued for another node");
       }
       return identity;
     } catch (CredentialException e) {
@@ -168,11 +168,13 @@ final class Enrollment {
               JoinException.Kind.UNREACHABLE, "the manager cannot be reached: " + deepest(e), e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(
-              JoinException.Kind.UNREACHABLE, "the manager cannot answer now: " + text, e);
+              JoinException.Kind.UNREACHABLE, "the manager is temporarily unavailable: " + text, e);
       case DEADLINE_EXCEEDED ->
           new JoinException(
-              JoinException.Kind.TIMEOUT, "timed out: the manager has not answered in time", e);
-      default -> new JoinException(JoinException.Kind.REFUSED, "the manager refused: " + text, e);
+              JoinException.Kind.TIMEOUT, "timed out: the manager did not respond in time", e);
+      default ->
+          new JoinException(
+              JoinException.Kind.REFUSED, "the manager refused the request: " + text, e);
     };
   }
 

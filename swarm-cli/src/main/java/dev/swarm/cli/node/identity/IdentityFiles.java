@@ -189,7 +189,7 @@ public final class IdentityFiles {
     try (var in = Files.newInputStream(directory.resolve(name))) {
       byte[] bytes = in.readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
-        throw new IOException(directory.resolve(name) + " is larger than any certificate");
+        throw new IOException(directory.resolve(name) + " is too large to be a certificate");
       }
       return Optional.of(bytes);
     } catch (NoSuchFileException e) {

@@ -52,7 +52,7 @@ public final class JoinClient {
       if (token.isEmpty()) {
         throw new JoinException(
             JoinException.Kind.REFUSED,
-            manager + " lets nodes in without a token: nothing says which swarm it belongs to");
+            manager + " accepts nodes without a token, so its swarm's identity cannot be verified");
       }
       return granted;
     } finally {
@@ -108,7 +108,9 @@ public final class JoinClient {
       throw new JoinException(refusal.kind(), manager + ": " + refusal.getMessage(), e);
     } catch (CredentialException e) {
       throw new JoinException(
-          JoinException.Kind.REFUSED, manager + " sent no usable root: " + e.getMessage(), e);
+          JoinException.Kind.REFUSED,
+          manager + " sent an invalid root CA certificate: " + e.getMessage(),
+          e);
     } finally {
       channel.shutdownNow();
     }
@@ -121,7 +123,7 @@ public final class JoinClient {
           JoinException.Kind.FINGERPRINT,
           "remote CA does not match fingerprint. Expected: "
               + token.rootDigest()
-              + ": the token belongs to another swarm than this manager, or is out of date");
+              + ": the token belongs to another swarm, or is out of date");
     }
     return root;
   }

@@ -153,7 +153,7 @@ public final class RenewalSchedule implements AutoCloseable {
     } catch (JoinException | IOException e) {
       loop.execute(() -> failed(String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
-      LOG.error("a fault while the certificate was renewed", e);
+      LOG.error("internal error while renewing the certificate", e);
       loop.execute(() -> failed(Reason.of(e)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -193,7 +193,7 @@ public final class RenewalSchedule implements AutoCloseable {
     again = false;
     Duration delay = backOff();
     failures++;
-    LOG.warn("certificate renewal failed, trying again in {}: {}", delay, reason);
+    LOG.warn("certificate renewal failed, retrying in {}: {}", delay, reason);
     dueAt(clock.now().plus(delay));
   }
 

@@ -94,6 +94,6 @@ public final class LibraryLines extends TurboFilter {
 
   private static void summary(String source, long more) {
     LoggerFactory.getLogger(LibraryLines.class)
-        .warn("… and {} more from {} within a minute", more, source);
+        .warn("suppressed {} more messages from {} within a minute", more, source);
   }
 }

@@ -23,20 +23,20 @@ public final class MetricsAddress {
       String full = PORT.matcher(text).matches() ? "127.0.0.1:" + text : text;
       HostPort read = HostPort.parse(full, 1);
       if (!HostPort.parse(full, 2).equals(read)) { // there is no default to fall back on
-        throw new IllegalArgumentException("names no port");
+        throw new IllegalArgumentException("has no port");
       }
       return read.host().isEmpty()
           ? new InetSocketAddress(read.port())
           : new InetSocketAddress(InetAddress.getByName(read.host()), read.port());
     } catch (IllegalArgumentException | UnknownHostException e) {
       String why =
-          e instanceof UnknownHostException ? "is no address of this machine" : e.getMessage();
+          e instanceof UnknownHostException ? "is not an address of this machine" : e.getMessage();
       throw new IllegalArgumentException(
           "--metrics-addr "
               + HostPort.excerpt(text)
               + " "
               + why
-              + ": write 127.0.0.1:9323, or :9323 for every address of this machine",
+              + ": use 127.0.0.1:9323, or :9323 for all interfaces",
           e);
     }
   }

@@ -62,11 +62,12 @@ public final class MetricsServer implements AutoCloseable {
     }
     HostPort bound = HostPort.of(new InetSocketAddress(address.getAddress(), started.port()));
     if (address.getAddress().isLoopbackAddress()) {
-      LOG.info("figures at http://{}/metrics", bound);
+      LOG.info("serving metrics at http://{}/metrics", bound);
     } else {
       LOG.warn(
-          "figures at http://{}/metrics for everyone who reaches it: they name no service and no"
-              + " secret, but say how large this swarm is and how it does",
+          "metrics at http://{}/metrics are served without authentication: they contain no secrets,"
+              + " but reveal the swarm's size and health, and service names if per-service metrics"
+              + " are enabled",
           bound);
     }
     return started;
@@ -108,7 +109,7 @@ public final class MetricsServer implements AutoCloseable {
     try {
       server.stop();
     } catch (Exception e) {
-      LOG.warn("the server of figures did not stop: {}", Reason.of(e));
+      LOG.warn("the metrics server did not stop: {}", Reason.of(e));
     }
   }
 }

@@ -35,7 +35,7 @@ final class PluginCalls extends Handler.Abstract {
       answer = answer(request, response);
     } else {
       response.setStatus(HttpStatus.METHOD_NOT_ALLOWED_405);
-      answer = NetworkPlugin.refusal("this socket is for the calls of an engine, which are POST");
+      answer = NetworkPlugin.refusal("the network driver socket accepts only POST requests");
     }
     byte[] body = answer.toString().getBytes(StandardCharsets.UTF_8);
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, MEDIA_TYPE);
@@ -51,7 +51,7 @@ final class PluginCalls extends Handler.Abstract {
     }
     if (body.length > BODY_BYTES_MAX) {
       response.setStatus(HttpStatus.PAYLOAD_TOO_LARGE_413);
-      return NetworkPlugin.refusal("a call has up to " + BODY_BYTES_MAX + " bytes");
+      return NetworkPlugin.refusal("the request body must not exceed " + BODY_BYTES_MAX + " bytes");
     }
     try {
       JsonNode json =

@@ -86,7 +86,7 @@ final class PluginServer {
     try {
       server.stop();
     } catch (Exception e) {
-      throw new IOException("the engine's plugin did not stop: " + Reason.of(e), e);
+      throw new IOException("the network driver plugin did not stop: " + Reason.of(e), e);
     }
   }
 }

@@ -34,6 +34,6 @@ final class AnyManagerTest {
   @Test
   void whereAllAreSilentTheyAreNamed() {
     String sentence = assertThrows(ApiRejection.class, () -> ask("lost")).sentence();
-    assertTrue(sentence.contains("none answers (lost: no route)"), sentence);
+    assertTrue(sentence.contains("none responds (lost: no route)"), sentence);
   }
 }

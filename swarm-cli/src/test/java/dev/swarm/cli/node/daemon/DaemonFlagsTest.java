@@ -75,10 +75,10 @@ class DaemonFlagsTest {
         "--listen-addr | 300.1.1.1:2377 | like 10.0.0.7:2377 or eth0",
         "--swarm-default-advertise-addr | no-such-interface:1 | neither an address",
         "--swarm-default-advertise-addr | 10.0.0.1:x | from 1 to 65535",
-        "--swarm-default-advertise-addr | 0.0.0.0:2377 | stands for all of them",
-        "--metrics-addr | 127.0.0.1 | names no port",
+        "--swarm-default-advertise-addr | 0.0.0.0:2377 | not the wildcard address",
+        "--metrics-addr | 127.0.0.1 | has no port",
         "--metrics-addr | 99999 | from 1 to 65535",
-        "--metrics-addr | a b:1 | write 127.0.0.1:9323",
+        "--metrics-addr | a b:1 | use 127.0.0.1:9323",
         "--dashboard-addr | 127.0.0.1:8443 | needs the PEM files",
         "--dashboard-password-file | /a | needs --dashboard-addr",
         "--bootstrap-expect | 3 | need --bootstrap-peers",
@@ -90,7 +90,7 @@ class DaemonFlagsTest {
         "--engine | tcp://10.0.0.1:2375 | unix:///an/absolute/path",
         "--engine | docker.sock | unix:///an/absolute/path",
         "--registry-config | / | no effect with --engine none",
-        "--runtime | plugin | knows process",
+        "--runtime | plugin | must be process",
         "--default-address-pool | 10.0.0.0/8 | base=172.30.0.0/16,size=24",
         "--hostname | two words | letters, digits",
         "--log-level | loud | debug, info, warn or error",
@@ -125,7 +125,7 @@ class DaemonFlagsTest {
     Files.writeString(file, "\nhostname: two words\n");
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
     String text = said.toString(StandardCharsets.UTF_8);
-    assertTrue(text.startsWith("swarm: " + file + ":2: --hostname is up to"), text);
+    assertTrue(text.startsWith("swarm: " + file + ":2: --hostname must be up to"), text);
     assertFalse(text.contains("Usage"), text);
   }
 
@@ -154,7 +154,7 @@ class DaemonFlagsTest {
     Files.writeString(file, lines.formatted("3", secret));
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
     text = said.toString(StandardCharsets.UTF_8);
-    assertTrue(text.contains("has less than 32 characters"), text);
+    assertTrue(text.contains("has fewer than 32 characters"), text);
   }
 
   @Test

@@ -55,7 +55,8 @@ class ListenHostsTest {
             .getAddress()
             .isAnyLocalAddress());
     assertTrue(ListenHosts.parse(List.of("tcp://0.0.0.0"), TLS).tcp().getFirst().tls().isPresent());
-    assertTrue(refusal("tcp://0.0.0.0:2375", TcpFlags.NONE).contains("root here"));
+    assertTrue(
+        refusal("tcp://0.0.0.0:2375", TcpFlags.NONE).contains("root access to this machine"));
     assertTrue(refusal("tcp://:2375", TcpFlags.NONE).contains("--insecure-tcp"));
   }
 
@@ -66,7 +67,7 @@ class ListenHostsTest {
     "http://x, tcp://ADDRESS:PORT",
     "tcp://127.0.0.1:x, no valid port",
     "tcp://127.0.0.1:70000, no valid port",
-    "tcp://no.such.host.invalid:1, no address",
+    "tcp://no.such.host.invalid:1, not an address",
   })
   void mistakesAreSaid(String host, String part) {
     assertTrue(refusal(host, INSECURE).contains(part), refusal(host, INSECURE));
@@ -77,7 +78,7 @@ class ListenHostsTest {
     String unix = "unix:///run/a.sock";
     assertTrue(refusal(unix, new TcpFlags(false, "", "cert", "", false)).contains("--tlsverify"));
     assertTrue(refusal(unix, new TcpFlags(true, "ca", "", "key", false)).contains("--tlscert"));
-    assertTrue(refusal(unix, TLS).contains("names none"));
+    assertTrue(refusal(unix, TLS).contains("requires a tcp:// address"));
   }
 
   private static String refusal(String host, TcpFlags flags) {

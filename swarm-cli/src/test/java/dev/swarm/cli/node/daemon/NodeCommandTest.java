@@ -45,7 +45,7 @@ class NodeCommandTest {
     "@., 125, 'swarm: cannot read arguments from @.: it is a directory'",
     "-x, 125, swarm: unknown flag: -x",
     "--data-dir, 125, swarm: --data-dir needs a value",
-    "--log-level=loud, 125, 'swarm: --log-level is debug, info, warn or error, not loud'"
+    "--log-level=loud, 125, 'swarm: --log-level must be debug, info, warn or error, not loud'"
   })
   void whatIsWrongIsSaidAsTheClientSaysIt(String word, int code, String message) {
     PrintStream before = System.err;

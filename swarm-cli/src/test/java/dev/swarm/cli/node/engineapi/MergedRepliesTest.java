@@ -68,7 +68,7 @@ class MergedRepliesTest {
     front.leader.setAside = List.of("slot 3 of service web");
     JsonNode info = front.client.get("/info").json();
     String warning = info.at("/Warnings/0").textValue();
-    assertTrue(warning.startsWith("WARNING: slot 3 of service web: set aside"), warning);
+    assertTrue(warning.startsWith("WARNING: slot 3 of service web: quarantined"), warning);
     assertEquals(warning, info.at("/Swarm/Warnings/0").textValue());
   }
 
@@ -119,7 +119,7 @@ class MergedRepliesTest {
             "/services/create",
             "{\"Name\":\"w\",\"TaskTemplate\":{\"ContainerSpec\":{},\"Networks\":[{\"Target\":\"local\"}]}}");
     assertEquals(403, reply.status());
-    assertTrue(reply.message().startsWith("network local is this machine's alone"), reply::message);
+    assertTrue(reply.message().startsWith("network local is local to this node"), reply::message);
     assertEquals(
         403,
         front

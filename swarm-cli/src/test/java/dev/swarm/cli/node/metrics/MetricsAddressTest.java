@@ -35,6 +35,6 @@ class MetricsAddressTest {
             assertThrows(IllegalArgumentException.class, () -> MetricsAddress.parse(text))
                 .getMessage());
     assertTrue(said.startsWith("--metrics-addr " + text), said);
-    assertTrue(said.contains("write 127.0.0.1:9323"), said);
+    assertTrue(said.contains("use 127.0.0.1:9323"), said);
   }
 }

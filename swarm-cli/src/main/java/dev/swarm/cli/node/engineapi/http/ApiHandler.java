@@ -97,7 +97,7 @@ public final class ApiHandler extends Handler.Wrapper {
           route.path()
               + " requires API version 1."
               + route.sinceMinor()
-              + ", but the request is of version 1."
+              + ", but the request uses version 1."
               + apiMinor);
     }
   }

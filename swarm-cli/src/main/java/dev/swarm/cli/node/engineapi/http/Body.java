@@ -91,7 +91,7 @@ public final class Body {
 
   private static ApiRejection tooLong(long bytesMax) {
     return new ApiRejection(
-        413, "the request body is larger than " + (bytesMax >> 20) + " MiB, the most it may have");
+        413, "the request body is larger than " + (bytesMax >> 20) + " MiB, the maximum size");
   }
 
   /** The same, of a body whose bytes are here. */
@@ -125,7 +125,7 @@ public final class Body {
       throw ApiRejection.badRequest(
           "invalid JSON: " + e.getOriginalMessage().lines().findFirst().orElse("") + where(e));
     } catch (IOException e) {
-      throw new IllegalStateException("reading from memory", e);
+      throw new IllegalStateException("cannot read the buffered request body", e);
     }
   }
 
@@ -163,7 +163,7 @@ public final class Body {
   private static ApiRejection tooLarge() {
     return new ApiRejection(
         413,
-        "the request body is larger than 4 MiB, the most that a swarm request may have; put large"
-            + " data into an image or a volume");
+        "the request body is larger than 4 MiB, the maximum for a swarm request; put large data"
+            + " into an image or a volume");
   }
 }

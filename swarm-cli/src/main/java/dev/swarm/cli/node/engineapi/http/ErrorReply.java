@@ -32,7 +32,7 @@ public final class ErrorReply extends ErrorHandler {
       default -> {
         LOG.error("{} {} failed", request.getMethod(), request.getHttpURI().getPath(), failure);
         yield new ApiRejection(
-            500, "the daemon failed to answer: " + failure + "; its log has the details");
+            500, "internal error in the daemon: " + failure + "; see the daemon log for details");
       }
     };
   }

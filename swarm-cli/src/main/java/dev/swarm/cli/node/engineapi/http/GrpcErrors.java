@@ -38,7 +38,7 @@ public final class GrpcErrors {
               : description;
       default ->
           description == null || description.isBlank()
-              ? "the swarm's leader answered " + status.getCode()
+              ? "the swarm's leader returned status " + status.getCode()
               : description;
     };
   }

@@ -63,7 +63,7 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
       }
       return tls;
     } catch (GeneralSecurityException e) {
-      throw new IOException("the certificate of " + cert + " cannot be used: " + e.getMessage(), e);
+      throw new IOException("the certificate in " + cert + " cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -97,7 +97,7 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
             factory.setTrustStore(fresh.getTrustStore());
           });
     } catch (Exception e) {
-      throw new IOException("the certificate of " + cert + " cannot be used: " + Reason.of(e), e);
+      throw new IOException("the certificate in " + cert + " cannot be used: " + Reason.of(e), e);
     }
   }
 
@@ -139,12 +139,12 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
       List<Certificate> found =
           List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(in));
       if (found.isEmpty()) {
-        throw new IOException("the file " + file + " holds no certificate in PEM form");
+        throw new IOException("the file " + file + " contains no PEM certificate");
       }
       return found;
     } catch (CertificateException e) {
       throw new IOException(
-          "the file " + file + " holds no certificate in PEM form: " + e.getMessage(), e);
+          "the file " + file + " contains no PEM certificate: " + e.getMessage(), e);
     }
   }
 
@@ -153,7 +153,7 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
       throw new IOException("the TLS file " + file + " does not exist or cannot be read");
     }
     if (Files.size(file) > BYTES_MAX) {
-      throw new IOException("the TLS file " + file + " is larger than any key or certificate");
+      throw new IOException("the TLS file " + file + " is too large to be a key or certificate");
     }
     byte[] bytes = Files.readAllBytes(file);
     return isDer(bytes)

@@ -78,7 +78,7 @@ record Field(String json, FieldDescriptor proto, JsonType type, Absence absence)
     if (oneof != null && into.hasOneof(oneof)) {
       FieldDescriptor first = into.getOneofFieldDescriptor(oneof);
       if (first != null && !first.equals(proto)) {
-        throw value.bad("excludes another choice that is set as well; set only one of them");
+        throw value.bad("conflicts with another field that is also set; set only one of them");
       }
     }
   }

@@ -96,7 +96,7 @@ public record Scalar(
   public static final Scalar TIMESTAMP =
       new Scalar(
           in -> {
-            throw in.bad("times cannot be set");
+            throw in.bad("timestamps cannot be set");
           },
           v -> TextNode.valueOf(Times.rfc3339((Timestamp) v)),
           v -> ((Timestamp) v).equals(Timestamp.getDefaultInstance()));

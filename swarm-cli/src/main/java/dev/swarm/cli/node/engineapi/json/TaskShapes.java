@@ -181,7 +181,7 @@ public final class TaskShapes {
       if (task.hasContainer()) {
         task.getContainerBuilder().setPidsLimit(pids);
       } else if (pids != 0) {
-        throw in.bad("limits a container, and this task has none");
+        throw in.bad("applies only to container tasks");
       }
     }
 

@@ -44,7 +44,7 @@ final class EngineTunnel extends AbstractConnection
 
   private static final byte[] NO_REPLY =
       noReply(
-          "the engine behind this daemon ended the connection without a reply; is it stopping?");
+          "the engine behind this daemon closed the connection without a reply; is it stopping?");
 
   private final SocketChannel engine;
   private final ByteBufferPool buffers;
@@ -130,7 +130,7 @@ final class EngineTunnel extends AbstractConnection
       // Closed by ourselves, when the exchange was over; or one side is gone: the other must
       // notice, whatever it was doing.
       if (!(e instanceof ClosedChannelException && successor.isOurs())) {
-        LOG.debug("a tunnel to the engine broke: {}", e.toString());
+        LOG.debug("a proxied connection to the engine failed: {}", e.toString());
         getEndPoint().close(e);
       }
     } finally {
@@ -289,7 +289,7 @@ final class EngineTunnel extends AbstractConnection
       }
     }
     if (!successor.isTheEngine()) {
-      throw new IOException("the engine went on after its reply");
+      throw new IOException("the engine sent unexpected data after its reply");
     }
     return State.ENDLESS;
   }

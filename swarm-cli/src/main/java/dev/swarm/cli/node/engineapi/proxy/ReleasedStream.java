@@ -32,7 +32,7 @@ final class ReleasedStream implements HttpStream {
 
   @Override
   public void demand() {
-    throw new IllegalStateException("this request's body goes to somebody else");
+    throw new IllegalStateException("the request body was handed over to the engine proxy");
   }
 
   @Override

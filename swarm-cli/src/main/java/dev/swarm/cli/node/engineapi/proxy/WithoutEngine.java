@@ -32,8 +32,8 @@ public final class WithoutEngine extends Handler.Abstract {
           "volumes");
 
   static final String SENTENCE =
-      "this daemon serves only the swarm part of the API; give it an engine's socket with --engine"
-          + " to use containers, images and volumes";
+      "this daemon serves only the swarm part of the API; set --engine to a container engine's"
+          + " socket to use containers, images and volumes";
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) {

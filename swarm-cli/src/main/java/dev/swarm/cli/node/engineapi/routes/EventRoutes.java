@@ -102,7 +102,7 @@ final class EventRoutes {
             clock.now());
     if (wish.since().isPresent() && wish.until().filter(wish.since().get()::isAfter).isPresent()) {
       throw ApiRejection.badRequest(
-          "`since` time cannot be after `until` time: nothing lies between them");
+          "`since` time cannot be after `until` time: the time range is empty");
     }
     EventFeed feed = new EventFeed();
     Consumer<SwarmEvent> follower =
@@ -173,7 +173,7 @@ final class EventRoutes {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the daemon stops");
+      throw new InterruptedIOException("the daemon is stopping");
     } finally {
       var _ = timer.cancel();
       serving.removeListener(stopping);

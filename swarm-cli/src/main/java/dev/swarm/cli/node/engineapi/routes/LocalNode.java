@@ -91,7 +91,9 @@ public record LocalNode(
   public String whyNoManager() {
     return switch (state) {
       case LOCKED -> LOCKED_SENTENCE;
-      case ERROR -> "This node is not a swarm manager. " + (error.isEmpty() ? "It failed." : error);
+      case ERROR ->
+          "This node is not a swarm manager. "
+              + (error.isEmpty() ? "It is in an error state." : error);
       case INACTIVE ->
           "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\""
               + " to connect this node to swarm and try again.";
@@ -101,7 +103,7 @@ public record LocalNode(
                   + " connecting to the cluster."
               : state == State.PENDING
                   ? "This node is not a swarm manager. It is still joining a swarm: use \"docker"
-                      + " info\" to see how far it is."
+                      + " info\" to see its status."
                   : WORKER_SENTENCE;
     };
   }

@@ -200,7 +200,7 @@ final class NetworkRoutes {
     boolean ours = isSwarmScoped(body.members());
     if (ours && text(body.members(), "Scope").equals("local")) {
       throw new ApiRejection(
-          403, "an overlay network is the whole swarm's: leave its scope out, or say swarm");
+          403, "an overlay network cannot have local scope: omit the scope or set it to swarm");
     }
     if (exchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
       requireUnused(text(body.members(), "Name"), ours);
@@ -241,9 +241,9 @@ final class NetworkRoutes {
       throw e.sentence().startsWith("This node is not a swarm manager")
           ? new ApiRejection(
               403,
-              "network driver %s shares its networks between hosts by itself, which is not supported in swarm mode"
+              "network driver %s has global scope, which is not supported in swarm mode"
                       .formatted(driver)
-                  + ": use overlay, or a plugin of local scope")
+                  + ": use overlay, or a plugin with local scope")
           : e;
     }
   }

@@ -250,7 +250,7 @@ final class ServiceRoutes {
           && engine.flatMap(inner -> new LocalNetworks(inner).find(name)).isPresent()) {
         throw new ApiRejection(
             403,
-            "network %s is this machine's alone: a service needs one of the swarm's, such as the overlay driver makes"
+            "network %s is local to this node: a service requires a swarm-scoped network, such as an overlay network"
                 .formatted(name));
       }
       throw e;

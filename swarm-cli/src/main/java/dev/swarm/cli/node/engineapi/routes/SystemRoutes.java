@@ -146,7 +146,7 @@ final class SystemRoutes {
   }
 
   private static String warning(String address) {
-    return "WARNING: http://%s takes every caller, and nothing sent there is encrypted.\n"
+    return "WARNING: http://%s is accessible without authentication or encryption.\n"
             .formatted(address)
         + "         Access to the remote API is equivalent to root access on this host: start the"
         + " daemon\n         with --tlsverify, or without that --host.";
@@ -156,7 +156,7 @@ final class SystemRoutes {
     if (engine.get(exchange.target()) instanceof ObjectNode info) {
       return info;
     }
-    throw ApiRejection.unavailable("the engine behind this daemon gives no information");
+    throw ApiRejection.unavailable("the engine behind this daemon returned no system information");
   }
 
   /** Enough of an engine's info that clients which expect one can print it. */
@@ -241,7 +241,7 @@ final class SystemRoutes {
   private static String setAside(String what) {
     return "WARNING: "
         + what
-        + ": set aside after a fault in the program. Everything else goes on. It is tried again by"
-        + " itself, and when it changes; the log of the leader's daemon has the details.";
+        + ": quarantined after an internal error. Other objects are not affected. It is retried"
+        + " automatically and whenever it changes; see the leader's daemon log for details.";
   }
 }

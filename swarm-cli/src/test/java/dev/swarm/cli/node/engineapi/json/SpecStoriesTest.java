@@ -65,7 +65,8 @@ class SpecStoriesTest {
         "{\"TaskTemplate\":{\"Runtime\":\"process\",\"ProcessSpec\":{\"Command\":[\"a\"]},"
             + "\"Resources\":{\"Limits\":{\"Pids\":%d}}}}";
     BadJson refused = assertThrows(BadJson.class, () -> service(process.formatted(7), 47));
-    assertTrue(String.valueOf(refused.getMessage()).contains("Pids: limits a container"));
+    assertTrue(
+        String.valueOf(refused.getMessage()).contains("Pids: applies only to container tasks"));
     assertTrue(service(process.formatted(0), 47).getTask().hasGeneric());
   }
 
@@ -140,7 +141,7 @@ class SpecStoriesTest {
         "{\"TaskTemplate\":{}} | TaskTemplate.ContainerSpec: must be set: mismatched Runtime and"
             + " *Spec fields",
         "{\"TaskTemplate\":{\"ContainerSpec\":{}},\"Mode\":{\"Global\":{},\"Replicated\":{}}} |"
-            + " Mode.Global: excludes another choice that is set as well; set only one of them",
+            + " Mode.Global: conflicts with another field that is also set; set only one of them",
         "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"\\ud800\"}}} |"
             + " TaskTemplate.ContainerSpec.Image: is not valid Unicode",
         "{\"TaskTemplate\":{\"ContainerSpec\":{\"Privileges\":{\"CredentialSpec\":{}}}}} |"
