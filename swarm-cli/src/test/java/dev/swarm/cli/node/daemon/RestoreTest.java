@@ -174,7 +174,7 @@ class RestoreTest {
   void whatCannotBeRestoredSaysWhy() throws IOException {
     One manager = nodes.founded("manager");
     Kept backup = Kept.of(manager);
-    assertTrue(refusal(manager, backup).contains("in none"));
+    assertTrue(refusal(manager, backup).contains("already part of a swarm"));
 
     One outside = nodes.node("outside");
     String other = Kept.of(manager).key();

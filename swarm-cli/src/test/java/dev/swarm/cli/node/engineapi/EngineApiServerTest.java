@@ -218,13 +218,13 @@ class EngineApiServerTest {
         "GET  | /nothing | 404 | page not found",
         "GET  | /v1.41/nothing | 404 | page not found",
         "PUT  | /services | 404 | page not found",
-        "GET  | /containers/json | 503 | this daemon serves only the swarm part of the API; give it"
-            + " an engine's socket with --engine to use containers, images and volumes",
+        "GET  | /containers/json | 503 | this daemon serves only the swarm part of the API; set"
+            + " --engine to a container engine's socket to use containers, images and volumes",
         "GET  | /v1.99/services | 400 | client version 1.99 is too new. Maximum supported API"
             + " version is 1.47",
         "GET  | /v1.9/services | 400 | client version 1.9 is too old. Minimum supported API version"
             + " is 1.24, please upgrade your client to a newer version",
-        "GET  | /v1.24/configs | 400 | /configs requires API version 1.30, but the request is of"
+        "GET  | /v1.24/configs | 400 | /configs requires API version 1.30, but the request uses"
             + " version 1.24",
         "GET  | /services/nope | 404 | service nope not found",
         "GET  | /tasks/nope | 404 | task nope not found",
@@ -281,7 +281,7 @@ class EngineApiServerTest {
             + " version must be the version of the swarm that this update is based on",
         "/swarm/unlock | {\"UnlockKey\":\"k\"} | 409 | swarm is not locked",
         "/networks/create | {\"Name\":\"n\",\"Driver\":\"bridge\"} | 503 | this daemon serves only"
-            + " the swarm part of the API; give it an engine's socket with --engine to use"
+            + " the swarm part of the API; set --engine to a container engine's socket to use"
             + " containers, images and volumes",
         "/networks/create | {\"Name\":\"host\",\"Driver\":\"overlay\"} | 403 | host is a"
             + " pre-defined network and cannot be created",
