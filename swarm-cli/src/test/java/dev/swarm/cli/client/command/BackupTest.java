@@ -28,18 +28,18 @@ class BackupTest {
       value = {
         "backup | either a file or --to",
         "backup a b | takes one file",
-        "backup inspect | takes the file of a backup",
-        "backup --key-file ./k k | name two files",
+        "backup inspect | requires a backup file",
+        "backup --key-file ./k k | specify two different files",
         "backup / | is a directory",
         "backup --to d --key-file k a | either a file or --to",
         "backup --to d | needs --key-file",
-        "backup --keep 3 a | for --to only",
+        "backup --keep 3 a | --keep requires --to",
         "backup --to d --key-file k --keep 0 | from 1",
-        "backup inspect /no/such/file | there is no file /no/such/file",
-        "restore | takes a backup",
+        "backup inspect /no/such/file | no such file: /no/such/file",
+        "restore | requires a backup file",
         "restore --finish a | takes no backup",
-        "restore /no/such/file | there is no file /no/such/file",
-        "join --rejoin --availability drain 10.0.0.1 | no other flag",
+        "restore /no/such/file | no such file: /no/such/file",
+        "join --rejoin --availability drain 10.0.0.1 | any flag except --token",
       })
   void whatIsWrongIsSaidBeforeAnythingIsAsked(String line, String words) throws IOException {
     Outcome outcome =
@@ -109,7 +109,7 @@ class BackupTest {
     Path file = Files.writeString(folder.resolve("notes"), "mine");
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.ok("{}")).run("backup", file.toString());
-    assertTrue(outcome.err().contains("is there already"), outcome.err());
+    assertTrue(outcome.err().contains("already exists and is not a backup"), outcome.err());
     assertEquals("mine", Files.readString(file));
 
     BackupFiles.requireFree(Files.createFile(folder.resolve("by-mktemp")), Optional.empty());

@@ -200,8 +200,8 @@ class ProgramTest {
       assertTrue(outcome.changes().contains(part), part + " in " + outcome.changes());
     }
     assertTrue(outcome.out().contains("    SWMKEY-1-x\n"));
-    assertTrue(outcome.err().contains("The heartbeat is 1s, the shortest"), outcome.err());
-    assertTrue(outcome.err().contains("'swarm leave --force' on each that\ncomes back"));
+    assertTrue(outcome.err().contains("The heartbeat period is set to 1s, the minimum"), outcome.err());
+    assertTrue(outcome.err().contains("If one comes back, run 'swarm leave --force' on it"));
   }
 
   @Test
@@ -219,7 +219,7 @@ class ProgramTest {
 
   @Test
   void aTerminalIsToldWhomAJoinWaitsFor() throws IOException {
-    String asking = "Asking 10.0.0.9:2377 to let this node in …\n";
+    String asking = "Joining the swarm at 10.0.0.9:2377 …\n";
     assertEquals(asking, run(cluster(), true, "join", "--token", "T", "10.0.0.9:2377").err());
     assertEquals("", run(cluster(), "join", "--token", "T", "10.0.0.9:2377").err());
   }
@@ -294,7 +294,7 @@ class ProgramTest {
   void onlyMachinesAreAdded(String target) throws IOException {
     Outcome refused = run(cluster(), "node", "add", target);
     assertEquals(1, refused.code());
-    assertTrue(refused.err().contains("takes a machine as ssh://root@HOST"), refused.err());
+    assertTrue(refused.err().contains("takes an address such as ssh://root@HOST"), refused.err());
     assertEquals(List.of(), refused.requests());
   }
 
@@ -481,8 +481,7 @@ class ProgramTest {
     assertEquals(1, outcome.code());
     assertEquals(
         "service update paused: too many failures\n"
-            + "'swarm service ps --no-trunc web' shows every task. Mend it with 'swarm service"
-            + " update', or go back with 'swarm service rollback web'.\n",
+            + "Run 'swarm service ps --no-trunc web' to list all tasks. Fix the service with 'swarm service update', or roll it back with 'swarm service rollback web'.\n",
         outcome.err());
   }
 
@@ -502,7 +501,7 @@ class ProgramTest {
     assertTrue(
         scaled
             .err()
-            .contains("web: the number of replicas is a whole number of 0 or more, not \"x\""));
+            .contains("web: the number of replicas must be a whole number of 0 or more, not \"x\""));
     assertEquals(1, scaled.code());
     assertEquals(1, run(cluster(), "service", "scale", "web").code());
     assertTrue(
@@ -530,7 +529,7 @@ class ProgramTest {
             "update",
             "--force",
             "web");
-    assertEquals("service web is being changed all the time: try again later\n", outcome.err());
+    assertEquals("service web keeps being changed by other clients: try again later\n", outcome.err());
     assertEquals(1, outcome.code());
     assertEquals(
         20, outcome.requests().stream().filter(r -> r.method().equals("POST")).count(), "bounded");
@@ -608,7 +607,7 @@ class ProgramTest {
         "swarm: unknown command: swarm node bogus\n\n"
             + "Run 'swarm node --help' for more information\n",
         run(cluster(), "node", "bogus").err());
-    assertTrue(run(cluster(), "swarm", "init").err().contains("it is 'swarm init'"));
+    assertTrue(run(cluster(), "swarm", "init").err().contains("omit the second 'swarm', as in 'swarm init'"));
   }
 
   @Test

@@ -109,7 +109,7 @@ class StoredAndNetworksTest {
     assertTrue(
         run("secret", "create", "key", folder.toString()).err().endsWith("it is a directory\n"));
     assertEquals(
-        "a secret that a driver has takes no file\n",
+        "a file cannot be combined with --driver: the driver supplies the secret's data\n",
         run("secret", "create", "-d", "vault", "key", "-").err());
     assertEquals(125, run("secret", "create", "-l", "=x", "key", "-").code());
     assertEquals(1, run("config", "create", "motd").code());
