@@ -200,7 +200,8 @@ class ProgramTest {
       assertTrue(outcome.changes().contains(part), part + " in " + outcome.changes());
     }
     assertTrue(outcome.out().contains("    SWMKEY-1-x\n"));
-    assertTrue(outcome.err().contains("The heartbeat period is set to 1s, the minimum"), outcome.err());
+    assertTrue(
+        outcome.err().contains("The heartbeat period is set to 1s, the minimum"), outcome.err());
     assertTrue(outcome.err().contains("If one comes back, run 'swarm leave --force' on it"));
   }
 
@@ -481,7 +482,8 @@ class ProgramTest {
     assertEquals(1, outcome.code());
     assertEquals(
         "service update paused: too many failures\n"
-            + "Run 'swarm service ps --no-trunc web' to list all tasks. Fix the service with 'swarm service update', or roll it back with 'swarm service rollback web'.\n",
+            + "Run 'swarm service ps --no-trunc web' to list all tasks. Fix the service with 'swarm"
+            + " service update', or roll it back with 'swarm service rollback web'.\n",
         outcome.err());
   }
 
@@ -501,7 +503,8 @@ class ProgramTest {
     assertTrue(
         scaled
             .err()
-            .contains("web: the number of replicas must be a whole number of 0 or more, not \"x\""));
+            .contains(
+                "web: the number of replicas must be a whole number of 0 or more, not \"x\""));
     assertEquals(1, scaled.code());
     assertEquals(1, run(cluster(), "service", "scale", "web").code());
     assertTrue(
@@ -529,7 +532,8 @@ class ProgramTest {
             "update",
             "--force",
             "web");
-    assertEquals("service web keeps being changed by other clients: try again later\n", outcome.err());
+    assertEquals(
+        "service web keeps being changed by other clients: try again later\n", outcome.err());
     assertEquals(1, outcome.code());
     assertEquals(
         20, outcome.requests().stream().filter(r -> r.method().equals("POST")).count(), "bounded");
@@ -607,7 +611,10 @@ class ProgramTest {
         "swarm: unknown command: swarm node bogus\n\n"
             + "Run 'swarm node --help' for more information\n",
         run(cluster(), "node", "bogus").err());
-    assertTrue(run(cluster(), "swarm", "init").err().contains("omit the second 'swarm', as in 'swarm init'"));
+    assertTrue(
+        run(cluster(), "swarm", "init")
+            .err()
+            .contains("omit the second 'swarm', as in 'swarm init'"));
   }
 
   @Test

@@ -41,17 +41,17 @@ final class ProcessSetupTest {
   @ParameterizedTest
   @CsvSource({
     "'', '', true, add --process-users FIRST-LAST",
-    "nobody, 300000-300009, true, 'give either --process-users'",
-    "nobody, '', false, need a daemon that is root",
-    "'', 300000-300009, false, need a daemon that is root",
+    "nobody, 300000-300009, true, 'specify either --process-users'",
+    "nobody, '', false, require a daemon that runs as root",
+    "'', 300000-300009, false, require a daemon that runs as root",
     "root, '', true, must not run as root",
-    "nfs, '', true, no number that can be used",
+    "nfs, '', true, has an invalid UID or GID",
     "eve, '', true, there is no user eve",
     "'', 300000, true, must look like 200000-265535",
-    "'', 200000-265535, true, 250000 is the user ann's",
-    "'', 260000-270000, true, 270000 is the group docker's",
-    "'', 400009-400020, true, /etc/subgid gives 10 groups from 400000 to ann",
-    "'', 165535-165540, true, /etc/subuid gives 65536 users from 100000 to ann",
+    "'', 200000-265535, true, 250000 is already the ID of the user ann",
+    "'', 260000-270000, true, 270000 is already the ID of the group docker",
+    "'', 400009-400020, true, /etc/subgid already assigns 10 groups starting at 400000 to ann",
+    "'', 165535-165540, true, /etc/subuid already assigns 65536 users starting at 100000 to ann",
   })
   void whatDoesNotFitIsRefusedInASentence(String user, String range, boolean root, String words) {
     IllegalArgumentException refused =
