@@ -138,7 +138,7 @@ export function Logs({ service }: { service: Service }) {
         </p>
       )}
       {shown.length === 0 ? (
-        <Empty title={all.length === 0 ? "No log lines yet." : "No line has that."} />
+        <Empty title={all.length === 0 ? "No log lines yet." : "No matching lines."} />
       ) : (
         <Scroll lines={shown} />
       )}

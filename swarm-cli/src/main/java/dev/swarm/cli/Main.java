@@ -129,7 +129,9 @@ public final class Main {
     try {
       command = Class.forName(className);
     } catch (ClassNotFoundException e) {
-      System.err.println("swarm: this installation has the client only, no daemon and no demo");
+      System.err.println(
+          "swarm: this installation contains only the client; the daemon, dashboard and demo"
+              + " commands require the full installation");
       return 1;
     }
     try {

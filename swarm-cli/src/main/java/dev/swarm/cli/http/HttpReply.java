@@ -80,9 +80,10 @@ public final class HttpReply {
         return new HttpReply(status, headers, new SizedBody(connection, bytes, patience), keep);
       }
     } catch (NumberFormatException e) {
-      throw new IOException("the daemon's reply has a malformed length: " + length, e);
+      throw new IOException(
+          "the daemon's reply has a malformed Content-Length header: " + length, e);
     }
-    throw new IOException("the daemon's reply has a malformed length: " + length);
+    throw new IOException("the daemon's reply has a malformed Content-Length header: " + length);
   }
 
   public int status() {

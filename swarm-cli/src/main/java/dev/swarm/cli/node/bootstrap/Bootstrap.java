@@ -84,8 +84,8 @@ public final class Bootstrap implements Closeable {
     MemoryFile memory = MemoryFile.open(file, fresh);
     if (memory.isSettled() && node.standing() == LocalSwarm.Standing.OUTSIDE) {
       LOG.info(
-          "skipping bootstrap because this node has left its swarm: run 'swarm join', or delete {}"
-              + " and restart the daemon",
+          "skipping automatic swarm bootstrap because this node has left its swarm: run 'swarm"
+              + " join', or delete {} and restart the daemon",
           file);
     }
     BootstrapServer server = BootstrapServer.start(options, memory, node, blocking, pause, random);
@@ -107,7 +107,8 @@ public final class Bootstrap implements Closeable {
         }
       }
     } catch (InterruptedException | RejectedExecutionException e) {
-      LOG.debug("bootstrap was stopped during discovery", e);
+      LOG.debug(
+          "swarm bootstrap was interrupted before this node initialized or joined a swarm", e);
     }
   }
 
@@ -158,8 +159,8 @@ public final class Bootstrap implements Closeable {
           choose(round);
         } else {
           say(
-              "this machine is not in --bootstrap-peers: waiting for the peers to initialize a"
-                  + " swarm, then joining it");
+              "this machine is not in --bootstrap-peers: waiting for the listed peers to initialize"
+                  + " a swarm, which this node will then join");
         }
       }
       case Try.State.Asking(), Try.State.Overtaken _, Try.State.Chosen _ ->

@@ -81,7 +81,8 @@ final class BootstrapServer implements Closeable {
         acceptOne(blocking, pause);
       }
     } catch (InterruptedException | RejectedExecutionException e) {
-      LOG.debug("closed", e);
+      LOG.debug(
+          "stopped accepting bootstrap connections: the bootstrap server is shutting down", e);
     }
   }
 
@@ -94,7 +95,7 @@ final class BootstrapServer implements Closeable {
         call.close();
       }
     } catch (IOException e) {
-      LOG.debug("cannot accept a bootstrap connection", e);
+      LOG.debug("cannot accept a connection on the bootstrap port (--bootstrap-addr)", e);
       pause.pause(AFTER_FAILURE); // there may be no descriptor left
     }
   }

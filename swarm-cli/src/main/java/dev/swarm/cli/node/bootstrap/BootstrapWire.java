@@ -35,7 +35,8 @@ final class BootstrapWire {
       case ACCEPT ->
           new Question.Accept(of(wire.getAccept().getBallot()), wire.getAccept().getFounder());
       case PROMOTE, KIND_NOT_SET ->
-          throw new IOException("bootstrap request type not supported by this version");
+          throw new IOException(
+              "a bootstrap peer sent a request type that this daemon version does not support");
     };
   }
 
@@ -62,7 +63,8 @@ final class BootstrapWire {
       case OVERTAKEN -> new Answer.Overtaken(of(wire.getOvertaken()));
       case SETTLED -> new Answer.Settled();
       case KIND_NOT_SET ->
-          throw new IOException("bootstrap response type not supported by this version");
+          throw new IOException(
+              "a bootstrap peer sent a response type that this daemon version does not support");
     };
   }
 

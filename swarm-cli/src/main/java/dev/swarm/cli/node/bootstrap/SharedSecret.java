@@ -85,7 +85,7 @@ public final class SharedSecret {
     byte[] nonce = in.readNBytes(NONCE_BYTES);
     int length = in.readInt();
     if (length < 0 || length > MESSAGE_BYTES_MAX) {
-      throw new IOException("not a valid bootstrap message");
+      throw new IOException("the data received from the peer is not a valid bootstrap message");
     }
     byte[] sealed = in.readNBytes(length);
     try {

@@ -108,8 +108,8 @@ final class Daemon implements AutoCloseable {
     }
     if (!TaskSocket.isSupported()) {
       LOG.info(
-          "tasks that mount the engine's socket do not get the swarm API: that requires a daemon"
-              + " that runs as root and can write to /run");
+          "tasks that mount the Docker socket cannot call the swarm API through it; to enable swarm"
+              + " API calls, run the swarm daemon as root with write access to /run");
       return;
     }
     TaskSocket socket = TaskSocket.of(options.dataDir(), options.engine().get());
@@ -196,7 +196,7 @@ final class Daemon implements AutoCloseable {
     if (held == null) {
       channel.close();
       throw new IOException(
-          "another daemon uses " + dataDir + ": give this one its own --data-dir");
+          "another daemon uses " + dataDir + ": start this daemon with a different --data-dir");
     }
     return channel;
   }
@@ -254,6 +254,6 @@ final class Daemon implements AutoCloseable {
         lock.close();
       }
     }
-    LOG.info("stopped; tasks keep running");
+    LOG.info("the swarm daemon stopped; tasks keep running");
   }
 }

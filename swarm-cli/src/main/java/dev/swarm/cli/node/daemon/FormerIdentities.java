@@ -100,8 +100,8 @@ final class FormerIdentities implements AutoCloseable {
       }
     } catch (IOException e) {
       LOG.warn(
-          "cannot register this node in the engine's plugin directory, so its containers will"
-              + " not be removed after a reset of the data directory: {}",
+          "cannot record this node's ID in the engine's plugin directory; if the data directory is"
+              + " later wiped, this node's old containers will not be removed automatically: {}",
           Reason.of(e));
       attempted.countDown();
       return;
@@ -115,7 +115,8 @@ final class FormerIdentities implements AutoCloseable {
       attempted.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while removing a former node's containers", e);
+      throw new IOException(
+          "interrupted while removing containers left by a previous swarm node on this machine", e);
     }
   }
 
@@ -129,7 +130,10 @@ final class FormerIdentities implements AutoCloseable {
         boolean engineDown = e instanceof ApiException api && api.isUnanswered();
         if (!closed && !engineDown && !Reason.of(e).equals(lastFailure)) {
           lastFailure = Reason.of(e);
-          LOG.warn("cannot clean up after a former node, retrying: {}", lastFailure);
+          LOG.warn(
+              "cannot remove the containers and networks left by a previous swarm node on this"
+                  + " machine, retrying: {}",
+              lastFailure);
         }
       } finally {
         attempted.countDown();
@@ -185,9 +189,9 @@ final class FormerIdentities implements AutoCloseable {
     NodeDirectory files = new NodeDirectory(recorded.orElse(dataDir), random);
     if (files.identity().mayBelongTo(node)) {
       LOG.warn(
-          "keeping the containers and networks of the stopped node {} because its data directory"
-              + " {} is intact; if they conflict with this node's, remove that directory and"
-              + " restart this daemon",
+          "keeping the containers and networks of the stopped node {} because that node's data"
+              + " directory {} is intact; if they conflict with this node's containers or networks,"
+              + " remove that directory and restart this daemon",
           node,
           recorded.orElse(dataDir));
       return;
@@ -201,7 +205,10 @@ final class FormerIdentities implements AutoCloseable {
     }
     if (!closed) {
       entry.delete();
-      LOG.info("cleaned up after the former node {}", node);
+      LOG.info(
+          "removed the containers and networks left by node {}, which previously ran on this"
+              + " machine",
+          node);
     }
   }
 
@@ -212,7 +219,10 @@ final class FormerIdentities implements AutoCloseable {
     engine.close();
     try {
       if (thread.isAlive() && !thread.join(STOP_TIMEOUT)) {
-        LOG.warn("the cleanup did not stop within {} s", STOP_TIMEOUT.toSeconds());
+        LOG.warn(
+            "the thread that removes containers left by previous swarm nodes did not stop within {}"
+                + " s",
+            STOP_TIMEOUT.toSeconds());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -222,7 +232,9 @@ final class FormerIdentities implements AutoCloseable {
         ownEntry.get().close();
       }
     } catch (IOException e) {
-      LOG.warn("cannot release this node's registry entry: {}", Reason.of(e));
+      LOG.warn(
+          "cannot unlock the file that records this node's ID in the engine's plugin directory: {}",
+          Reason.of(e));
     }
   }
 }

@@ -22,7 +22,9 @@ final class HeldSocket {
       return EnginePlugin.handedIn();
     } catch (IOException e) {
       DaemonCommand.say(
-          "cannot serve the network driver socket passed as standard input: " + Reason.of(e));
+          "cannot accept Docker Engine's network plugin requests on the socket passed as standard"
+              + " input: "
+              + Reason.of(e));
       return Optional.empty();
     }
   }
@@ -33,7 +35,7 @@ final class HeldSocket {
    */
   static void standIn(EnginePlugin plugin) {
     DaemonCommand.say(
-        "answering the engine's network driver requests for another %d s, then exiting"
+        "the swarm daemon cannot start; it keeps answering Docker Engine's network plugin requests for another %d s, then exits"
             .formatted(STAND_IN.toSeconds()));
     plugin.plugin().disconnect("the swarm daemon on this node cannot start; see the daemon log");
     try {

@@ -73,8 +73,8 @@ final class JoinAttempt {
     } catch (InterruptedException e) {
       failed(ApiRejection.unavailable(GIVEN_UP));
     } catch (RuntimeException e) {
-      LOG.error("the join failed", e);
-      failed(new ApiRejection(500, "the join failed: " + e.getMessage()));
+      LOG.error("this node failed to join the swarm", e);
+      failed(new ApiRejection(500, "this node failed to join the swarm: " + e.getMessage()));
     } finally {
       synchronized (this) {
         atWork = Optional.empty();

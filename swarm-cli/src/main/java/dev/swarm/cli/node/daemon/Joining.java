@@ -101,7 +101,8 @@ final class Joining {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ApiRejection.unavailable("interrupted while fetching the unlock key");
+      throw ApiRejection.unavailable(
+          "interrupted while fetching the swarm's unlock key from a manager");
     }
   }
 

@@ -120,8 +120,8 @@ final class Membership implements AutoCloseable {
             "swarm-agent",
             fault ->
                 LOG.error(
-                    "internal error in this node's agent, which keeps running; please report this"
-                        + " bug",
+                    "internal error in this node's swarm agent; the agent keeps running; please"
+                        + " report this bug",
                     fault));
     channels = new DispatcherChannels(blocking, clock);
     engines = NodeEngines.open(options, directory, initial.nodeId(), networks, clock);
@@ -231,7 +231,8 @@ final class Membership implements AutoCloseable {
     try {
       membership.startManager(beginning);
       membership.removeFormerIdentities(beginning);
-      await(membership.worker.start(), MANAGER_READY_WITHIN, "the agent did not start");
+      await(
+          membership.worker.start(), MANAGER_READY_WITHIN, "this node's swarm agent did not start");
       membership.renewal.start();
       return membership;
     } catch (IOException | RuntimeException e) {
@@ -261,7 +262,7 @@ final class Membership implements AutoCloseable {
       return;
     }
     Manager started = manager.start(options -> toBegin(options, beginning));
-    await(started.ready(), MANAGER_READY_WITHIN, "the manager did not start");
+    await(started.ready(), MANAGER_READY_WITHIN, "this node's swarm manager did not start");
   }
 
   private static ManagerOptions toBegin(ManagerOptions options, Beginning beginning) {
@@ -284,7 +285,10 @@ final class Membership implements AutoCloseable {
         await(started.ready(), MANAGER_READY_WITHIN, "no leader was elected");
       }
     } catch (IOException e) {
-      LOG.warn("this node's manager is not ready, continuing without it: {}", e.getMessage());
+      LOG.warn(
+          "the swarm manager on this node is not ready; the daemon continues to start without"
+              + " waiting for the manager: {}",
+          e.getMessage());
       manager.follow();
     }
   }
@@ -298,7 +302,8 @@ final class Membership implements AutoCloseable {
       try {
         await(own.get().ready(), OTHERS_AWAITED, "no leader was elected");
       } catch (IOException e) {
-        LOG.debug("the manager is not ready for requests yet: {}", e.getMessage());
+        LOG.debug(
+            "the swarm manager on this node is not ready for API requests yet: {}", e.getMessage());
       }
     }
   }
@@ -309,7 +314,9 @@ final class Membership implements AutoCloseable {
     if (!now.equals(issuer)) {
       issuer = now;
       // A rotation of the root waits until every node has said so.
-      worker.reconnect("this node's certificate was issued by a different root CA");
+      worker.reconnect(
+          "this node's renewed certificate was issued by a different root CA than the previous"
+              + " certificate");
     }
   }
 
@@ -320,7 +327,7 @@ final class Membership implements AutoCloseable {
   private final class AroundManager implements OwnManager.Surroundings {
     @Override
     public void changed() {
-      worker.reconnect("this node's manager started or stopped");
+      worker.reconnect("the swarm manager on this node started or stopped");
     }
 
     @Override
@@ -463,7 +470,8 @@ final class Membership implements AutoCloseable {
     try {
       files.store(current);
     } catch (IOException e) {
-      problem = "cannot store the list of managers: " + e.getMessage();
+      problem =
+          "cannot save the list of manager addresses to the data directory: " + e.getMessage();
       LOG.error(problem);
     }
   }
@@ -489,7 +497,8 @@ final class Membership implements AutoCloseable {
       await(
           seen,
           within,
-          "this node keeps retrying (see 'swarm info'), but did not register with the managers");
+          "registration continues in the background (see 'swarm info'): this node did not register"
+              + " with the managers");
       return true;
     } catch (IOException e) {
       LOG.warn(e.getMessage());
@@ -505,7 +514,10 @@ final class Membership implements AutoCloseable {
   void awaitEntered(Duration within) throws IOException {
     Optional<Manager> own = manager.get();
     if (own.isPresent()) {
-      await(own.get().entered(), within, "the managers did not record the new address");
+      await(
+          own.get().entered(),
+          within,
+          "the managers did not record this node's new advertise address");
     } else if (isManager()) {
       throw new IOException(manager.problem());
     }
@@ -621,7 +633,7 @@ final class Membership implements AutoCloseable {
       await(
           own.get().keysStored(clusterVersion),
           UP_TO_DATE_WITHIN,
-          "this manager did not rewrite its keys on disk");
+          "this manager did not save its keys with the new autolock setting or unlock key");
     }
   }
 
@@ -709,9 +721,13 @@ final class Membership implements AutoCloseable {
   /** This node's program, or this membership, is about to begin anew: its tasks are to stay. */
   void takeBreak() {
     try {
-      await(worker.takeBreak(), BREAK_TAKEN_WITHIN, "no manager acknowledged the restart notice");
+      await(
+          worker.takeBreak(),
+          BREAK_TAKEN_WITHIN,
+          "no manager acknowledged that this daemon is restarting");
     } catch (IOException e) {
-      LOG.info("the managers may mark this node Down while it is stopped: {}", Reason.of(e));
+      LOG.info(
+          "the managers may mark this node Down while its daemon is stopped: {}", Reason.of(e));
     }
   }
 
@@ -727,7 +743,7 @@ final class Membership implements AutoCloseable {
     // The calls above queued their last steps on the loop.
     loop.execute(loop::close);
     if (!loop.awaitTermination(LOOP_ENDED_WITHIN)) {
-      LOG.warn("the agent did not stop within {} s", LOOP_ENDED_WITHIN.toSeconds());
+      LOG.warn("this node's swarm agent did not stop within {} s", LOOP_ENDED_WITHIN.toSeconds());
       loop.close();
     }
     blocking.shutdownNow();

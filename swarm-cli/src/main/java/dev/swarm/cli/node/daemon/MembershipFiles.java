@@ -69,7 +69,9 @@ final class MembershipFiles implements AutoCloseable {
 
   private void write(NodeIdentity identity, Optional<UnlockKey> key) throws IOException {
     if (closed) {
-      throw new IOException("cannot store the node's key: the membership has ended");
+      throw new IOException(
+          "cannot save this node's TLS key: the node has left the swarm, or its swarm services are"
+              + " stopping or restarting");
     }
     directory.storeIdentity(identity, key);
     stored = identity;

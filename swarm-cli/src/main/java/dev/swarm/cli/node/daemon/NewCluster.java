@@ -23,8 +23,8 @@ record NewCluster(InitRequest request) {
     if (!asked.getCaConfig().getSigningCaCert().isEmpty()
         || !asked.getCaConfig().getSigningCaKey().isEmpty()) {
       throw ApiRejection.badRequest(
-          "a new swarm generates its own root certificate: replace it after initialization with"
-              + " \"docker swarm ca --rotate\"");
+          "cannot initialize a swarm with a supplied root CA: initialize the swarm without one,"
+              + " then replace the generated root CA with \"docker swarm ca --rotate\"");
     }
     // Clients always say whether managers are locked. That those of a cluster that goes on are not
     // locked any more is never what somebody without a word of it wants.

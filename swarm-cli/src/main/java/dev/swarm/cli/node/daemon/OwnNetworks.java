@@ -51,8 +51,9 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
   private static final int LEFT_SECONDS_MAX = 10;
   private static final int DNS_PORT = 53;
   private static final String MISSES_GOSSIP =
-      "this node gets no tasks on overlay networks: its managers run Docker Engine, whose overlay"
-          + " networks require gossip, but the daemon was started with --no-gossip";
+      "this node cannot run tasks on overlay networks: the swarm's managers run Docker Engine,"
+          + " whose overlay networks require gossip (port 7946), but this daemon was started with"
+          + " --no-gossip";
 
   private final ThreadEventLoop kernelLoop = loop("swarm-networks");
   private final ThreadEventLoop namesLoop = loop("swarm-names");
@@ -146,7 +147,9 @@ final class OwnNetworks implements FormerIdentities.Overlays, AutoCloseable {
         name,
         fault ->
             LOG.error(
-                "internal error in {}, which keeps running; please report this bug", name, fault));
+                "internal error in thread {}; the thread keeps running; please report this bug",
+                name,
+                fault));
   }
 
   @Override

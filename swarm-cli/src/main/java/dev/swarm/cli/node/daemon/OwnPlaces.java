@@ -76,7 +76,8 @@ final class OwnPlaces {
               .detachNetwork(DetachNetworkRequest.newBuilder().setAttachmentId(place.id()).build());
     } catch (StatusRuntimeException e) {
       LOG.debug(
-          "cannot release the attachment to network {}, leaving it to expire: {}",
+          "cannot ask a manager to release a container's attachment to network {}; the attachment"
+              + " will expire instead: {}",
           place.network(),
           e.getStatus());
     }

@@ -53,9 +53,9 @@ record ProcessSetup(TaskUsers users, SystemPrograms programs) {
     }
     if (root && user.isEmpty() && range.isEmpty()) {
       throw new IllegalArgumentException(
-          "--runtime process: a root daemon must run tasks as another user; add --process-users"
-              + " FIRST-LAST (one user per task, like 200000-265535) or --process-user NAME (one"
-              + " user for all tasks)");
+          "--runtime process: a daemon that runs as root must run tasks as another user; add"
+              + " --process-users FIRST-LAST (one user per task, like 200000-265535) or"
+              + " --process-user NAME (one user for all tasks)");
     }
     if (!root && !(user.isEmpty() && range.isEmpty())) {
       throw new IllegalArgumentException(

@@ -36,11 +36,15 @@ final class Promotion {
       for (Node node : nodes) {
         if (node.getId().equals(nodeId) && !isToBeManager(node) && managers < most) {
           var _ = control.updateNode(manager(node));
-          LOG.info("promoting node {} to manager, as its bootstrap configuration requests", nodeId);
+          LOG.info(
+              "promoting node {} to manager at that node's request during swarm bootstrap", nodeId);
         }
       }
     } catch (StatusRuntimeException e) {
-      LOG.debug("cannot promote node {} yet", nodeId, e); // it asks again
+      LOG.debug(
+          "cannot promote bootstrap peer {} to manager yet; the peer will repeat its request",
+          nodeId,
+          e); // it asks again
     }
   }
 

@@ -46,8 +46,8 @@ final class Reform {
   private static ApiRejection only(String why) {
     return new ApiRejection(
         500,
-        "this node is now the only manager, but the rest of the request did not take effect (use"
-            + " \"swarm update\"): "
+        "this node is now the only manager, but not all other options given with"
+            + " --force-new-cluster were applied (set them with \"swarm update\"): "
             + why);
   }
 

@@ -56,7 +56,7 @@ final class Reload {
     ProgramLog.setLevel(logLevel());
     LOG.info("reloaded {}", names(changed, true));
     if (!changed.stream().allMatch(DaemonOption::reloadable)) {
-      LOG.warn("restart this daemon to apply {}", names(changed, false));
+      LOG.warn("restart this daemon to apply the changed options: {}", names(changed, false));
     }
   }
 

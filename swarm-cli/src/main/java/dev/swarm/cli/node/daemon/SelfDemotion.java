@@ -54,7 +54,7 @@ final class SelfDemotion {
       }
     } catch (StatusRuntimeException e) {
       LOG.info(
-          "last response from the managers before this node left the Raft group: {}",
+          "while this manager was demoting itself, a request to the managers ended with: {}",
           e.getStatus().getDescription());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -41,7 +41,10 @@ final class ServiceManager {
         send(socket.get(), state);
       }
     } catch (Throwable e) { // what a method handle throws
-      LOG.warn("cannot notify systemd of {}: {}", state, String.valueOf(e.getMessage()));
+      LOG.warn(
+          "cannot send the status notification {} to systemd: {}",
+          state,
+          String.valueOf(e.getMessage()));
     }
   }
 
@@ -67,7 +70,7 @@ final class ServiceManager {
           (long) sendTo.invoke(descriptor, message, message.byteSize() - 1, 0, to, address.length);
       long _ = (long) close.invoke(descriptor);
       if (sent < 0) {
-        throw new IllegalStateException("cannot send to " + path);
+        throw new IllegalStateException("cannot write to the systemd notification socket " + path);
       }
     }
   }

@@ -122,7 +122,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       String why =
           "this node's certificate cannot be used now (%s): run 'swarm node readmit %s' on a manager"
                   .formatted(e.getMessage(), identity.get().nodeId())
-              + ", then run the command that it prints on this node, or leave the swarm with"
+              + ", then run the printed command on this node, or leave the swarm with"
               + " --force";
       standing = new LocalNodeState.Expired(identity.get(), state.get(), unlock, why);
       LOG.error(why);
@@ -164,7 +164,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       Manager.dropped(directory.manager()).ifPresent(warnings::add);
     } catch (IOException e) {
-      warnings.add("cannot read the record of dropped Raft log entries: " + Reason.of(e));
+      warnings.add(
+          "cannot check whether this manager discarded damaged Raft log entries: " + Reason.of(e));
     }
     return warnings;
   }
@@ -324,7 +325,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     try {
       directory.store(after);
     } catch (IOException e) {
-      throw new ApiRejection(500, "cannot store the new address: " + e.getMessage());
+      throw new ApiRejection(
+          500, "cannot save this node's new address to the data directory: " + e.getMessage());
     }
     now.close();
     // Only now does nobody seal anything anew any more.
@@ -395,7 +397,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       moved.awaitEntered(SEEN_WITHIN);
     } catch (IOException e) {
       throw ApiRejection.unavailable(
-          "This node now advertises %s, but %s. It keeps retrying: run 'swarm health' on another manager to check."
+          "This node now advertises %s, but %s. This node keeps retrying: run 'swarm health' on another manager to check."
               .formatted(after.advertise(), Reason.of(e)));
     }
     moved.awaitSeen(SEEN_WITHIN);
@@ -437,7 +439,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       directory.storeJoin(request);
       attempt = attempt(request);
     } catch (IOException e) {
-      throw new ApiRejection(500, "cannot store the join request: " + e.getMessage());
+      throw new ApiRejection(
+          500, "cannot save the join request to the data directory: " + e.getMessage());
     } finally {
       end();
     }
@@ -461,9 +464,9 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
                               + " \"docker swarm join\" with a token."));
       if (member.isManager()) {
         throw ApiRejection.unavailable(
-            "Cannot rejoin: this node was a manager, and its state may differ from the restored"
-                + " state. Use \"docker swarm leave --force\" and \"docker swarm join\" with a"
-                + " token.");
+            "Cannot rejoin: this node was a manager, and its copy of the swarm state may differ"
+                + " from the state restored from the backup. Use \"docker swarm leave --force\" and"
+                + " \"docker swarm join\" with a token.");
       }
       member.rejoin(addresses.stream().map(text -> manager(text).toString()).toList(), SEEN_WITHIN);
     } catch (IOException e) {
@@ -497,7 +500,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       files.storeRenewed(granted.identity(), _ -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
-      throw new ApiRejection(500, "cannot store the new certificate: " + e.getMessage());
+      throw new ApiRejection(
+          500, "cannot save this node's new certificate to the data directory: " + e.getMessage());
     }
     resume(granted.identity(), before.place().knowing(granted.manager()), unlock);
     Membership back = membership().orElseThrow(() -> new ApiRejection(500, status().error()));
@@ -565,7 +569,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
       directory.forgetJoin();
     } catch (IOException e) {
       LOG.warn(
-          "this node has joined, but its stored join request could not be deleted: {}",
+          "this node joined the swarm, but the saved join request could not be deleted from the"
+              + " data directory: {}",
           e.getMessage());
     } finally {
       changing.unlock();
@@ -700,7 +705,7 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
     } catch (IOException e) {
       throw new ApiRejection(
           500,
-          "the swarm was updated, but %s. The manager keeps retrying: keep the previous unlock key, and run 'swarm unlock-key' for the current one"
+          "the swarm was updated, but %s. The manager keeps retrying: keep the previous unlock key, and run 'swarm unlock-key' to show the current key"
               .formatted(e.getMessage()));
     }
   }
@@ -750,7 +755,8 @@ final class SwarmNode implements LocalMembership, AutoCloseable {
   private void begin() {
     if (!changing.tryLock()) {
       throw ApiRejection.unavailable(
-          "This node is currently joining or leaving a swarm; try again when it has finished");
+          "This node is currently joining or leaving a swarm; try again when the join or leave has"
+              + " finished");
     }
   }
 

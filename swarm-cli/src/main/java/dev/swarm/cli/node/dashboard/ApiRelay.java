@@ -59,7 +59,10 @@ final class ApiRelay {
       ErrorReply.send(
           response,
           ApiRejection.notFound(
-              "the dashboard does not forward " + request.getMethod() + " /" + path),
+              "this API request is not available through the dashboard: "
+                  + request.getMethod()
+                  + " /"
+                  + path),
           callback);
       return;
     }

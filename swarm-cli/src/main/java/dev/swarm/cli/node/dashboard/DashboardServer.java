@@ -115,7 +115,7 @@ public final class DashboardServer implements AutoCloseable {
     try {
       server.stop();
     } catch (Exception e) {
-      throw new IOException("the dashboard did not stop: " + e.getMessage(), e);
+      throw new IOException("the dashboard's HTTP server failed to stop: " + e.getMessage(), e);
     }
   }
 }

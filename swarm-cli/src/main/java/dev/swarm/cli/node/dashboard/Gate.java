@@ -63,7 +63,7 @@ final class Gate extends Handler.Wrapper {
               421,
               "this dashboard is not served under the host name "
                   + host
-                  + ": use its configured address"),
+                  + ": use the dashboard's configured address"),
           callback);
       return true;
     }

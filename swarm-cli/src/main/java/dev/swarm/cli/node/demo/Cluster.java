@@ -51,7 +51,7 @@ final class Cluster {
     narrator.tell("manager0 initializes a new swarm.");
     commands.run(
         manager, "init", "--advertise-addr", managerAddress, "--listen-addr", managerAddress);
-    narrator.tell("The workers join it with the command that init printed.");
+    narrator.tell("The workers join the swarm with the command that init printed.");
     String token = asking(observer::workerToken);
     for (DemoNode worker : workers) {
       try (Observer other = new Observer(worker, sleeper)) {
@@ -107,7 +107,7 @@ final class Cluster {
   <T> T asking(Question<T> question) throws DemoFailure, InterruptedException {
     List<T> answers = new ArrayList<>();
     observer.await(
-        "lost contact: no response",
+        "the demo's manager did not respond",
         SETTLE_WITHIN,
         () -> {
           answers.add(question.ask());

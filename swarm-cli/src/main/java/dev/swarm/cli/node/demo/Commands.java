@@ -87,7 +87,7 @@ final class Commands {
   private synchronized Process start(DemoNode node, Redirect output, String... words)
       throws DemoFailure {
     if (closed) {
-      throw new DemoFailure("the demo is ending");
+      throw new DemoFailure("cannot start a command: the demo is shutting down");
     }
     ProcessBuilder builder =
         new ProcessBuilder(program.client(List.of(words)))

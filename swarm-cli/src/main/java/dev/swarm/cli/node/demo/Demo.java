@@ -191,7 +191,7 @@ public final class Demo {
   private void keep(DemoNode manager, List<DemoNode> workers) throws DemoFailure {
     synchronized (nodes) {
       if (ending) {
-        throw new DemoFailure("the demo is ending");
+        throw new DemoFailure("the demo is shutting down");
       }
       nodes.add(manager);
       nodes.addAll(workers);

@@ -83,7 +83,7 @@ final class DemoNode {
   /** Starts the daemon, once an earlier one of this node is gone. */
   synchronized void start() throws DemoFailure, InterruptedException {
     if (closed) {
-      throw new DemoFailure("the demo is ending");
+      throw new DemoFailure("cannot start a node's daemon: the demo is shutting down");
     }
     try {
       if (daemon != null) {

@@ -76,7 +76,7 @@ final class EngineStory {
     narrator.tell(
         "An external client calls port "
             + PORT
-            + " on each node. The routing mesh forwards it to any",
+            + " on each node. The routing mesh forwards the call to any",
         "page task, which sees the client's real address and resolves the store by DNS name.");
     visitEach(nodes);
     loseWorker();
@@ -110,7 +110,7 @@ final class EngineStory {
         return rack.visit(address, PORT);
       } catch (IOException | DemoFailure e) {
         if (sleeper.nanoTime() - start > Cluster.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailure("the page does not respond: " + e.getMessage(), e);
+          throw new DemoFailure("the demo web page does not respond: " + e.getMessage(), e);
         }
         sleeper.rest(LOOK_EVERY);
       }
@@ -135,7 +135,8 @@ final class EngineStory {
                 == 3);
     commands.run(nodes.getFirst(), "node", "ls");
     commands.run(nodes.getFirst(), "stack", "ps", "--filter", "desired-state=running", "shop");
-    narrator.tell("Its tasks were rescheduled, and the remaining nodes still respond:");
+    narrator.tell(
+        "The failed node's tasks were rescheduled, and the remaining nodes still respond:");
     visitEach(nodes.subList(0, nodes.size() - 1));
   }
 }

@@ -38,7 +38,7 @@ final class Failover {
     node.losePower();
     report(node.name() + " is off and the page is down");
     observer.await(
-        "no replacement took over from " + node.name(),
+        "no replacement task started after the loss of node " + node.name(),
         PATIENCE,
         () -> {
           if (!answering && page.answers()) {
@@ -52,7 +52,7 @@ final class Failover {
           RunningTask now = observer.running(service).get(slot);
           if (!running && now != null && !now.id().equals(lost.id())) {
             running = true;
-            report("the replacement is running on " + now.node());
+            report("the replacement task is running on " + now.node());
           }
           return down && running && answering;
         });

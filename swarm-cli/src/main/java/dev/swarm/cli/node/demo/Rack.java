@@ -117,7 +117,7 @@ final class Rack {
   /** Switches a machine on. */
   synchronized void add(String name) throws IOException, DemoFailure, InterruptedException {
     if (closed) {
-      throw new DemoFailure("the demo is ending");
+      throw new DemoFailure("cannot start a process: the demo is shutting down");
     }
     int number = machines.size() + 1;
     List<String> words =

@@ -143,7 +143,7 @@ final class Story {
     narrator.line(
         String.format(
             Locale.ROOT,
-            "After %.1f s it is the leader again and all nodes have reconnected.",
+            "After %.1f s the manager is the leader again and all nodes have reconnected.",
             (sleeper.nanoTime() - start) / NANOS_A_SECOND));
     commands.run(manager, "service", "ls");
     commands.run(manager, "service", "ps", SERVICE);
@@ -172,7 +172,7 @@ final class Story {
 
   private String visit() throws DemoFailure, InterruptedException {
     // Running means started; a moment later it listens.
-    awaitHere("the page did not respond", page::answers);
+    awaitHere("the demo web page did not respond", page::answers);
     return cluster.asking(page::fetch);
   }
 

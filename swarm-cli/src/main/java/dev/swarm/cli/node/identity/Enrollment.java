@@ -133,7 +133,7 @@ final class Enrollment {
       NodeIdentity identity = NodeIdentity.of(root, chain.toByteArray(), keys.getPrivate());
       identity.requireValidAt(clock.now());
       if (!identity.nodeId().equals(nodeId)) {
-        throw new CredentialException("it was issued for another node");
+        throw new CredentialException("the certificate was issued for another node");
       }
       return identity;
     } catch (CredentialException e) {

@@ -52,7 +52,9 @@ public final class JoinClient {
       if (token.isEmpty()) {
         throw new JoinException(
             JoinException.Kind.REFUSED,
-            manager + " accepts nodes without a token, so its swarm's identity cannot be verified");
+            manager
+                + " accepts nodes without a token; refusing to join, because the swarm's root CA"
+                + " cannot be verified without a join token");
       }
       return granted;
     } finally {

@@ -153,7 +153,7 @@ public final class RenewalSchedule implements AutoCloseable {
     } catch (JoinException | IOException e) {
       loop.execute(() -> failed(String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
-      LOG.error("internal error while renewing the certificate", e);
+      LOG.error("internal error while renewing this node's TLS certificate", e);
       loop.execute(() -> failed(Reason.of(e)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

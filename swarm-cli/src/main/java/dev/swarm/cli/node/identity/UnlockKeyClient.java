@@ -63,7 +63,8 @@ public final class UnlockKeyClient {
       return Optional.empty();
     }
     if (key.size() != UnlockKeyText.KEY_BYTES) {
-      throw new IOException("the manager sent an unlock key of " + key.size() + " bytes");
+      throw new IOException(
+          "the manager sent an unlock key with an invalid length of " + key.size() + " bytes");
     }
     return Optional.of(new UnlockKey(key.toByteArray()));
   }

@@ -94,6 +94,6 @@ public final class LibraryLines extends TurboFilter {
 
   private static void summary(String source, long more) {
     LoggerFactory.getLogger(LibraryLines.class)
-        .warn("suppressed {} more messages from {} within a minute", more, source);
+        .warn("rate limit: suppressed {} more log messages from {} within a minute", more, source);
   }
 }

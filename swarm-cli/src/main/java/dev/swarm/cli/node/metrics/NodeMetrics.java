@@ -113,7 +113,7 @@ public final class NodeMetrics implements AutoCloseable {
   public ImagePulls pulls() {
     return (there, nanos) ->
         Timer.builder("swarm.image.pulls")
-            .description("Pulls of images for tasks")
+            .description("Duration of image pulls for tasks")
             .tag("outcome", there ? "success" : "failure")
             .register(registry)
             .record(nanos, TimeUnit.NANOSECONDS);
@@ -129,7 +129,7 @@ public final class NodeMetrics implements AutoCloseable {
     String route =
         request.getAttribute(Route.OF_REQUEST) instanceof Route known ? known.path() : "engine";
     Timer.builder("swarm.api.requests")
-        .description("Requests to the Engine API, until they were answered to the end")
+        .description("Duration of Engine API requests, until the response is complete")
         .tags(
             Tags.of(
                 "method", Methods.known(request.getMethod()),

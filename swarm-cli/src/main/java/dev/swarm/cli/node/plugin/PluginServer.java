@@ -58,7 +58,7 @@ final class PluginServer {
       return running;
     } catch (Exception e) {
       running.close();
-      throw new IOException("cannot listen: " + Reason.of(e), e);
+      throw new IOException("cannot listen on the network plugin socket: " + Reason.of(e), e);
     }
   }
 

@@ -66,7 +66,9 @@ public final class SocketMounts implements AutoCloseable {
         }
       }
     } catch (IOException | ApiException e) {
-      LOG.debug("cannot check the socket mounts of containers yet: {}", Reason.of(e));
+      LOG.debug(
+          "cannot check yet which containers need the Docker API socket remounted: {}",
+          Reason.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -111,11 +113,16 @@ public final class SocketMounts implements AutoCloseable {
     boolean readOnly = !mount.path("RW").asBoolean();
     try {
       if (ContainerMounts.replaceDeletedSocket(pid, target, socket, readOnly, threads)) {
-        LOG.info("remounted {} at {} in container {}", socket, target, container);
+        LOG.info(
+            "remounted the recreated Docker API socket {} at {} in container {}",
+            socket,
+            target,
+            container);
       }
     } catch (IOException e) {
       LOG.warn(
-          "cannot remount {} in container {}: {}; restart the container to reconnect it",
+          "cannot remount the Docker API socket at {} in container {}: {}; restart the container to"
+              + " restore its API access",
           target,
           container,
           Reason.of(e));

@@ -51,7 +51,8 @@ public final class TaskSocketEngine extends ForwardingEngine {
     } catch (IOException e) {
       // After a boot or a restart, tasks are resumed before the daemon or the engine listens.
       return CompletableFuture.failedFuture(
-          EngineException.away("waiting for the Docker API socket: " + Reason.of(e), e));
+          EngineException.away(
+              "waiting for the Docker API socket that this task mounts: " + Reason.of(e), e));
     }
     Task.Builder redirected = task.toBuilder();
     for (Mount.Builder mount :

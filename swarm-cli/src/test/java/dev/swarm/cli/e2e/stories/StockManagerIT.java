@@ -102,7 +102,7 @@ final class StockManagerIT {
       worker.daemon().start("--engine", worker.engine().url(), "--no-gossip");
       Until.holds("the managers know", LIMIT, () -> !plugins(manager).contains("overlay"));
       String info = worker.swarm("info").toString();
-      assertTrue(info.contains("this node gets no tasks on overlay networks"), info);
+      assertTrue(info.contains("this node cannot run tasks on overlay networks"), info);
     }
   }
 

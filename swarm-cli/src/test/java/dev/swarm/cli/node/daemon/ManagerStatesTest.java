@@ -53,7 +53,7 @@ class ManagerStatesTest {
     table.put(forced("\"Spec\":{\"CAConfig\":{\"NodeCertExpiry\":1}}"), "400 ");
     table.put(
         forced("\"Spec\":{\"CAConfig\":{\"SigningCACert\":\"x\"}}"),
-        "400 a new swarm generates its own root certificate");
+        "400 cannot initialize a swarm with a supplied root CA");
     table.put(forced("\"Spec\":{\"Dispatcher\":{\"HeartbeatPeriod\":-1}}"), "400 ");
     return table;
   }

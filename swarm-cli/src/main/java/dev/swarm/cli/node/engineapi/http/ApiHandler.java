@@ -45,7 +45,9 @@ public final class ApiHandler extends Handler.Wrapper {
       path = RequestPath.parse(request.getHttpURI());
     } catch (IllegalArgumentException e) {
       ErrorReply.send(
-          response, ApiRejection.badRequest("the path is not valid: " + e.getMessage()), callback);
+          response,
+          ApiRejection.badRequest("the request path is not valid: " + e.getMessage()),
+          callback);
       return true;
     }
     for (Route route : routes.apply(request.getConnectionMetaData().getConnector())) {

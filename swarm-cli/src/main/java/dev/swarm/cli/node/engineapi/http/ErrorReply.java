@@ -30,7 +30,11 @@ public final class ErrorReply extends ErrorHandler {
       case BadJson bad -> ApiRejection.badRequest(String.valueOf(bad.getMessage()));
       case StatusRuntimeException grpc -> GrpcErrors.rejection(grpc);
       default -> {
-        LOG.error("{} {} failed", request.getMethod(), request.getHttpURI().getPath(), failure);
+        LOG.error(
+            "API request {} {} failed",
+            request.getMethod(),
+            request.getHttpURI().getPath(),
+            failure);
         yield new ApiRejection(
             500, "internal error in the daemon: " + failure + "; see the daemon log for details");
       }

@@ -45,7 +45,7 @@ public final class Exchange {
     try {
       return Request.extractQueryParameters(request);
     } catch (RuntimeException e) {
-      throw ApiRejection.badRequest("the query is not valid: " + e.getMessage());
+      throw ApiRejection.badRequest("the query string is not valid: " + e.getMessage());
     }
   }
 
@@ -84,7 +84,8 @@ public final class Exchange {
   public String variable(String name) {
     String value = variables.get(name);
     if (value == null) {
-      throw new IllegalStateException("no {" + name + "} in this route");
+      throw new IllegalStateException(
+          "no {" + name + "} variable in the path pattern of this API route");
     }
     return value;
   }
@@ -184,7 +185,7 @@ public final class Exchange {
   public void noteUnknown(JsonIn in) {
     if (!in.unknownFields().isEmpty()) {
       LOG.debug(
-          "{} {}: ignored unknown fields {}",
+          "API request {} {}: ignored unknown JSON fields {}",
           request.getMethod(),
           request.getHttpURI().getPath(),
           in.unknownFields());

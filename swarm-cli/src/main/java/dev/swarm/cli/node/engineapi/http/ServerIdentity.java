@@ -26,7 +26,8 @@ public record ServerIdentity(
 
   public ServerIdentity {
     if (apiMinorMin > apiMinorMax) {
-      throw new IllegalArgumentException("API 1." + apiMinorMin + " to 1." + apiMinorMax);
+      throw new IllegalArgumentException(
+          "invalid range of supported API versions: 1." + apiMinorMin + " to 1." + apiMinorMax);
     }
   }
 

@@ -137,7 +137,8 @@ public final class NetworkShapes {
         case NetworkSpec.Builder spec -> spec.setDriverConfig(driver);
         default ->
             throw new IllegalArgumentException(
-                "no driver in " + into.getDescriptorForType().getName());
+                "there is no driver field in the protobuf message "
+                    + into.getDescriptorForType().getName());
       }
     }
 
@@ -149,7 +150,8 @@ public final class NetworkShapes {
             case NetworkSpec spec -> spec.getDriverConfig();
             default ->
                 throw new IllegalArgumentException(
-                    "no driver in " + from.getDescriptorForType().getName());
+                    "there is no driver field in the protobuf message "
+                        + from.getDescriptorForType().getName());
           };
       out.put(name, driver.getName());
       if (driver.getOptionsCount() == 0) {

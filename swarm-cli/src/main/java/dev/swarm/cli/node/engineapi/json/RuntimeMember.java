@@ -29,7 +29,7 @@ final class RuntimeMember implements Shape.Member {
           .check(
               (in, into) -> {
                 if (((ProcessSpec.Builder) into).getCommandCount() == 0) {
-                  throw in.bad("Command", "must name a program");
+                  throw in.bad("Command", "must contain the executable to run");
                 }
               })
           .build();

@@ -131,9 +131,13 @@ public record Scalar(
             case "google.protobuf.Timestamp" -> TIMESTAMP;
             case "google.protobuf.BoolValue" -> BOOL_VALUE;
             case "google.protobuf.Int64Value" -> INT64_VALUE;
-            default -> throw new IllegalArgumentException(field + " needs a shape");
+            default ->
+                throw new IllegalArgumentException(
+                    field + " is a protobuf message field without a JSON mapping");
           };
-      default -> throw new IllegalArgumentException(field + " has no JSON form");
+      default ->
+          throw new IllegalArgumentException(
+              field + " has a protobuf type that cannot be converted to JSON");
     };
   }
 

@@ -44,7 +44,7 @@ final class EngineTunnel extends AbstractConnection
 
   private static final byte[] NO_REPLY =
       noReply(
-          "the engine behind this daemon closed the connection without a reply; is it stopping?");
+          "the container engine closed the connection without a reply; the engine may be stopping");
 
   private final SocketChannel engine;
   private final ByteBufferPool buffers;
@@ -298,7 +298,7 @@ final class EngineTunnel extends AbstractConnection
     try {
       engine.close();
     } catch (IOException e) {
-      LOG.debug("closing the connection to the engine: {}", e.toString());
+      LOG.debug("error while closing the connection to the container engine: {}", e.toString());
     }
   }
 

@@ -58,7 +58,7 @@ final class PassThrough extends Handler.Abstract {
   /** What a client is told while nobody answers at {@code socket}. */
   static ApiRejection gone(Path socket, IOException why) {
     return ApiRejection.unavailable(
-        "the engine behind this daemon cannot be reached at unix://"
+        "the container engine cannot be reached at unix://"
             + socket
             + " ("
             + why.getMessage()

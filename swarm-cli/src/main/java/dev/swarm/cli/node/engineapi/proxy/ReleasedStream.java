@@ -32,7 +32,9 @@ final class ReleasedStream implements HttpStream {
 
   @Override
   public void demand() {
-    throw new IllegalStateException("the request body was handed over to the engine proxy");
+    throw new IllegalStateException(
+        "cannot read the request body: the request is already being proxied to the container"
+            + " engine");
   }
 
   @Override

@@ -78,14 +78,15 @@ final class RoleChange {
 
   private static String notYetManager(Node node) {
     String name = node.getDescription().getHostname();
-    return ("node %s is not a manager yet, %d s after the request: check \"docker info\" and the"
-            + " daemon log on that node (is its advertised address free and reachable from the"
-            + " managers?). It keeps retrying until it is demoted.")
+    return ("node %s is not a manager yet, %d s after the promotion request: check \"docker info\""
+            + " and the daemon log on that node (is its advertised address free and reachable"
+            + " from the managers?). The node keeps trying to become a manager until you demote"
+            + " it.")
         .formatted(name, WITHIN.toSeconds());
   }
 
   private static String notYetWorker(Node node) {
-    return "node %s is still a manager, %d s after the request: the managers keep retrying"
+    return "node %s is still a manager, %d s after the demotion request: the managers keep retrying the demotion"
         .formatted(node.getDescription().getHostname(), WITHIN.toSeconds());
   }
 }

@@ -133,7 +133,7 @@ public final class SwarmEvents {
 
     @Override
     public void onError(Throwable failure) {
-      LOG.debug("the event stream from the leader ended: {}", failure.toString());
+      LOG.debug("the stream of swarm events from the leader ended: {}", failure.toString());
       over();
     }
 

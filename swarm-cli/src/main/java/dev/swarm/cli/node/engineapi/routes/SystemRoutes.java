@@ -156,7 +156,8 @@ final class SystemRoutes {
     if (engine.get(exchange.target()) instanceof ObjectNode info) {
       return info;
     }
-    throw ApiRejection.unavailable("the engine behind this daemon returned no system information");
+    throw ApiRejection.unavailable(
+        "the container engine returned no system information (GET /info)");
   }
 
   /** Enough of an engine's info that clients which expect one can print it. */
@@ -241,7 +242,8 @@ final class SystemRoutes {
   private static String setAside(String what) {
     return "WARNING: "
         + what
-        + ": quarantined after an internal error. Other objects are not affected. It is retried"
-        + " automatically and whenever it changes; see the leader's daemon log for details.";
+        + ": quarantined (skipped by the leader) after an internal error. Other objects are not"
+        + " affected. The leader retries this object automatically and whenever the object changes;"
+        + " see the leader's daemon log for details.";
   }
 }

@@ -124,8 +124,8 @@ class SpecStoriesTest {
             + " \"container\" or \"process\"",
         "\"Runtime\":\"process\" | TaskTemplate.ProcessSpec: must be set: mismatched Runtime and"
             + " *Spec fields",
-        "\"Runtime\":\"process\",\"ProcessSpec\":{} | TaskTemplate.ProcessSpec.Command: must name a"
-            + " program",
+        "\"Runtime\":\"process\",\"ProcessSpec\":{} | TaskTemplate.ProcessSpec.Command: must"
+            + " contain the executable to run",
       })
   void aWrongFieldIsNamed(String fields, String expected) {
     BadJson bad = assertThrows(BadJson.class, () -> withTask(fields));

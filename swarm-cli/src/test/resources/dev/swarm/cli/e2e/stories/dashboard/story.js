@@ -70,7 +70,7 @@ async function main() {
     before,
   );
   await page.getByLabel('Filter lines').fill('no such line');
-  await main_.getByText('No line has that.').waitFor();
+  await main_.getByText('No matching lines.').waitFor();
   console.log('logs stream');
 
   await open('hostile');
