@@ -22,7 +22,7 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
   public record AttachmentsKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
-      return "networks of node " + node;
+      return "network attachments of node " + node;
     }
   }
 

@@ -16,7 +16,7 @@ public final class BootstrapKeyController implements Controller<ClusterKey> {
   public record ClusterKey() implements Key {
     @Override
     public String describe(Snapshot snapshot) {
-      return "keys of the networks' gossip";
+      return "gossip encryption keys";
     }
   }
 

@@ -20,18 +20,19 @@ public enum NetworkReach {
   OPEN("the task's networks are not available on %d node%s"),
   /** Our own nodes, some of which stock engines do not hear of. */
   AS_TOLD(
-      "the task's networks are in use on native nodes without gossip, which %d Docker Engine node%s"
-          + " cannot reach"),
+      "the task's networks are in use on 'swarm daemon' nodes that run without network gossip,"
+          + " which %d Docker Engine node%s cannot reach"),
   /** Stock engines, and our own nodes that they hear of. */
   BY_GOSSIP(
-      "the task's networks are in use on Docker Engine nodes, which %d native node%s without gossip"
-          + " cannot reach"),
+      "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
+          + " without network gossip cannot reach"),
   /** Stock engines, for ours would send in clear text what somebody wants enciphered. */
-  ENCRYPTED("the task's networks are encrypted, which is not supported yet on %d native node%s"),
+  ENCRYPTED(
+      "the task's networks are encrypted, which is not supported yet on %d 'swarm daemon' node%s"),
   /** None: the networks, or the tasks on one, are on nodes of both kinds. */
   TORN(
-      "the task's networks are in use on Docker Engine nodes and on native nodes without gossip,"
-          + " and %d node%s cannot reach both");
+      "the task's networks are in use on Docker Engine nodes and on 'swarm daemon' nodes without"
+          + " network gossip, and %d node%s cannot reach both");
 
   private final String sentence;
 

@@ -63,8 +63,8 @@ public record BackupHead(SequencedMap<String, String> facts) {
     }
     if (!first.equals(WHAT + FORMAT)) {
       throw new IOException(
-          "this version does not support the backup's format: use the version that created the"
-              + " backup, or a newer one");
+          "this Swarm version does not support the backup's format: use the version that created"
+              + " the backup, or a newer one");
     }
     SequencedMap<String, String> facts = new LinkedHashMap<>();
     int left = BYTES_MAX - first.length();

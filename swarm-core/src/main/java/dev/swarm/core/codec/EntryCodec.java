@@ -137,7 +137,9 @@ public final class EntryCodec {
       try {
         decode(dev.swarm.log.v1.Change.parseFrom(in));
       } catch (IOException e) {
-        throw new UnreadableEntryException("cannot decode an encoded change: " + e.getMessage());
+        throw new UnreadableEntryException(
+            "cannot write a Raft log entry because a change in it could not be decoded again: "
+                + e.getMessage());
       }
     }
   }
@@ -186,9 +188,9 @@ public final class EntryCodec {
   private static dev.swarm.log.v1.Change encode(int level, Change change) {
     if (levelOf(change) > level) {
       throw new IllegalArgumentException(
-          "cannot write a change of feature level "
+          "cannot write a Raft log change that requires feature level "
               + levelOf(change)
-              + " in a cluster at feature level "
+              + ": the swarm's stored data format is at feature level "
               + level);
     }
     dev.swarm.log.v1.Change.Builder wire = dev.swarm.log.v1.Change.newBuilder();

@@ -164,15 +164,16 @@ public final class ImageReader {
   private <M extends MessageLite> M next(Parser<M> parser) throws IOException {
     int first = in.read();
     if (first < 0) {
-      throw new EOFException("the snapshot is truncated");
+      throw new EOFException("the swarm state snapshot is truncated");
     }
     int size = CodedInputStream.readRawVarint32(first, in);
     if (size < 0 || size > RECORD_BYTES_MAX) {
-      throw new IOException("the snapshot is damaged: invalid record size of " + size + " bytes");
+      throw new IOException(
+          "the swarm state snapshot is damaged: invalid record size of " + size + " bytes");
     }
     byte[] record = in.readNBytes(size);
     if (record.length < size) {
-      throw new EOFException("the snapshot is truncated");
+      throw new EOFException("the swarm state snapshot is truncated");
     }
     return parser.parseFrom(record);
   }

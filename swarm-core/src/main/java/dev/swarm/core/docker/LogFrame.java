@@ -49,15 +49,15 @@ public record LogFrame(Stream stream, byte[] bytes) {
       return Optional.empty();
     }
     if (header.length < HEADER_BYTES) {
-      throw new EOFException("the log stream ends in the middle of a frame");
+      throw new EOFException("the container log stream ends in the middle of a frame");
     }
     long length = Integer.toUnsignedLong(ByteBuffer.wrap(header).getInt(4));
     if (length > bytesMax || header[0] < 0 || header[0] >= Stream.values().length) {
-      throw new IOException("the log stream is malformed");
+      throw new IOException("the container log stream is malformed");
     }
     byte[] bytes = in.readNBytes((int) length);
     if (bytes.length < length) {
-      throw new EOFException("the log stream ends in the middle of a frame");
+      throw new EOFException("the container log stream ends in the middle of a frame");
     }
     Stream stream = Stream.values()[header[0]];
     if (stream == Stream.SYSTEM_ERROR) {

@@ -100,12 +100,14 @@ public record Keyring(List<ByteString> keys) {
   public static int streamLength(byte[] head) throws MalformedException {
     ByteBuffer read = ByteBuffer.wrap(head);
     if (read.get() != STREAM) {
-      throw new MalformedException("the stream is not encrypted");
+      throw new MalformedException("the incoming gossip stream is not encrypted");
     }
     int length = read.getInt();
     if (length < 1 + NONCE_BYTES + TAG_BYTES || length > MessageCodec.BYTES_MAX) {
       throw new MalformedException(
-          "invalid message length of " + Integer.toUnsignedString(length) + " bytes");
+          "the gossip stream declares an invalid message length of "
+              + Integer.toUnsignedString(length)
+              + " bytes");
     }
     return length;
   }
@@ -117,7 +119,8 @@ public record Keyring(List<ByteString> keys) {
 
   private byte[] open(byte[] sealed, byte[] associated) throws MalformedException {
     if (sealed.length < 1 + NONCE_BYTES + TAG_BYTES || sealed[0] > UNPADDED || sealed[0] < 0) {
-      throw new MalformedException("not an encrypted message");
+      throw new MalformedException(
+          "the gossip message is not encrypted, or its encryption header is invalid");
     }
     byte[] nonce = new byte[NONCE_BYTES];
     ByteBuffer.wrap(sealed, 1, NONCE_BYTES).get(nonce);

@@ -50,7 +50,7 @@ final class Lzw {
         continue;
       }
       if (last < 0 ? code > CLEAR : code > next || (code == next && next == CODES_MAX)) {
-        throw new MalformedException("invalid code in LZW-compressed data");
+        throw new MalformedException("invalid code in an LZW-compressed gossip message");
       }
       // A code that is about to be made: what the last one stands for, and its first byte again.
       int from = code == next ? last : code;
@@ -83,7 +83,7 @@ final class Lzw {
   private int read(int width) throws MalformedException {
     while (bits < width) {
       if (at == packed.length) {
-        throw new MalformedException("the LZW-compressed data is truncated");
+        throw new MalformedException("the LZW-compressed gossip message is truncated");
       }
       held |= Byte.toUnsignedInt(packed[at++]) << bits;
       bits += Byte.SIZE;

@@ -76,14 +76,14 @@ public final class MessageCodec {
     try {
       codec.read(ByteBuffer.wrap(plain), 0);
     } catch (BufferUnderflowException e) {
-      throw new MalformedException("the message is truncated", e);
+      throw new MalformedException("the gossip message is truncated", e);
     }
     return codec.read;
   }
 
   private void read(ByteBuffer from, int nested) throws MalformedException {
     if (nested > NESTED_MAX) {
-      throw new MalformedException("messages are nested too deeply");
+      throw new MalformedException("gossip messages are nested too deeply");
     }
     int type = Byte.toUnsignedInt(from.get());
     switch (type) {
@@ -164,7 +164,8 @@ public final class MessageCodec {
 
   private static byte[] bytes(ByteBuffer from, long length) throws MalformedException {
     if (length < 0 || length > from.remaining()) {
-      throw new MalformedException("a part's length exceeds the message size");
+      throw new MalformedException(
+          "a part of the gossip message declares a length that exceeds the message size");
     }
     byte[] bytes = new byte[(int) length];
     from.get(bytes);
@@ -175,14 +176,15 @@ public final class MessageCodec {
     Packed header = Packed.read(from);
     long count = header.number("Nodes");
     if (count < 0 || count > PEERS_MAX) {
-      throw new MalformedException("invalid member list of " + count + " members");
+      throw new MalformedException(
+          "the gossip message declares an invalid member list of " + count + " members");
     }
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       Packed peer = Packed.read(from);
       int state = (int) peer.number("State");
       if (state < 0 || state >= State.values().length) {
-        throw new MalformedException("unknown member state " + state);
+        throw new MalformedException("the gossip message has an unknown member state: " + state);
       }
       MemberAddress.read(peer.bytes("Addr"), peer.number("Port"))
           .ifPresent(

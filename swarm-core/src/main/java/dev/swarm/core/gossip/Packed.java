@@ -40,12 +40,13 @@ record Packed(Map<String, Object> fields) {
       throws MalformedException {
     if (size < 0 || size > FIELDS_MAX || depth > DEPTH_MAX) {
       throw new MalformedException(
-          "not a MessagePack map, or one that is too large or too deeply nested");
+          "the gossip message is not a MessagePack map, or the map is too large or too deeply"
+              + " nested");
     }
     Map<String, Object> fields = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       if (!(value(from, depth) instanceof byte[] name)) {
-        throw new MalformedException("a MessagePack map key is not a string");
+        throw new MalformedException("a MessagePack map key in the gossip message is not a string");
       }
       Object value = value(from, depth);
       if (value != NIL) {
@@ -92,7 +93,8 @@ record Packed(Map<String, Object> fields) {
 
   private static Object skip(ByteBuffer from, int size, int depth) throws MalformedException {
     if (depth > DEPTH_MAX) {
-      throw new MalformedException("MessagePack values are nested too deeply");
+      throw new MalformedException(
+          "MessagePack values in the gossip message are nested too deeply");
     }
     for (int i = 0; i < size; i++) {
       var _ = value(from, depth);
@@ -102,7 +104,8 @@ record Packed(Map<String, Object> fields) {
 
   private static byte[] raw(ByteBuffer from, int length) throws MalformedException {
     if (length < 0 || length > from.remaining()) {
-      throw new MalformedException("a value's length exceeds the message size");
+      throw new MalformedException(
+          "a MessagePack value declares a length that exceeds the size of the gossip message");
     }
     byte[] bytes = new byte[length];
     from.get(bytes);

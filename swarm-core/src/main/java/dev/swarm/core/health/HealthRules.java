@@ -106,7 +106,7 @@ public final class HealthRules {
 
   private static String setAside(String what) {
     return what
-        + " is quarantined after an internal error and is retried automatically; other objects are"
-        + " not affected. Please report this with the leader's daemon log";
+        + " is quarantined after an internal error: the leader skips it and retries automatically;"
+        + " other objects are not affected. Please report this with the leader's daemon log";
   }
 }

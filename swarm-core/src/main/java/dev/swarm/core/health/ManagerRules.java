@@ -36,7 +36,7 @@ final class ManagerRules {
     }
     if (isShort(answer.disk())) {
       problems.add(
-          "%s has %s left on the disk of its Raft log, which uses %s: free space in its --data-dir, because a manager that cannot write stops"
+          "%s has %s left on the disk that holds its Raft log (log size: %s): free up space in its --data-dir; a manager stops if it cannot write the log"
               .formatted(
                   who,
                   Amounts.bytes(answer.disk().freeBytes()),
@@ -54,7 +54,7 @@ final class ManagerRules {
               + ". Check that it can reach the other managers");
     } else if (answer.commit().took().compareTo(SLOW) > 0) {
       problems.add(
-          "a change through %s took %s: check for a slow disk or network between the managers"
+          "a test write to the Raft log through %s took %s: check for a slow disk or network between the managers"
               .formatted(who, Amounts.time(answer.commit().took())));
     }
   }

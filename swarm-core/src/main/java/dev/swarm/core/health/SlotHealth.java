@@ -157,7 +157,7 @@ final class SlotHealth {
   /** The best available explanation of why the slot has no stable running task. */
   String reason() {
     if (current.flatMap(this::downSince).isPresent()) {
-      return "its node is down";
+      return "the task's node is down";
     }
     for (Task task : tasks.reversed()) {
       if (!task.status().err().isEmpty()) {

@@ -13,7 +13,7 @@ final class WaitRules {
    */
   static String describe(Wait wait, String node, Instant now) {
     String drain =
-        "to start elsewhere now, without the node's local volumes, run 'swarm node update --availability drain %s'"
+        "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
             .formatted(node);
     String outlook =
         switch (wait.kind()) {

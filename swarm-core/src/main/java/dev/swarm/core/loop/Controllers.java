@@ -42,7 +42,7 @@ public final class Controllers implements Rules {
     for (Controller<?> controller : list) {
       if (byKey.put(controller.keys(), controller) != null) {
         throw new IllegalArgumentException(
-            "two controllers are registered for " + controller.keys());
+            "two controllers are registered for the reconcile key type " + controller.keys());
       }
     }
   }
@@ -81,7 +81,8 @@ public final class Controllers implements Rules {
     }
     Controller<?> controller = byKey.get(key.getClass());
     if (controller == null) {
-      throw new IllegalArgumentException("no controller is registered for " + key);
+      throw new IllegalArgumentException(
+          "no controller is registered for the reconcile key " + key);
     }
     return reconcile(controller, snapshot, key, now);
   }

@@ -30,22 +30,22 @@ public sealed interface Cause {
     ASKED_FOR("required by the service"),
     COMPLETED("completed"),
     UNHEALTHY("health check failed"),
-    REJECTED("its node could not start it"),
-    STOPPED("stopped on its node"),
-    ORPHANED("orphaned: its node is gone"),
-    SERVICE_REMOVED("its service was removed"),
+    REJECTED("the node could not start the task"),
+    STOPPED("the task was stopped on its node"),
+    ORPHANED("orphaned: the task's node is gone"),
+    SERVICE_REMOVED("the service was removed"),
     NEW_RUN("a new run of the job started"),
     SUPERSEDED("left over from an update that was interrupted"),
-    OUTGROWN("its node no longer has the resources it reserves"),
-    CALLED_OFF("cancelled before it started"),
-    LET_GO("released by its node"),
+    OUTGROWN("the node no longer has the resources that the task reserves"),
+    CALLED_OFF("the task was cancelled before it started"),
+    LET_GO("the node has released the removed task"),
     LEFT_BEHIND("its container is gone"),
-    DUE("the previous task has stopped and the delay has elapsed"),
-    FITS("the node is suitable"),
+    DUE("the previous task has stopped and the restart delay has elapsed"),
+    FITS("the node meets the task's requirements"),
     FITS_NOWHERE("no suitable node"),
     UPDATE_GOES_ON("the service's tasks changed state"),
-    NETWORKS_CHANGED("the networks of its tasks changed"),
-    KEYS_AGED("key rotation is due");
+    NETWORKS_CHANGED("the networks used by the node's tasks changed"),
+    KEYS_AGED("gossip key rotation is due");
 
     private final String words;
 
@@ -80,7 +80,7 @@ public sealed interface Cause {
           + at(since)
           + ": "
           + nodeName.apply(node)
-          + ", in a mass failure; it did not return before the rescheduling hold ended";
+          + ", together with several other nodes; the node did not return within the grace period";
     }
 
     @Override
@@ -138,7 +138,7 @@ public sealed interface Cause {
   record RolledBack(long version) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "rolled back, as version " + version;
+      return "rolled back; the spec is now version " + version;
     }
   }
 
@@ -154,7 +154,7 @@ public sealed interface Cause {
   record HistoryFull(long limit) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
-      return "older than the history limit of " + limit;
+      return "beyond the task history limit of " + limit;
     }
   }
 

@@ -31,7 +31,7 @@ public final class FeatureLevel {
 
   /** What is wrong with {@code what}, for people, where this program does not know its level. */
   public static String unknown(String what, int level) {
-    return "%s has feature level %d, but this version supports only levels up to %d: run a newer version"
+    return "%s has feature level %d, but this Swarm version reads data formats only up to level %d: run a newer version"
         .formatted(what, level, known());
   }
 }

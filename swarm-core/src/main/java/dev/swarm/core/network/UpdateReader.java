@@ -91,7 +91,11 @@ public final class UpdateReader {
     }
     NetworkShape shape =
         all.shape.orElseThrow(
-            () -> new IllegalArgumentException("network " + id + " has no description"));
+            () ->
+                new IllegalArgumentException(
+                    "network "
+                        + id
+                        + " is sent in a network state update without its configuration"));
     return new ViewChange.Whole(NetworkState.of(shape).apply(change));
   }
 
@@ -143,7 +147,9 @@ public final class UpdateReader {
       case TCP -> Transport.TCP;
       case UDP -> Transport.UDP;
       case SCTP -> Transport.SCTP;
-      case UNRECOGNIZED -> throw new IllegalArgumentException("unknown port protocol");
+      case UNRECOGNIZED ->
+          throw new IllegalArgumentException(
+              "a published port in a network state update has an unknown protocol");
     };
   }
 

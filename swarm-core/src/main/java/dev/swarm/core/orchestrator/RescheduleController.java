@@ -22,7 +22,7 @@ public final class RescheduleController implements Controller<RescheduleKey> {
   public record RescheduleKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
-      return "tasks on down nodes of " + ServiceKey.describe(snapshot, service);
+      return "rescheduling from Down nodes for " + ServiceKey.describe(snapshot, service);
     }
   }
 

@@ -125,7 +125,7 @@ public final class CertificateAuthority {
       chain.addAll(intermediates);
       return new CertificateChain(chain).pem();
     } catch (IOException | GeneralSecurityException | CredentialException e) {
-      throw new IllegalStateException("a certificate could not be encoded", e);
+      throw new IllegalStateException("cannot encode the newly issued certificate", e);
     }
   }
 
@@ -149,7 +149,7 @@ public final class CertificateAuthority {
           new AuthorityKeyIdentifier(keyIdentifier(certificate).getKeyIdentifier()));
       return Pem.encode(Pem.CERTIFICATE, CertificateChain.der(sign(builder, key, random)));
     } catch (IOException | GeneralSecurityException | CredentialException e) {
-      throw new IllegalStateException("a cross certificate could not be encoded", e);
+      throw new IllegalStateException("cannot encode the cross-signed root CA certificate", e);
     }
   }
 
@@ -163,7 +163,8 @@ public final class CertificateAuthority {
     CertificateChain cross = CertificateChain.parse(crossPem);
     if (!cross.leaf().getPublicKey().equals(certificate.getPublicKey())
         || !cross.leaf().getSubjectX500Principal().equals(certificate.getSubjectX500Principal())) {
-      throw new CredentialException("the cross certificate is not for this root's key");
+      throw new CredentialException(
+          "the cross-signed certificate does not match the root CA's key and subject");
     }
     return new CertificateAuthority(root, key, cross.certificates());
   }
@@ -265,7 +266,7 @@ public final class CertificateAuthority {
       var signer = new JcaContentSignerBuilder(algorithm).setSecureRandom(random).build(key);
       return Pem.certificate(builder.build(signer).getEncoded(), "the new certificate");
     } catch (OperatorCreationException e) {
-      throw new IllegalStateException("the root key cannot sign", e);
+      throw new IllegalStateException("cannot sign a certificate with the root CA key", e);
     }
   }
 

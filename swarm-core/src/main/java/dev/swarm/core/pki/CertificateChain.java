@@ -146,7 +146,7 @@ record CertificateChain(List<X509Certificate> certificates) {
     try {
       return certificate.getEncoded();
     } catch (CertificateEncodingException e) {
-      throw new IllegalStateException("a parsed certificate has no encoding", e);
+      throw new IllegalStateException("cannot encode a parsed certificate as DER", e);
     }
   }
 

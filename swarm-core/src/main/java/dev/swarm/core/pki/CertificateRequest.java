@@ -46,7 +46,8 @@ public final class CertificateRequest {
       byte[] der = builder.build(signer).getEncoded();
       return new CertificateRequest(Pem.encode(Pem.CERTIFICATE_REQUEST, der), keys.getPublic());
     } catch (OperatorCreationException | IOException e) {
-      throw new IllegalArgumentException("the key cannot sign a request", e);
+      throw new IllegalArgumentException(
+          "cannot sign a certificate signing request with the private key", e);
     }
   }
 
@@ -96,10 +97,12 @@ public final class CertificateRequest {
       throws CredentialException {
     CertificateChain chain = CertificateChain.parse(chainPem);
     if (!chain.leaf().getPublicKey().equals(publicKey)) {
-      throw new CredentialException("the certificate is for another key");
+      throw new CredentialException(
+          "the issued certificate is for another key than the one in the signing request");
     }
     if (!PeerIdentity.of(chain.leaf()).equals(subject)) {
-      throw new CredentialException("the certificate is for another node, role or cluster");
+      throw new CredentialException(
+          "the issued certificate is for another node, role or cluster than requested");
     }
     chain.requireValid(root, now);
     return chain.pem();

@@ -115,7 +115,8 @@ public final class PrivateKeys {
         | IOException
         | GeneralSecurityException
         | RuntimeException e) {
-      throw new CredentialException("cannot decrypt the private key with the given key", e);
+      throw new CredentialException(
+          "cannot decrypt the private key with the given encryption key", e);
     }
   }
 

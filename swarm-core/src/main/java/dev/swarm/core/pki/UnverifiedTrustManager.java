@@ -24,19 +24,25 @@ final class UnverifiedTrustManager extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType) {
-    throw new IllegalStateException("this trust manager is for clients only");
+    throw new IllegalStateException(
+        "UnverifiedTrustManager cannot check client certificates: use it only for outgoing TLS"
+            + " connections");
   }
 
   @Override
   public void checkClientTrusted(
       X509Certificate[] chain, String authType, @Nullable SSLEngine engine) {
-    throw new IllegalStateException("this trust manager is for clients only");
+    throw new IllegalStateException(
+        "UnverifiedTrustManager cannot check client certificates: use it only for outgoing TLS"
+            + " connections");
   }
 
   @Override
   public void checkClientTrusted(
       X509Certificate[] chain, String authType, @Nullable Socket socket) {
-    throw new IllegalStateException("this trust manager is for clients only");
+    throw new IllegalStateException(
+        "UnverifiedTrustManager cannot check client certificates: use it only for outgoing TLS"
+            + " connections");
   }
 
   @Override

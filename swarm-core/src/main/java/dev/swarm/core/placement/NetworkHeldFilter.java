@@ -16,6 +16,7 @@ final class NetworkHeldFilter implements Filter.OfNode {
 
   @Override
   public String sentence() {
-    return "a conflicting removed network still has tasks that have not stopped on %d node%s";
+    return "tasks of a removed network that conflicts with this task's network have not stopped on"
+        + " %d node%s";
   }
 }

@@ -17,7 +17,7 @@ final class CandidateQueue {
   CandidateQueue(List<Candidate> candidates) {
     if (candidates.size() > 1 << POSITION_BITS) {
       throw new IllegalArgumentException(
-          "at most " + (1 << POSITION_BITS) + " nodes can be ranked");
+          "at most " + (1 << POSITION_BITS) + " nodes can be ranked by the scheduler");
     }
     this.candidates = candidates.toArray(new Candidate[0]);
     size = this.candidates.length;

@@ -20,7 +20,7 @@ public final class WaitingController implements Controller<WaitingKey> {
   public record WaitingKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
-      return "waiting tasks of service "
+      return "pending tasks of service "
           + snapshot.services().find(service).map(Service::name).orElse(service.value());
     }
   }

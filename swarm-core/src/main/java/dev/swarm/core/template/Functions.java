@@ -135,7 +135,7 @@ final class Functions {
       return text;
     }
     if (before < 0 || after < 0 || before > 10_000 || after > 10_000) {
-      throw new IllegalArgumentException("padding out of range");
+      throw new IllegalArgumentException("the padding width is out of range");
     }
     return " ".repeat(before) + text + " ".repeat(after);
   }

@@ -300,7 +300,7 @@ final class Parser {
 
   private void enter(Token token) {
     if (++depth > DEPTH_MAX) {
-      throw error(token.offset(), "nested too deeply");
+      throw error(token.offset(), "the template is nested too deeply");
     }
   }
 

@@ -58,7 +58,8 @@ final class Run {
     int depth = bindings.size();
     for (Part part : parts) {
       if (++steps > STEPS_MAX) {
-        throw TemplateError.at(source, source.length(), "the template takes too many steps");
+        throw TemplateError.at(
+            source, source.length(), "the template exceeds the limit on evaluation steps");
       }
       part.write(this, dot);
     }

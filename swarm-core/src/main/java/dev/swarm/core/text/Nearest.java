@@ -19,7 +19,10 @@ public final class Nearest {
   public static String to(String written, Collection<String> known) {
     return known.stream()
         .min(Comparator.comparingInt(word -> typos(written, word)))
-        .orElseThrow(() -> new IllegalArgumentException("no known words to compare with"));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "cannot suggest a spelling: the list of known words is empty"));
   }
 
   /** Whether {@code written} differs from {@code meant} by a letter or two. */

@@ -174,7 +174,8 @@ class AllocatorTest {
     stage.settle();
     assertEquals(
         "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " native nodes without gossip, which 1 Docker Engine node cannot reach)",
+            + " 'swarm daemon' nodes that run without network gossip, which 1 Docker Engine node"
+            + " cannot reach)",
         waiting(web).getFirst().status().err());
     assertEquals(Set.of(stock), nodes(other), "ours can take none now");
 
@@ -185,7 +186,8 @@ class AllocatorTest {
     assertEquals(List.of(), waiting(web));
     assertEquals(
         "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " Docker Engine nodes, which 1 native node without gossip cannot reach)",
+            + " Docker Engine nodes, which 1 'swarm daemon' node without network gossip cannot"
+            + " reach)",
         waiting(other).getFirst().status().err());
 
     ServiceId both =
@@ -212,7 +214,7 @@ class AllocatorTest {
     stage.settle();
     assertEquals(
         "no suitable node (the task's networks are encrypted, which is not supported yet on 1"
-            + " native node)",
+            + " 'swarm daemon' node)",
         waiting(web).getFirst().status().err());
 
     NodeId stock = stage.stock(stage.node("stock"));
@@ -439,8 +441,8 @@ class AllocatorTest {
     ServiceId again = stage.service(on(network("net", "10.7.0.0/24"), 1));
     stage.settle();
     assertEquals(
-        "no suitable node (a conflicting removed network still has tasks that have not stopped on 1"
-            + " node)",
+        "no suitable node (tasks of a removed network that conflicts with this task's network have"
+            + " not stopped on 1 node)",
         stage.only(stage.wanted(again)).status().err());
     ServiceId other = stage.service(on(network("other", ""), 1));
     stage.settle();
@@ -463,8 +465,8 @@ class AllocatorTest {
     ServiceId other = stage.service(on(network("other", ""), 1));
     stage.settle();
     assertEquals(
-        "no suitable node (a conflicting removed network still has tasks that have not stopped on 1"
-            + " node)",
+        "no suitable node (tasks of a removed network that conflicts with this task's network have"
+            + " not stopped on 1 node)",
         stage.only(stage.wanted(again)).status().err());
     assertEquals(TaskState.ASSIGNED, stage.only(stage.wanted(other)).state());
     stage.stock(stage.node("m"));

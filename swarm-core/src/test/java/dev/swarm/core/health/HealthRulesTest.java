@@ -176,7 +176,7 @@ class HealthRulesTest {
                         "m1", new Answer(QUICK, QUICK, new Disk(100_000_000, GIB, 5_000_000))))),
             Status.DEGRADED,
             "100.0 MB left",
-            "free space"),
+            "free up space"),
         new Row(
             "no disk",
             facts(List.of(manager("m1", new Answer(QUICK, QUICK, Disk.NONE)))),

@@ -35,8 +35,9 @@ class NodeConditionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "LEGACY_NETWORK, blue, bridge network for the overlay blue, --availability drain w1",
-    "NETWORK_FAILED, nft not found, cannot apply its network state (nft not found), daemon log",
+    "LEGACY_NETWORK, blue, in place of overlay network blue, --availability drain w1",
+    "NETWORK_FAILED, nft not found, cannot apply its overlay network configuration (nft not found),"
+        + " daemon log",
     "LOW_DISK, /var/lib/docker, low on disk space in /var/lib/docker, docker image prune"
   })
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {

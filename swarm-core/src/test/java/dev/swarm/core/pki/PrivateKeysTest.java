@@ -52,7 +52,8 @@ class PrivateKeysTest {
   @ValueSource(strings = {"", "x", "SWMKEY-1-the right on", "SWMKEY-1-the right one "})
   void anotherPassphraseOpensNothing(String wrong) {
     var refusal = assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed, wrong));
-    assertEquals("cannot decrypt the private key with the given key", refusal.getMessage());
+    assertEquals(
+        "cannot decrypt the private key with the given encryption key", refusal.getMessage());
   }
 
   /** Padding is right by chance once in 256 times: the key inside must not parse then. */

@@ -123,6 +123,8 @@ class TaskContextTest {
     TemplateError e =
         assertThrows(
             TemplateError.class, () -> TaskContext.sample(many.build()).expand(template, Map.of()));
-    assertTrue(String.valueOf(e.getMessage()).contains("too many steps"), e.getMessage());
+    assertTrue(
+        String.valueOf(e.getMessage()).contains("exceeds the limit on evaluation steps"),
+        e.getMessage());
   }
 }

@@ -255,7 +255,7 @@ class FaultsTest {
     start();
     succeeds(submit(cluster()));
     assertEquals(1, looks.size());
-    assertEquals(List.of("keys of the networks' gossip"), control.setAside());
+    assertEquals(List.of("gossip encryption keys"), control.setAside());
     succeeds(submit(config("meanwhile", 1)));
     time.pass(Duration.ofHours(1));
     assertTrue(looks.size() > 10 && looks.size() < 30, "again and again, more seldom: " + looks);
@@ -302,7 +302,7 @@ class FaultsTest {
                 .build();
     start();
     succeeds(submit(cluster()));
-    assertEquals(List.of("keys of the networks' gossip"), control.setAside());
+    assertEquals(List.of("gossip encryption keys"), control.setAside());
     succeeds(submit(config("after", 1)));
   }
 

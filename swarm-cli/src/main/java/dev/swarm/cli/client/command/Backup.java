@@ -114,7 +114,7 @@ final class Backup {
   private static long atLeastOne(String text) {
     long count = Numbers.uint(text);
     if (count < 1) {
-      throw new Unexpected("a whole number from 1", text);
+      throw new Unexpected("a whole number of 1 or more", text);
     }
     return count;
   }
@@ -123,7 +123,7 @@ final class Backup {
     try (InputStream in = BackupKeys.open(file)) {
       BackupHead head = BackupFiles.read(in);
       context.print(Printable.lines(head.text()));
-      context.line("Size: " + Files.size(file) + " bytes, and the checksum is right");
+      context.line("Size: " + Files.size(file) + " bytes, checksum verified");
       return 0;
     }
   }

@@ -67,7 +67,7 @@ final class BackupKeys {
   static String advice(String key, Optional<Path> file) {
     return file.map(
             kept ->
-                "Its key is new and was saved to "
+                "A new encryption key was saved to "
                     + kept
                     + ". The backup cannot be restored without this key: store a copy elsewhere,"
                     + " separately from the backups.\n")

@@ -201,7 +201,10 @@ final class Deployment {
     } catch (DaemonRejection e) {
       if (e.outOfSequence()) {
         throw new IOException(
-            "failed to " + what + ": another client changed it at the same time; deploy again", e);
+            "failed to "
+                + what
+                + ": another client changed the same object at the same time; deploy again",
+            e);
       }
       throw new IOException(
           "failed to " + what + ": Error response from daemon: " + e.getMessage(), e);

@@ -16,7 +16,13 @@ final class JoinTokenLs {
     List<Flag> flags =
         NodeLs.listFlags().stream().filter(flag -> !flag.name().equals("filter")).toList();
     return Command.of(
-        "join-token ls", "", 0, 0, "List limited join tokens", flags, JoinTokenLs::run);
+        "join-token ls",
+        "",
+        0,
+        0,
+        "List the join tokens created with 'swarm join-token create'",
+        flags,
+        JoinTokenLs::run);
   }
 
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {

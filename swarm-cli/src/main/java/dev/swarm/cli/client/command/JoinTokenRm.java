@@ -13,7 +13,8 @@ final class JoinTokenRm {
         "ID [ID...]",
         1,
         Command.ANY,
-        "Revoke limited join tokens; nodes that have already joined are not affected",
+        "Revoke join tokens created with 'swarm join-token create'; nodes that have already joined"
+            + " are not affected",
         List.of(),
         (context, flags, operands) ->
             context.forEach(

@@ -166,7 +166,8 @@ final class NodeAdd {
       forget(Target.of("swarm", "join-tokens", made.path("ID").asText()));
     }
     String name = context.node(id).path("Description").path("Hostname").asText();
-    context.line("Node " + name + " (" + id + ") is ready" + (manager ? ", and a manager." : "."));
+    context.line(
+        "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
 
   /** Nobody leaves as a manager, so it becomes one only when all else has gone well. */
@@ -189,7 +190,12 @@ final class NodeAdd {
     while (!reached.test(context.node(id))) {
       if (context.surroundings().sleeper().nanoTime() - start > PATIENCE.toNanos()) {
         throw new IOException(
-            target + " joined, but was not " + what + " within " + PATIENCE.toSeconds() + " s");
+            target
+                + " joined the swarm, but was not "
+                + what
+                + " within "
+                + PATIENCE.toSeconds()
+                + " s");
       }
       try {
         context.surroundings().sleeper().rest(PAUSE);

@@ -58,7 +58,10 @@ public final class NodeCommands {
         summary,
         flags,
         (context, given, operands) -> {
-          throw new IllegalStateException(path + " must be started by the launcher");
+          throw new IllegalStateException(
+              path
+                  + " cannot run in the command-line client: start it with the 'swarm' executable"
+                  + " (bin/swarm)");
         });
   }
 }

@@ -25,7 +25,9 @@ final class Pending {
     }
     String error = OwnWords.of(swarm.path("Error").asText());
     return new IOException(
-        (timedOut ? "this node was not let in yet" : "this node is already joining a swarm")
+        (timedOut
+                ? "this node has not joined the swarm yet"
+                : "this node is already joining a swarm")
             + (error.isEmpty() ? "" : " (" + error + ")")
             + (timedOut ? " and keeps trying in the background" : "")
             + ": run 'swarm info' to check progress, or 'swarm leave' to cancel",

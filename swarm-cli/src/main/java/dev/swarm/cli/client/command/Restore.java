@@ -113,7 +113,7 @@ final class Restore {
     StringBuilder losses = new StringBuilder();
     if (!missing.isEmpty()) {
       losses
-          .append("Not back yet: ")
+          .append("Nodes that have not reconnected: ")
           .append(String.join(", ", missing))
           .append(
               ".\n"
@@ -123,7 +123,7 @@ final class Restore {
     for (JsonNode task : context.api().get(Target.of("swarm", "restore")).path("UnknownTasks")) {
       String node = task.path("NodeID").asText();
       losses.append(
-          "A task of %s on %s will be ended: %s.\n"
+          "A task of %s on %s will be stopped: %s.\n"
               .formatted(
                   task.path("Service").asText(),
                   names.getOrDefault(node, node),

@@ -23,7 +23,10 @@ final class StoredCreate {
     List<Flag> flags = new ArrayList<>();
     flags.add(Flag.list("label", "list", kind.capital() + " labels (\"key=value\")").or('l'));
     flags.add(
-        Flag.value("template-driver", "string", "Driver that fills in templates (\"golang\")"));
+        Flag.value(
+            "template-driver",
+            "string",
+            "Template driver that expands placeholders in the data (\"golang\")"));
     if (kind == Stored.SECRET) {
       flags.add(Flag.value("driver", "string", "Secret driver").or('d'));
     }

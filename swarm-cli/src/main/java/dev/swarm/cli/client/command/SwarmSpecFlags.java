@@ -47,7 +47,7 @@ final class SwarmSpecFlags {
         Flag.value(
             "task-history-limit",
             "number",
-            "Number of tasks to keep in each slot's history, -1 for unlimited (default "
+            "Number of tasks to keep in each replica's history, -1 for unlimited (default "
                 + Defaults.TASK_HISTORY_LIMIT
                 + ")"));
   }
@@ -75,7 +75,7 @@ final class SwarmSpecFlags {
   private static long historyLimit(String text) {
     long limit = Numbers.signed(text);
     if (limit < -1) {
-      throw new Unexpected("a number from 0, or -1 for all", text);
+      throw new Unexpected("a number of 0 or more, or -1 for unlimited", text);
     }
     return limit;
   }

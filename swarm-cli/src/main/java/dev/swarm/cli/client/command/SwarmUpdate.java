@@ -41,7 +41,8 @@ final class SwarmUpdate {
         Flag.value(
             "feature-level",
             "number",
-            "Pin the feature level so that managers can be downgraded; \"newest\" removes the pin"),
+            "Pin the feature level (the version of the stored data format) so that managers can be"
+                + " downgraded; \"newest\" removes the pin"),
         Flag.value(
             "listen-addr",
             "address",

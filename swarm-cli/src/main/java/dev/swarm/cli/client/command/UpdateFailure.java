@@ -70,8 +70,8 @@ final class UpdateFailure {
             .max(Comparator.comparing(task -> task.path("CreatedAt").asText()));
     return failed.isPresent()
         ? describe(context, service, failed.get())
-        : "the task history has no failed task; either --task-history-limit removed it or another"
-            + " client requested the rollback";
+        : "the task history has no failed task; either the task was removed because of"
+            + " --task-history-limit or another client requested the rollback";
   }
 
   private static long version(JsonNode object) {

@@ -53,7 +53,9 @@ public final class HealthPage {
 
   private static String spare(JsonNode quorum) {
     int spare = quorum.path("Spare").asInt();
-    return spare == 0 ? "and none may be lost" : spare + " may still be lost";
+    return spare == 0
+        ? "quorum tolerates no further failure"
+        : spare + " more can fail without losing quorum";
   }
 
   /** An empty line and the heads, unless there is nothing to list. */

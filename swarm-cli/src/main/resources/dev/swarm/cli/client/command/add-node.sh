@@ -82,7 +82,7 @@ if command -v docker; then
   esac
 fi
 for port in tcp:2377 tcp:7946 udp:7946 "udp:$data_port"; do
-  taken "${port%:*}" "${port#*:}" && fail "port ${port#*:} (${port%:*}) is taken there"
+  taken "${port%:*}" "${port#*:}" && fail "port ${port#*:} (${port%:*}) is already in use on the machine"
 done
 if command -v bash; then
   timeout 5 bash -c ': >"/dev/tcp/$0/$1"' "$manager_host" "$manager_port" ||

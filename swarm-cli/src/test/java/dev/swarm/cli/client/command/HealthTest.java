@@ -40,8 +40,8 @@ class HealthTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "healthy | 3 | 0 | Healthy: 3 of 3 managers answer, 1 may still be lost",
-        "degraded | 2 | 1 | Degraded: 2 of 3 managers answer, and none may be lost",
+        "healthy | 3 | 0 | Healthy: 3 of 3 managers answer, 1 more can fail without losing quorum",
+        "degraded | 2 | 1 | Degraded: 2 of 3 managers answer, quorum tolerates no further failure",
         "no-quorum | 1 | 2 | No quorum: 1 of 3 managers answer, and 2 are needed",
         "no-quorum | 3 | 2 | No leader: 3 of 3 managers answer",
         "newer | 3 | 3 | Unknown",
@@ -58,7 +58,7 @@ class HealthTest {
   void theFiguresAreInTables() throws IOException {
     assertEquals(
         """
-        Healthy: 3 of 3 managers answer, 1 may still be lost
+        Healthy: 3 of 3 managers answer, 1 more can fail without losing quorum
         - node w1 has been down for 5 minutes: start its daemon
 
         MANAGER   ADDRESS         STATUS        READ      CHANGE    DISK FREE   LOG

@@ -117,8 +117,9 @@ class InfoTest {
                                 + " will continue in the background."))
             .run("join", "--token", "t", "10.0.0.9:2377");
     assertEquals(
-        "this node was not let in yet (nobody answers at 10.0.0.9:2377) and keeps trying in the"
-            + " background: run 'swarm info' to check progress, or 'swarm leave' to cancel\n",
+        "this node has not joined the swarm yet (nobody answers at 10.0.0.9:2377) and keeps trying"
+            + " in the background: run 'swarm info' to check progress, or 'swarm leave' to"
+            + " cancel\n",
         outcome.err());
     assertEquals(1, outcome.code());
   }

@@ -103,7 +103,7 @@ final class KeysIT {
       swarm.join(ours);
       swarm.joinStock(stock);
       // It speaks another Raft, so it stays a worker.
-      manager.swarm("node", "promote", stock.name()).refused("only nodes that run this program");
+      manager.swarm("node", "promote", stock.name()).refused("only nodes that run 'swarm daemon'");
       swarm.createIdle("idle", 3);
       List<String> placed = swarm.placement("idle");
       String before = manager.swarm("ca").line();

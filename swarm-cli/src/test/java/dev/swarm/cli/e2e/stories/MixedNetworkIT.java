@@ -140,7 +140,7 @@ final class MixedNetworkIT {
   /** How often the manager has made a key. */
   private static long rotations(Host manager) {
     try (Stream<String> lines = Files.lines(manager.log("swarm"))) {
-      return lines.filter(line -> line.contains("keys of the networks' gossip")).count();
+      return lines.filter(line -> line.contains("gossip encryption keys")).count();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -73,7 +73,7 @@ final class NodeAddIT {
           "somebody listens",
           Swarms.LIMIT,
           () -> bare.run("grep", "-q", ":0949 ", "/proc/net/tcp", "/proc/net/tcp6").succeeded());
-      run(manager, add(manager, there)).refused("port 2377 (tcp) is taken there");
+      run(manager, add(manager, there)).refused("port 2377 (tcp) is already in use on the machine");
       other.children().forEach(ProcessHandle::destroyForcibly);
       assertEquals(List.of(), there.changes());
 
@@ -89,7 +89,7 @@ final class NodeAddIT {
 
       lab.journal().step("it is added");
       Output added = run(manager, add(manager, there, "--label", "zone=a", "--role", "manager"));
-      assertTrue(added.ok().contains("is ready, and a manager."), added::out);
+      assertTrue(added.ok().contains("is ready and is a manager."), added::out);
       assertEquals(
           "Ready Reachable",
           manager

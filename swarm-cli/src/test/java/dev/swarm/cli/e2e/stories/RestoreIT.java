@@ -132,8 +132,8 @@ final class RestoreIT {
     // Nobody says yes here.
     Output asked = found.swarm("restore", "--finish");
     assertEquals(1, asked.code());
-    assertTrue(asked.out().contains("Not back yet: m1"), asked.out());
-    assertTrue(asked.out().contains("A task of later on w1 will be ended"), asked.out());
+    assertTrue(asked.out().contains("Nodes that have not reconnected: m1"), asked.out());
+    assertTrue(asked.out().contains("A task of later on w1 will be stopped"), asked.out());
     found.swarm("restore", "--finish", "--force").ok();
     Until.holds("what is not in the backup ends", LIMIT, () -> worker.running("sleep").size() == 3);
     assertTrue(running.entrySet().containsAll(worker.running("sleep").entrySet()));
@@ -149,7 +149,7 @@ final class RestoreIT {
     String[] nightly = {
       "backup", "--to", all.toString(), "--keep", "2", "--key-file", key.toString()
     };
-    assertTrue(manager.swarm(nightly).ok().contains("Its key is new"));
+    assertTrue(manager.swarm(nightly).ok().contains("A new encryption key was saved"));
     for (int night = 2; night <= 4; night++) {
       List<Path> before = files(all);
       Until.holds(
@@ -165,7 +165,7 @@ final class RestoreIT {
     for (Path file : files(all)) {
       assertEquals("rw-------", mode(file));
       String said = manager.swarm("backup", "inspect", file.toString()).ok();
-      assertTrue(said.contains("Services: 1") && said.contains("checksum is right"), said);
+      assertTrue(said.contains("Services: 1") && said.contains("checksum verified"), said);
     }
     assertEquals("rw-------", mode(key));
 

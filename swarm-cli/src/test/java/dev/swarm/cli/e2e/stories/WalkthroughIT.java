@@ -114,7 +114,7 @@ final class WalkthroughIT {
     // Nobody is there, who may yet come: that is tried on until it is called off.
     worker0
         .swarm("join", "--token", token, "10.89.0.200:2377")
-        .refused("this node was not let in yet");
+        .refused("this node has not joined the swarm yet");
     worker0.swarm("leave").ok();
     refusedJoin("nonsense", swarm.endpoint(), "token");
     assertEquals(1, manager.swarm("node", "ls").table().rows().size());

@@ -50,7 +50,8 @@ public final class ClusterControl {
       UpdateClusterRequest request, ClusterSecrets secrets) {
     Optional<Rejection> wrong =
         Checks.refuseIf(
-                !request.hasClusterVersion(), "the version of the cluster to update is missing")
+                !request.hasClusterVersion(),
+                "the update request does not specify the cluster's current version")
             .or(() -> ClusterRules.check(request.hasSpec(), request.getSpec()));
     return Refuse.unless(wrong, () -> (draft, context) -> update(request, secrets, draft, context));
   }

@@ -67,7 +67,7 @@ public final class FeatureLevels {
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(
-                "this swarm is at feature level %d, but the version on that node"
+                "this swarm stores its data at feature level %d, but the node's Swarm version"
                         .formatted(snapshot.featureLevel())
                     + " supports only levels up to %d: upgrade the node first"
                         .formatted(FeatureLevel.said(known))));
@@ -80,7 +80,7 @@ public final class FeatureLevels {
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(
-                "the feature level is already %d and cannot be lowered: older versions could not read"
+                "the feature level is already %d and cannot be lowered: older Swarm versions could not read"
                         .formatted(cluster.featureLevel())
                     + " the stored data"));
   }

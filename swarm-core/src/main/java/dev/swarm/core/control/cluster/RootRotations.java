@@ -113,7 +113,8 @@ public final class RootRotations {
     try {
       return RootCertificate.parse(rotation.getCaCert().toByteArray());
     } catch (CredentialException e) {
-      throw new IllegalStateException("the stored root rotation has an invalid CA certificate", e);
+      throw new IllegalStateException(
+          "the root CA rotation in progress has an invalid CA certificate", e);
     }
   }
 

@@ -45,8 +45,10 @@ public final class AttachmentControl {
         Checks.refuseIf(
                 request.getContainerId().isBlank()
                     || request.getContainerId().length() > ID_CHARS_MAX,
-                "the id of the container is missing")
-            .or(() -> Checks.refuseIf(target.isBlank(), "the network to attach to is missing"))
+                "the attach request has no container ID")
+            .or(
+                () ->
+                    Checks.refuseIf(target.isBlank(), "the attach request does not name a network"))
             .or(() -> Checks.size(request.getConfig(), 64 << 10, "attachment"));
     return Refuse.unless(
         wrong,
@@ -85,12 +87,12 @@ public final class AttachmentControl {
           .formatted(network.name());
     }
     if (network.isEncrypted()) {
-      return "network %s is encrypted, which native nodes do not support yet"
+      return "network %s is encrypted, which nodes that run 'swarm daemon' do not support yet"
           .formatted(network.name());
     }
-    return ("cannot attach to network %s: Docker Engine nodes can share a network only with native"
-            + " nodes that run gossip; on the native nodes, remove --no-gossip and free port 7946"
-            + " (see 'swarm info')")
+    return ("cannot attach to network %s: Docker Engine nodes can share a network with 'swarm"
+            + " daemon' nodes only if those have network gossip enabled; on each 'swarm daemon'"
+            + " node, remove --no-gossip and free port 7946 (see 'swarm info')")
         .formatted(network.name());
   }
 
@@ -134,7 +136,8 @@ public final class AttachmentControl {
       }
       Task task = found.get();
       if (!task.node().equals(node) || !task.template().spec().hasAttachment()) {
-        return Verdict.reject(Refuse.denied("attachment " + id + " does not belong to this node"));
+        return Verdict.reject(
+            Refuse.denied("network attachment " + id + " does not belong to this node"));
       }
       return Verdict.accept(
           List.of(new Change.RemoveTask(id)),

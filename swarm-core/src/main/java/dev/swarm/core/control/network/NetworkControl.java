@@ -164,7 +164,7 @@ public final class NetworkControl {
       return "";
     }
     String node = draft.nodes().find(task.node()).map(Node::name).orElse(task.node().value());
-    return ", which is container %s on node %s: disconnect or remove it there"
+    return ", which is container %s on node %s: disconnect or remove the container on that node"
         .formatted(spec.getAttachment().getContainerId(), node);
   }
 

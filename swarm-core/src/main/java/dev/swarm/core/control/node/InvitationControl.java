@@ -82,7 +82,7 @@ public final class InvitationControl {
     if (draft.featureLevel() < FeatureLevel.INVITATIONS) {
       return Verdict.reject(
           Refuse.precondition(
-              "join tokens with limits need feature level %d, but the swarm is at level %d: %s"
+              "join tokens with an expiry time or use limit need feature level %d, but the swarm is at level %d: %s"
                   .formatted(
                       FeatureLevel.INVITATIONS,
                       draft.featureLevel(),
@@ -247,7 +247,7 @@ public final class InvitationControl {
     try {
       return JoinToken.parse(own);
     } catch (CredentialException e) {
-      throw new IllegalStateException("the cluster's own join token is not valid", e);
+      throw new IllegalStateException("the join token stored in the cluster state is malformed", e);
     }
   }
 }

@@ -40,7 +40,9 @@ public final class NodeControl {
    */
   public static Decision<UpdateNodeResponse> update(UpdateNodeRequest request, Voters voters) {
     Optional<Rejection> wrong =
-        Checks.refuseIf(!request.hasNodeVersion(), "the version of the node to update is missing")
+        Checks.refuseIf(
+                !request.hasNodeVersion(),
+                "the update request does not specify the node's current version")
             .or(() -> check(request.hasSpec(), request.getSpec()));
     return Refuse.unless(wrong, () -> (draft, context) -> update(request, voters, draft, context));
   }
@@ -112,7 +114,7 @@ public final class NodeControl {
           ? FeatureLevels.refusalOfManager(draft, old.description().getFeatureLevel())
           : Optional.of(
               Refuse.precondition(
-                  "node %s cannot become a manager: only nodes that run this program (swarm daemon) can be promoted, not Docker Engine nodes"
+                  "node %s cannot become a manager: only nodes that run 'swarm daemon' can be promoted, not Docker Engine nodes"
                       .formatted(old.id())));
     }
     return Checks.OK;

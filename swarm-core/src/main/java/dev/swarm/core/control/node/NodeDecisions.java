@@ -26,8 +26,8 @@ import java.util.Optional;
 /** The dispatcher's decisions on the state of nodes: registered and ready, down, or unknown. */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
-      "the container engine of this node does not respond: the node gets no new tasks until it"
-          + " does";
+      "the container engine of this node does not respond: the node gets no new tasks until the"
+          + " engine responds";
 
   /** Time for the dispatcher to notice a suspect's timeout and commit it. */
   private static final Duration VERDICT_MARGIN = Duration.ofSeconds(1);

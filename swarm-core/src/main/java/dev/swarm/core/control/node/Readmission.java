@@ -44,7 +44,7 @@ public final class Readmission {
     if (node.description().getFeatureLevel() == 0) {
       return Verdict.reject(
           Refuse.precondition(
-              "node %s is not a native node and cannot be readmitted: make it leave the swarm and join again"
+              "node %s cannot be readmitted because it does not run 'swarm daemon': run 'docker swarm leave' on the node, then join it again"
                   .formatted(id)));
     }
     try {

@@ -84,25 +84,27 @@ public record Returned(NodeId node, List<Told> tasks) {
     Service service = snapshot.services().get(task.service());
     Node self = snapshot.nodes().get(node);
     if (service == null || self == null) {
-      return Optional.of("its service is not in the backup");
+      return Optional.of("the task's service is not in the backup");
     }
     if (service.template().specVersion() != task.specVersion()) {
-      return Optional.of("the backup has another version of its service");
+      return Optional.of("the backup has a different version of the task's service");
     }
     if (service.template().jobIteration().isPresent()) {
-      return Optional.of("it is part of a job");
+      return Optional.of(
+          "the task belongs to a job, and job tasks that are not in the backup cannot be kept");
     }
     if (!service.template().policy().generic().isEmpty()) {
-      return Optional.of("it holds generic resources");
+      return Optional.of("the task holds generic resources that the backup does not record");
     }
     for (Constraint constraint : service.template().policy().constraints()) {
       if (!constraint.matches(self)) {
         return Optional.of(
-            "this node does not meet a constraint of its service: " + constraint.text());
+            "the node does not meet a placement constraint of the service: " + constraint.text());
       }
     }
     if (service.mode().isGlobal() != (task.slot() == 0)) {
-      return Optional.of("its slot does not match the mode of its service");
+      return Optional.of(
+          "the task's slot number does not match the service's mode (replicated or global)");
     }
     return task.networks().stream()
         .flatMap(place -> objection(snapshot, place).stream())
@@ -111,14 +113,14 @@ public record Returned(NodeId node, List<Told> tasks) {
 
   private static Optional<String> objection(Snapshot snapshot, Attachment place) {
     if (snapshot.networks().get(place.network()) == null) {
-      return Optional.of("its network is not in the backup");
+      return Optional.of("the task's network is not in the backup");
     }
     Addresses known = snapshot.addresses().getOrDefault(place.network(), Addresses.NONE);
     return place.addresses().stream()
         .map(Addresses::bare)
         .filter(address -> known.taken().get(address) != null)
         .findFirst()
-        .map(address -> "the backup assigns its address " + address + " to another task");
+        .map(address -> "the backup assigns the task's IP address " + address + " to another task");
   }
 
   /** Makes {@code task} what the state has in its slot. */

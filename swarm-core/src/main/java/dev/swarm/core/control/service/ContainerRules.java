@@ -161,7 +161,7 @@ final class ContainerRules {
         !config.isEmpty()
             && container.getConfigsList().stream()
                 .noneMatch(c -> c.hasRuntime() && c.getConfigId().equals(config)),
-        "the credential spec uses config '%s': reference it with a runtime target"
+        "the credential spec uses config '%s': add that config to the service's configs with a Runtime target instead of a file"
             .formatted(config));
   }
 }

@@ -30,9 +30,9 @@ public final class LocalVolumeWarning {
     }
     return Optional.of(
         ("service %s has one replica and writes node-local %s. If its node stays down, the task"
-                + " starts on another node without that data. Pin it with --constraint"
-                + " node.hostname==NODE, or set --reschedule-after never (in a Compose file, the"
-                + " deploy label %s=never).")
+                + " starts on another node without that data. Pin the service to a node with"
+                + " --constraint node.hostname==NODE, or set --reschedule-after never (in a Compose"
+                + " file, the deploy label %s=never).")
             .formatted(
                 spec.getAnnotations().getName(),
                 Storage.describeLocal(spec.getTask()),

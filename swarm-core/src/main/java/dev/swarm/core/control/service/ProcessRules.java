@@ -42,7 +42,7 @@ final class ProcessRules {
                         Checks.refuseIf(
                             driver.isPresent(),
                             "the process runtime does not support log drivers: the node stores the"
-                                + " output of a process")))
+                                + " output of each process itself")))
         .or(
             () ->
                 spec.at(ServiceSpec::getEndpoint)

@@ -81,7 +81,8 @@ public final class ServiceControl {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
     Optional<Rejection> wrong =
         Checks.refuseIf(
-                !request.hasServiceVersion(), "the version of the service to update is missing")
+                !request.hasServiceVersion(),
+                "the update request does not specify the service's current version")
             .or(
                 () ->
                     Checks.refuseIf(

@@ -132,7 +132,7 @@ final class TaskRules {
   private static Optional<Rejection> within(String what, long limit, long reservation) {
     return Checks.refuseIf(
         limit != 0 && reservation > limit,
-        "the %s limit is below the %s reservation: raise one or lower the other"
+        "the %s limit is below the %s reservation: raise the limit or lower the reservation"
             .formatted(what, what));
   }
 

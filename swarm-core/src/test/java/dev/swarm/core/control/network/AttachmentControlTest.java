@@ -44,7 +44,8 @@ class AttachmentControlTest {
     assertEquals(
         "network 'open' is in use by task "
             + id
-            + ", which is container abc on node host-n1: disconnect or remove it there",
+            + ", which is container abc on node host-n1: disconnect or remove the container on that"
+            + " node",
         swarm
             .reject(
                 NetworkControl.remove(
@@ -100,9 +101,9 @@ class AttachmentControlTest {
     network("open", true);
     TaskId id = attach(request("open"));
     assertEquals(
-        "cannot attach to network open: Docker Engine nodes can share a network only with native"
-            + " nodes that run gossip; on the native nodes, remove --no-gossip and free port 7946"
-            + " (see 'swarm info')",
+        "cannot attach to network open: Docker Engine nodes can share a network with 'swarm daemon'"
+            + " nodes only if those have network gossip enabled; on each 'swarm daemon' node,"
+            + " remove --no-gossip and free port 7946 (see 'swarm info')",
         swarm.reject(AttachmentControl.attach(other, request("open"))).message());
     attach(request("open"));
     swarm.accept(

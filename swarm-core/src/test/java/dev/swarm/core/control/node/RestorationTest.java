@@ -130,7 +130,7 @@ class RestorationTest {
     stage.restore(backup, MANAGER);
     List<Restoration.Unknown> unknown = Restoration.unknown(stage.snapshot(), all);
     assertEquals(later, unknown.stream().map(each -> each.task().id()).collect(Collectors.toSet()));
-    assertTrue(unknown.getFirst().reason().contains("another version"), unknown.toString());
+    assertTrue(unknown.getFirst().reason().contains("a different version"), unknown.toString());
     stage.state(one, Node.State.READY);
     stage.state(two, Node.State.READY);
     assertTrue(stage.accept(Restoration.finish(all)));

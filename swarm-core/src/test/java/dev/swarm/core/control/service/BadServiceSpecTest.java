@@ -312,7 +312,7 @@ class BadServiceSpecTest {
                     .getFileBuilder()
                     .setName("/app")),
         badContainer(
-            "runtime target",
+            "Runtime target",
             c -> c.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig("x")),
         bad(
             "network 'nowhere' not found",

@@ -112,7 +112,7 @@ public final class ServiceFlags {
             list("secret-rm", "list", "Remove a secret from the service").notEmpty(),
             list("sysctl-add", "list", "Add or update a kernel parameter"),
             list("sysctl-rm", "list", "Remove a kernel parameter"),
-            list("ulimit-add", "ulimit", "Add or update a limit (\"nofile=1024:2048\")"),
+            list("ulimit-add", "ulimit", "Add or update a ulimit (\"nofile=1024:2048\")"),
             list("ulimit-rm", "list", "Remove a limit (\"nofile\")")));
     return flags;
   }
@@ -133,7 +133,7 @@ public final class ServiceFlags {
                     "Endpoint mode: a virtual IP or DNS round-robin (\"vip\", \"dnsrr\") (default"
                         + " \"vip\")")
                 .of("vip", "dnsrr"),
-            value("entrypoint", "command", "Run this instead of the image's ENTRYPOINT"),
+            value("entrypoint", "command", "Command to run instead of the image's ENTRYPOINT"),
             value("health-cmd", "string", "Command to run as the health check"),
             value("health-interval", "duration", "Time between health checks (default 30s)"),
             value(
@@ -163,7 +163,7 @@ public final class ServiceFlags {
             value(
                 "max-concurrent",
                 "number",
-                "Number of job tasks to run concurrently (default as --replicas)"),
+                "Number of job tasks to run concurrently (default: the value of --replicas)"),
             value("memory-swap", "bytes", "Swap limit per task (\"512m\", -1 for unlimited)"),
             value(
                 "memory-swappiness", "number", "Memory swappiness, 0 to 100 (-1 for the default)"),
@@ -189,8 +189,9 @@ public final class ServiceFlags {
             value(
                 "reschedule-after",
                 "duration",
-                "How long a task waits for its Down node (\"10m\", \"never\", \"default\") (default"
-                    + " 5m with a local volume, 30s with other writable storage, else 0s)"),
+                "How long to wait for a Down node to return before its tasks are rescheduled"
+                    + " (\"10m\", \"never\", \"default\") (default 5m with a local volume, 30s with"
+                    + " other writable storage, else 0s)"),
             value("reserve-cpu", "cpus", "CPUs to reserve for a task (\"0.5\")"),
             value("reserve-memory", "bytes", "Memory to reserve for a task (\"256m\")"),
             value(

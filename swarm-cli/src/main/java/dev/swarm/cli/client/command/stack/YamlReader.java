@@ -175,8 +175,8 @@ final class YamlReader {
     if (!written.equals(canonical) && USER_TEXT.matcher(place.path()).find()) {
       notes.warn(
           place.describe(
-              "this unquoted value is read as a number, which changes how it is written; put it in"
-                  + " quotes to keep it unchanged"));
+              "this unquoted value is read as a number, which changes its text (for example, 1.10"
+                  + " becomes 1.1); put it in quotes to keep it unchanged"));
     }
     return new Scalar(place, kind, canonical, false);
   }
