@@ -122,7 +122,7 @@ final class LocalAgentLink implements AgentLink {
 
   @Override
   public void close() {
-    close("the link was closed");
+    close("the in-process connection between the worker and its manager was closed");
   }
 
   /** As if the connection broke: streams end with {@code why}, calls fail. */

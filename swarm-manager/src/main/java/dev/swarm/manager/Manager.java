@@ -121,7 +121,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Manager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manager.class);
-  private static final String CLOSED = "the manager was closed";
+  private static final String CLOSED = "the manager has been shut down";
   private static final int HANDOVER_SECONDS_MAX = 3;
   private static final int READ_SECONDS_MAX = 10;
   private static final int ASK_SECONDS_MAX = 5;
@@ -477,7 +477,8 @@ public final class Manager implements AutoCloseable {
   /** What the leader has of {@link Dispatcher#silences}; an older one says nothing. */
   private CompletionStage<Map<NodeId, Duration>> silencesOfLeader() {
     if (leader.leader().isEmpty()) {
-      return CompletableFuture.failedFuture(new IOException("no other manager is the leader"));
+      return CompletableFuture.failedFuture(
+          new IOException("cannot query the leader: no other manager is known to be the leader"));
     }
     try {
       return CompletableFuture.supplyAsync(this::askSilences, blocking);
@@ -510,7 +511,7 @@ public final class Manager implements AutoCloseable {
       entered.complete(null);
     } catch (IOException e) {
       // Closed while it still waited; nobody is left to be told.
-      LOG.debug("this manager did not join the Raft group", e);
+      LOG.debug("this manager stopped before it joined the Raft group", e);
     }
   }
 
@@ -599,7 +600,7 @@ public final class Manager implements AutoCloseable {
     if (Faults.endsTheManager(fault)) {
       fault(fault);
     } else {
-      control.faults().contain("a task on the event loop " + loop + " failed", fault);
+      control.faults().contain("a callback on the event loop " + loop + " failed", fault);
     }
   }
 
@@ -610,8 +611,9 @@ public final class Manager implements AutoCloseable {
       LOG.error("this manager is stopping: {}", Reason.of(cause));
     } else {
       LOG.error(
-          "this manager is stopping: a committed change could not be applied, or the JVM failed."
-              + " Restart the daemon; if it stops at the same change, report a bug",
+          "this manager is stopping: a committed Raft entry could not be applied, or the JVM"
+              + " failed. Restart the daemon; if the manager stops at the same entry again, report"
+              + " a bug",
           fault);
     }
     leading.ready().completeExceptionally(fault);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 /** Every stage that a manager and its links hand out completes or fails. */
 @Timeout(60)
 class ManagerPromisesTest {
-  private static final String CLOSED = "the manager was closed";
+  private static final String CLOSED = "the manager has been shut down";
 
   @Test
   void whatHandsOutStagesIsAllHere() {
@@ -145,7 +145,8 @@ class ManagerPromisesTest {
         assertFalse(end.cause.get(10, TimeUnit.SECONDS).isEmpty());
       }
       assertEquals(
-          "the link was closed", failure(link.heartbeat(HeartbeatRequest.getDefaultInstance())));
+          "the in-process connection between the worker and its manager was closed",
+          failure(link.heartbeat(HeartbeatRequest.getDefaultInstance())));
     }
   }
 

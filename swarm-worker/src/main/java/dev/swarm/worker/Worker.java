@@ -236,7 +236,8 @@ public final class Worker implements AutoCloseable {
         () -> {
           sought.completeExceptionally(
               new IllegalStateException(
-                  "superseded by a newer request to connect to other managers"));
+                  "the attempt to connect to the given managers was cancelled by a newer request to"
+                      + " connect"));
           sought = found;
           agent.seek(addresses);
         });
@@ -281,7 +282,7 @@ public final class Worker implements AutoCloseable {
           new IllegalStateException(
               "the engine did not remove "
                   + (there.size() == 1 ? "a task" : there.size() + " tasks")
-                  + " in time; remaining: "
+                  + " in time while this node was leaving the swarm; remaining: "
                   + String.join(", ", there)));
       close();
     }
@@ -309,7 +310,7 @@ public final class Worker implements AutoCloseable {
    */
   @Override
   public void close() {
-    promises.close(new IllegalStateException("the worker was closed"));
+    promises.close(new IllegalStateException("the worker has been shut down"));
     loop.execute(
         () -> {
           tasks.close();
@@ -424,8 +425,8 @@ public final class Worker implements AutoCloseable {
             new IllegalStateException(
                 "the manager does not know the node "
                     + nodeId.get()
-                    + ": admit the node on that manager first, or connect the worker to the manager"
-                    + " that admitted it"));
+                    + ": add the node to that manager's swarm first, or connect the worker to a"
+                    + " manager of the swarm that the node joined"));
       }
     }
 
@@ -470,9 +471,10 @@ public final class Worker implements AutoCloseable {
           yield "";
         }
         case Outcome.Gap gap ->
-            "gap in the assignment stream: the update applies to \""
+            "this node missed a task assignment update from the manager: the new update follows"
+                + " assignment version \""
                 + gap.wanted()
-                + "\", but this node has \""
+                + "\", but this node has version \""
                 + gap.have()
                 + "\"";
       };

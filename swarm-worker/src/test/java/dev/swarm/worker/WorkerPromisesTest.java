@@ -156,7 +156,9 @@ final class WorkerPromisesTest {
     CompletionStage<Void> left = worker.leave();
     loop.pass(LONG);
     assertEquals(
-        "the engine did not remove a task in time; remaining: t1", failure(left).getMessage());
+        "the engine did not remove a task in time while this node was leaving the swarm; remaining:"
+            + " t1",
+        failure(left).getMessage());
   }
 
   @Test
@@ -180,7 +182,7 @@ final class WorkerPromisesTest {
     CompletionStage<Void> away = worker.takeBreak();
     worker.close();
     for (CompletionStage<?> stage : List.of(started, managers, sought, left, away)) {
-      assertEquals("the worker was closed", failure(stage).getMessage());
+      assertEquals("the worker has been shut down", failure(stage).getMessage());
     }
     assertClosed(worker, "closed");
   }
@@ -230,8 +232,8 @@ final class WorkerPromisesTest {
     assertDone(worker.start(), "start");
     loop.passMillis(5000);
     assertEquals(
-        "the manager does not know the node n1: admit the node on that manager first, or connect"
-            + " the worker to the manager that admitted it",
+        "the manager does not know the node n1: add the node to that manager's swarm first, or"
+            + " connect the worker to a manager of the swarm that the node joined",
         failure(worker.registered()).getMessage());
   }
 

@@ -272,7 +272,9 @@ final class WorkerTest {
     loop.passMillis(12_000);
     manager.standingSilent = false;
     assertEquals(
-        List.of("the session's connection is stalled: heartbeats succeed only on new connections"),
+        List.of(
+            "this node's connection to the manager is stalled: heartbeats succeed only on new"
+                + " connections"),
         heard.lost.subList(0, 1));
     loop.passMillis(10_000);
     assertTrue(manager.registrations.size() >= 2);
@@ -302,7 +304,7 @@ final class WorkerTest {
     manager.standingSilent = true;
     manager.freshSilent = true;
     loop.passMillis(6000);
-    assertEquals("no answer to a heartbeat", heard.lost.getFirst());
+    assertEquals("the manager did not answer a heartbeat", heard.lost.getFirst());
   }
 
   private void threeManagers() {
@@ -390,7 +392,7 @@ final class WorkerTest {
     manager.mute = true;
     manager.reset();
     loop.passMillis(6000);
-    assertTrue(heard.lost.contains("the manager did not answer the registration"));
+    assertTrue(heard.lost.contains("the manager did not answer this node's registration request"));
   }
 
   @Test

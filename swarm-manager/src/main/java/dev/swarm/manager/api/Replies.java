@@ -42,8 +42,8 @@ public final class Replies {
           // It may have been committed or not; only a look at the object can tell.
           Status.UNKNOWN
               .withDescription(
-                  "the outcome of the request is unknown: check whether it took effect before"
-                      + " retrying")
+                  "the outcome of the request is unknown: check whether the change took effect"
+                      + " before retrying")
               .withCause(cause);
     };
   }

@@ -53,17 +53,19 @@ final class WatchFilter {
    */
   static WatchFilter parse(List<WatchEntry> wire) {
     if (wire.size() > ENTRIES_MAX) {
-      throw new IllegalArgumentException("more than " + ENTRIES_MAX + " watch entries");
+      throw new IllegalArgumentException(
+          "invalid watch request: more than " + ENTRIES_MAX + " watch entries");
     }
     return new WatchFilter(wire.stream().map(WatchFilter::entry).toList());
   }
 
   private static Entry entry(WatchEntry wire) {
     if (wire.getKind().isEmpty()) {
-      throw new IllegalArgumentException("no kind of object specified");
+      throw new IllegalArgumentException("invalid watch request: no kind of object specified");
     }
     if (!KINDS.contains(wire.getKind()) && !VACANT.contains(wire.getKind())) {
-      throw new IllegalArgumentException("unknown kind of object \"" + wire.getKind() + "\"");
+      throw new IllegalArgumentException(
+          "invalid watch request: unknown kind of object \"" + wire.getKind() + "\"");
     }
     if ((wire.getActionValue() & ACTIONS) == 0) {
       throw new IllegalArgumentException("unrecognized watch action");

@@ -87,8 +87,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   @Override
   public void restored(Snapshot snapshot) {
     endAll(
-        "this manager's state was replaced by a snapshot from another manager: changes were"
-            + " missed");
+        "the watch was closed because this manager loaded a Raft snapshot from another manager, so"
+            + " changes were missed; start a new watch");
   }
 
   private void endAll(String why) {

@@ -75,7 +75,8 @@ final class Watcher {
         waiting.clear();
         end =
             Status.RESOURCE_EXHAUSTED.withDescription(
-                "this client reads too slowly: changes were missed");
+                "the watch was closed because the client reads too slowly, so changes were missed;"
+                    + " start a new watch");
       } else {
         waiting.add(new Commit(snapshot, deltas, count));
         objects += count;
@@ -124,7 +125,8 @@ final class Watcher {
         message = message(next.get());
       } catch (RuntimeException fault) {
         LOG.error(
-            "internal error while sending changes to a watch client; closing its stream", fault);
+            "internal error while sending changes to a watch client; closing the client's stream",
+            fault);
         fail();
         return;
       }

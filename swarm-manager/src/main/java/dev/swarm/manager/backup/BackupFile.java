@@ -103,7 +103,7 @@ public final class BackupFile {
       throw new IOException(
           "this backup was created by a newer version ("
               + head.fact(BackupHead.PROGRAM)
-              + "): restore it with that version");
+              + "): use that version to restore the backup");
     }
     try {
       return open(summed, head, new Sealer(key.keys(), random));
@@ -114,7 +114,7 @@ public final class BackupFile {
       throw new IOException(WRONG_KEY, e);
     } catch (IOException | RuntimeException e) {
       rest(summed);
-      throw new IOException("the state in this backup cannot be read: " + Reason.of(e), e);
+      throw new IOException("the swarm state in this backup cannot be read: " + Reason.of(e), e);
     }
   }
 

@@ -187,8 +187,8 @@ public final class CertificateIssuer {
       return failed(
           new Rejection(
               Rejection.Kind.FAILED_PRECONDITION,
-              "only native nodes, not Docker Engine nodes, can be managers of this swarm: join with"
-                  + " the worker token"));
+              "a Docker Engine node cannot be a manager of this swarm, whose managers run the"
+                  + " 'swarm' daemon: join with the worker token"));
     }
     Optional<Rejection> tooOld =
         role.get() == NodeRole.MANAGER

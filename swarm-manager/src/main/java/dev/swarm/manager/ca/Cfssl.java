@@ -100,7 +100,8 @@ public final class Cfssl implements OutsideAuthority {
     String chain = json.path("result").path("certificate").asText();
     if (!json.path("success").asBoolean() || chain.isEmpty()) {
       String why = json.path("errors").path(0).path("message").asText();
-      throw new IOException("status " + reply.statusCode() + (why.isEmpty() ? "" : ", " + why));
+      throw new IOException(
+          "HTTP status " + reply.statusCode() + (why.isEmpty() ? "" : ", " + why));
     }
     return chain.getBytes(StandardCharsets.US_ASCII);
   }

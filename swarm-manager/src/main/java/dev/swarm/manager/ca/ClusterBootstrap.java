@@ -143,7 +143,8 @@ public record ClusterBootstrap(
           NodeIdentity.of(root, chain, keys.getPrivate()),
           networks(cluster, ids));
     } catch (CredentialException e) {
-      throw new IllegalStateException("a newly issued certificate is not valid", e);
+      throw new IllegalStateException(
+          "internal error: the certificate just issued for the first manager is not valid", e);
     }
   }
 

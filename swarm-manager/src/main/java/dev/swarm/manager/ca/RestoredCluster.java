@@ -35,7 +35,9 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
       throws CredentialException {
     Cluster cluster =
         kept.cluster()
-            .orElseThrow(() -> new CredentialException("there is no swarm in this backup"));
+            .orElseThrow(
+                () ->
+                    new CredentialException("cannot restore: this backup contains no swarm state"));
     RootCA root = cluster.object().getRootCa();
     if (root.getCaKey().isEmpty()) {
       throw new CredentialException(

@@ -154,7 +154,8 @@ final class AgentSession {
   /** Starts an assignments stream in place of whatever one there was. */
   void startAssignments(SentAssignments set, StreamReceiver<AssignmentsMessage> receiver) {
     if (assignments != null && assignments != receiver) {
-      assignments.closed("another assignments stream was opened");
+      assignments.closed(
+          "this task assignment stream was closed because the node opened a newer stream");
     }
     assigned = set;
     assignments = receiver;

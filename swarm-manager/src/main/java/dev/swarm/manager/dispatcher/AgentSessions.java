@@ -34,7 +34,8 @@ final class AgentSessions {
   void open(AgentSession session) {
     AgentSession before = open.put(session.node, session);
     if (before != null) {
-      before.close("the node opened another session");
+      before.close(
+          "this session was closed because the node opened another session with the manager");
     }
   }
 

@@ -55,7 +55,7 @@ final class AgentTeller {
           .contain(
               "node "
                   + session.node
-                  + " could not be sent its session messages and must register again",
+                  + " must register again because this manager failed to send updates to that node",
               fault);
     }
   }
@@ -80,8 +80,8 @@ final class AgentTeller {
     var problem = WireGuard.problem(built);
     if (problem.isPresent()) {
       LOG.error(
-          "not sending an invalid session message to node {}, because it could break the node's"
-              + " engine: {}",
+          "not sending an invalid session message to node {}, because the message could break the"
+              + " node's Docker Engine: {}",
           session.node,
           problem.get());
       sessions.drop(session, "this manager cannot build a valid session message: " + problem.get());

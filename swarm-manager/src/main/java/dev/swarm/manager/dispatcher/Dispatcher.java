@@ -214,7 +214,7 @@ public final class Dispatcher implements CommitListener {
               // The agent is gone from this stream, not from this world: its beats decide.
               AgentSession session = sessions.get(node);
               if (session != null && session.messages == receiver) {
-                LOG.debug("node {} closed its session stream", node);
+                LOG.debug("node {} closed its session with this manager", node);
               }
             });
   }
@@ -390,7 +390,8 @@ public final class Dispatcher implements CommitListener {
             answer.completeExceptionally(
                 new RejectedException(
                     Rejection.invalid(
-                        "this node acknowledged a network update that was not sent to it: index "
+                        "this node acknowledged a network update that the manager did not send:"
+                            + " update index "
                             + Long.toUnsignedString(request.getIndex()))));
           } else {
             answer.complete(AppliedResponse.getDefaultInstance());
@@ -429,7 +430,10 @@ public final class Dispatcher implements CommitListener {
         if (looks > 0) {
           events.schedule(TELL_LOOK_EVERY, () -> collect(all, looks - 1));
         } else {
-          String why = "node " + session.node + " has not reported its tasks: check its daemon log";
+          String why =
+              "node "
+                  + session.node
+                  + " has not reported its tasks to the manager: check the daemon log on that node";
           all.completeExceptionally(
               new RejectedException(new Rejection(Rejection.Kind.UNAVAILABLE, why)));
         }
@@ -475,7 +479,8 @@ public final class Dispatcher implements CommitListener {
 
   private void refuse(NodeId node, TaskId task, String why) {
     LOG.error(
-        "not sending invalid task {} to node {}, because it could break the node's engine: {}",
+        "not sending invalid task {} to node {}, because the task could break the node's Docker"
+            + " Engine: {}",
         task,
         node,
         why);
@@ -484,7 +489,7 @@ public final class Dispatcher implements CommitListener {
         Map.of(
             task,
             TaskStatus.of(TaskState.REJECTED, clock.now(), "not sent to the node")
-                .withErr("the task cannot be sent to an agent: " + why)));
+                .withErr("the manager cannot send this invalid task to its node: " + why)));
   }
 
   /** Takes what an agent reports; completes when it is committed. Any thread. */
@@ -495,7 +500,8 @@ public final class Dispatcher implements CommitListener {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
     if (request.getUpdatesCount() > STATUSES_MAX) {
-      return rejected(Rejection.Kind.INVALID, "too many task statuses in one report");
+      return rejected(
+          Rejection.Kind.INVALID, "the node sent too many task statuses in one request");
     }
     Snapshot snapshot = control.snapshot();
     Instant now = clock.now().truncatedTo(ChronoUnit.MILLIS);

@@ -132,8 +132,8 @@ final class NodeWatch {
     PauseDetector.Passed passed = pauses.measure(clock.nanoTime(), clock.now());
     if (passed.paused()) {
       LOG.warn(
-          "this manager was paused for {} ms by its host or by garbage collection: restarting the"
-              + " heartbeat timeout of every node",
+          "this manager's process was paused for {} ms by the host or by garbage collection:"
+              + " resetting the heartbeat timeout of every node",
           passed.pause().toMillis());
     }
     adaptTimeouts(passed);
@@ -173,9 +173,12 @@ final class NodeWatch {
     }
     boolean now = !timeouts.extension().isZero();
     if (now && !overloaded) {
-      LOG.warn("this manager or its network is overloaded: heartbeat timeouts are extended");
+      LOG.warn(
+          "this manager or its network is overloaded: node heartbeat timeouts are extended so that"
+              + " healthy nodes are not marked Down");
     } else if (overloaded && !now) {
-      LOG.info("this manager has recovered: heartbeat timeouts are no longer extended");
+      LOG.info(
+          "this manager is no longer overloaded: node heartbeat timeouts are no longer extended");
     }
     overloaded = now;
   }
@@ -221,8 +224,8 @@ final class NodeWatch {
       breaks.end(node);
       if (timeouts.registered(node)) {
         LOG.info(
-            "node {} returned soon after it was marked Down: its heartbeat timeout is temporarily"
-                + " extended by {} ms",
+            "node {} reconnected soon after being marked Down: the node's heartbeat timeout is"
+                + " temporarily extended by {} ms",
             node,
             timeouts.extension(node).toMillis());
       }
@@ -378,7 +381,8 @@ final class NodeWatch {
   }
 
   private void probe(AgentSession session) {
-    LOG.info("no heartbeat from node {}: probing its host", session.node);
+    LOG.info(
+        "no heartbeat from node {}: checking whether the node's host is reachable", session.node);
     probes.execute(
         () -> {
           if (probe.answers(session.addr, PROBE_TIMEOUT)) {

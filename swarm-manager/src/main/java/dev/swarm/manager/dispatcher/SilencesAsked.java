@@ -56,7 +56,8 @@ public final class SilencesAsked implements CommitListener {
             (silences, failure) -> {
               if (failure != null) {
                 LOG.debug(
-                    "cannot get the nodes' heartbeat ages from the leader: {}", Reason.of(failure));
+                    "cannot ask the leader for the time since each node's last heartbeat: {}",
+                    Reason.of(failure));
               } else if (!leading) {
                 told.accept(silences);
               }

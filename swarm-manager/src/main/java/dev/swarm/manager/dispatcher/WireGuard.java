@@ -27,20 +27,20 @@ final class WireGuard {
   /** What is wrong with a task, or nothing. */
   static Optional<String> problem(Task task) {
     if (task.getId().isEmpty() || task.getNodeId().isEmpty()) {
-      return Optional.of("it has no id or no node");
+      return Optional.of("the task has no ID or no node ID");
     }
     switch (task.getSpec().getRuntimeCase()) {
       case RUNTIME_NOT_SET -> {
-        return Optional.of("it has no runtime");
+        return Optional.of("the task has no runtime");
       }
       case CONTAINER -> {
         if (task.getSpec().getContainer().getImage().isEmpty()) {
-          return Optional.of("it has no image");
+          return Optional.of("the task has no image");
         }
       }
       case GENERIC -> {
         if (!task.getSpec().getGeneric().hasPayload()) {
-          return Optional.of("its generic runtime has no payload");
+          return Optional.of("the task's generic runtime spec has no payload");
         }
       }
       case ATTACHMENT -> {}
@@ -53,7 +53,7 @@ final class WireGuard {
 
   private static Optional<String> problem(NetworkAttachment attachment) {
     if (!attachment.hasNetwork()) {
-      return Optional.of("an attachment has no network");
+      return Optional.of("a network attachment does not name its network");
     }
     Network network = attachment.getNetwork();
     if (!network.hasDriverState()) {
@@ -76,26 +76,29 @@ final class WireGuard {
     for (EncryptionKey key : keys) {
       bySubsystem.merge(key.getSubsystem(), 1, Integer::sum);
       if (!times.add(key.getLamportTime()) || key.getKey().size() != KEY_BYTES) {
-        return Optional.of("a network key has a duplicate Lamport time or the wrong size");
+        return Optional.of(
+            "a network encryption key has a duplicate Lamport time or the wrong size");
       }
     }
     return bySubsystem.values().stream().allMatch(count -> count == KEYS_A_SUBSYSTEM)
         ? Optional.empty()
-        : Optional.of("it does not have the number of network keys that Docker Engine requires");
+        : Optional.of(
+            "the session message does not have the number of network encryption keys that Docker"
+                + " Engine requires");
   }
 
   /** What is wrong with a session message, or nothing. */
   static Optional<String> problem(SessionMessage message) {
     if (message.getSessionId().isEmpty()) {
-      return Optional.of("it has no session id");
+      return Optional.of("the session message has no session ID");
     }
     if (message.getManagersList().stream()
         .anyMatch(m -> !m.hasPeer() || m.getPeer().getAddr().isEmpty())) {
-      return Optional.of("a manager has no address");
+      return Optional.of("a manager in the session message has no address");
     }
     if (message.getManagersCount() == 0) {
       return Optional.of(
-          "its manager list is empty, which would make the agent forget all managers");
+          "the session message lists no managers, which would make the node forget all managers");
     }
     Optional<String> keys = keys(message.getNetworkBootstrapKeysList());
     if (keys.isPresent()) {
@@ -103,7 +106,7 @@ final class WireGuard {
     }
     Node node = message.getNode();
     if (node.hasAttachment() && !node.getAttachment().hasNetwork()) {
-      return Optional.of("the node's deprecated attachment field has no network");
+      return Optional.of("the node's deprecated network attachment field does not name a network");
     }
     return node.getAttachmentsList().stream()
         .map(WireGuard::problem)

@@ -61,7 +61,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
                 @Override
                 public void onStreamActive(Http2Stream stream) {
                   if (open.remote().numActiveStreams() > kind.allowance.callsAtOnce()) {
-                    end(ctx, "opened too many concurrent calls");
+                    end(ctx, "opened too many concurrent gRPC calls");
                   }
                 }
               });

@@ -94,14 +94,14 @@ final class FrameMeter {
       return Optional.of("calls");
     }
     if (resets > allowance.resets()) {
-      return Optional.of("stream resets");
+      return Optional.of("HTTP/2 stream resets");
     }
     if (settings > allowance.settings()) {
-      return Optional.of("settings");
+      return Optional.of("HTTP/2 SETTINGS frames");
     }
     if (pings > allowance.pings()) {
-      return Optional.of("pings");
+      return Optional.of("HTTP/2 pings");
     }
-    return frames > allowance.frames() ? Optional.of("frames") : Optional.empty();
+    return frames > allowance.frames() ? Optional.of("HTTP/2 frames") : Optional.empty();
   }
 }

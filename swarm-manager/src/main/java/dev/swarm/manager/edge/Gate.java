@@ -160,7 +160,7 @@ final class Gate {
             : strangers.add(source, limits.strangersOfSource(), limits.strangers());
     return room
         ? new Arrival.Admitted(new Place(source, among), wait.getAsLong())
-        : new Arrival.Refused("too many open connections without a certificate");
+        : new Arrival.Refused("too many open connections without a client certificate");
   }
 
   private OptionalLong handshake(String source, boolean member) {

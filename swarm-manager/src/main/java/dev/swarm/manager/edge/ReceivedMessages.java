@@ -33,7 +33,10 @@ public final class ReceivedMessages {
   private final LineBudget faults =
       LineBudget.real(
           (method, more) ->
-              LOG.error("… and {} more internal errors in {} within a minute", more, method));
+              LOG.error(
+                  "suppressed {} more internal errors in gRPC method {} within a minute",
+                  more,
+                  method));
 
   ReceivedMessages(RemoteLog log, MessageBudgets budgets) {
     this.log = log;
@@ -86,10 +89,11 @@ public final class ReceivedMessages {
   }
 
   private void overdrawn(Cuttable<?, ?> call) {
-    log.note(address(call), "exceeded the per-node limit on concurrent messages");
+    log.note(address(call), "exceeded the per-node limit on concurrent gRPC messages");
     call.cut(
         Status.RESOURCE_EXHAUSTED.withDescription(
-            "too many messages from this node are in flight; finish one before sending the next"));
+            "this node is sending too many gRPC messages to the manager at the same time; finish"
+                + " one message before sending the next"));
   }
 
   private void fault(Cuttable<?, ?> call, RuntimeException fault) {
@@ -113,7 +117,8 @@ public final class ReceivedMessages {
       implements MethodDescriptor.Marshaller<Object> {
     @Override
     public InputStream stream(Object message) {
-      throw new UnsupportedOperationException("a server cannot serialize requests");
+      throw new UnsupportedOperationException(
+          "the server-side gRPC marshaller only parses requests and cannot serialize them");
     }
 
     @Override

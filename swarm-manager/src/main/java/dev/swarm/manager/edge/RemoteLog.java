@@ -17,11 +17,11 @@ public final class RemoteLog {
    */
   public void note(String address, String deed) {
     if (budget.admits(address)) {
-      LOG.warn("{} {}", address, deed);
+      LOG.warn("client {} {}", address, deed);
     }
   }
 
   private static void summary(String address, long more) {
-    LOG.warn("… and {} more warnings about {} within a minute", more, address);
+    LOG.warn("suppressed {} more warnings about {} within a minute", more, address);
   }
 }

@@ -128,7 +128,9 @@ public final class OwnCheckup {
     } catch (IOException e) {
       // A disk that cannot be asked is one that cannot be written either.
       answer.setCommit(
-          answer.getCommit().toBuilder().setFailure("its disk cannot be read: " + Reason.of(e)));
+          answer.getCommit().toBuilder()
+              .setFailure(
+                  "the disk that holds the manager's Raft log cannot be read: " + Reason.of(e)));
     }
   }
 

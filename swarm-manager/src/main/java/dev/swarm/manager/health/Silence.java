@@ -11,8 +11,9 @@ final class Silence {
   static String of(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     return switch (status.getCode()) {
-      case DEADLINE_EXCEEDED -> "the request timed out";
-      case UNIMPLEMENTED -> "its version does not support health checks; upgrade it";
+      case DEADLINE_EXCEEDED -> "the health check request timed out";
+      case UNIMPLEMENTED ->
+          "the manager's version does not support health checks; upgrade that manager";
       default -> {
         Throwable cause = status.getCause();
         String said = status.getDescription();

@@ -107,7 +107,8 @@ final class CommittedState implements StateMachine {
       try {
         listener.committed(next, deltas);
       } catch (RuntimeException | Error fault) {
-        faults.contain("commit notification failed in " + listener.getClass(), fault);
+        faults.contain(
+            "cannot report a committed Raft entry to listener " + listener.getClass(), fault);
         restored(listener, next);
       }
     }
@@ -118,7 +119,8 @@ final class CommittedState implements StateMachine {
     try {
       listener.restored(next);
     } catch (RuntimeException | Error fault) {
-      faults.contain("state restore notification failed in " + listener.getClass(), fault);
+      faults.contain(
+          "cannot report a restored Raft snapshot to listener " + listener.getClass(), fault);
     }
   }
 
@@ -162,7 +164,10 @@ final class CommittedState implements StateMachine {
       try {
         listener.current();
       } catch (RuntimeException | Error fault) {
-        faults.contain("state-is-current notification failed in " + listener.getClass(), fault);
+        faults.contain(
+            "cannot report that this manager has caught up with the Raft log to listener "
+                + listener.getClass(),
+            fault);
       }
     }
   }
@@ -181,7 +186,7 @@ final class CommittedState implements StateMachine {
           listener.leading(leadership.self());
         }
       } catch (RuntimeException | Error fault) {
-        faults.contain("leader change notification failed in " + listener.getClass(), fault);
+        faults.contain("cannot report a leader change to listener " + listener.getClass(), fault);
       }
     }
   }

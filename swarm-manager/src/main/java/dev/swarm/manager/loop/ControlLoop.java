@@ -175,7 +175,8 @@ public final class ControlLoop implements Requests {
         () -> {
           if (!reports.add(node, statuses, reporter)) {
             reporter.reply.completeExceptionally(
-                unavailable("this manager has too many reports waiting; try again shortly"));
+                unavailable(
+                    "this manager has too many task status reports waiting; try again shortly"));
           }
           wakeUp();
         });
@@ -202,7 +203,7 @@ public final class ControlLoop implements Requests {
     setAside = List.of();
     inFlight = null; // its outcome still answers those who wait for it
     replica.expect(null);
-    LOG.info("this manager {}", leads ? "leads" : "no longer leads");
+    LOG.info("this manager {}", leads ? "now leads the swarm" : "no longer leads the swarm");
     if (leads) {
       keys.wakeAll(snapshot());
       wakeUp();
@@ -221,7 +222,8 @@ public final class ControlLoop implements Requests {
         deltas.forEach(delta -> keys.wake(snapshot, delta));
       } catch (RuntimeException | Error fault) {
         faults.contain(
-            "cannot process the changes of a Raft entry; reconciling all objects", fault);
+            "cannot process the changes of a Raft entry; rechecking all services, tasks and nodes",
+            fault);
         keys.wakeAll(snapshot);
       }
       wakeUp();
@@ -283,7 +285,8 @@ public final class ControlLoop implements Requests {
     } catch (RuntimeException | Error fault) {
       turn.failed(new Decision.FaultException(fault));
       faults.contain(
-          "a control loop iteration failed; discarding its changes and reconciling all objects",
+          "an iteration of the manager's control loop failed; discarding that iteration's changes"
+              + " and rechecking all services, tasks and nodes",
           fault);
       reconcileAll();
     }
@@ -355,10 +358,11 @@ public final class ControlLoop implements Requests {
     // Not known to be committed: whoever asked may try again, and the keys are looked at anew.
     LOG.warn(
         "a Raft entry was not committed: {}",
-        failure == null ? "it arrived out of order" : Reason.of(failure));
+        failure == null ? "the entry reached the Raft log out of order" : Reason.of(failure));
     turn.failed(
         unavailable(
-            "the change could not be confirmed; check whether it took effect, then try again"));
+            "the managers could not confirm that the change was committed; check whether the change"
+                + " took effect, then try again"));
     if (leading) {
       reconcileAll();
     }

@@ -33,7 +33,8 @@ final class KeyLog implements KeyEvents {
       entry = before.index();
       if (plans > LINES_MAX) {
         LOG.info(
-            "{} more reconciliation plans with {} commands were not logged",
+            "too many orchestration decisions to log individually: {} more decisions ({} changes to"
+                + " the cluster state) were not logged",
             plans - LINES_MAX,
             commands);
       }
@@ -51,14 +52,15 @@ final class KeyLog implements KeyEvents {
   public void failed(Key key, Throwable fault) {
     faults.contain(
         key.describe(snapshot.get())
-            + " is quarantined; it is retried with exponential backoff and when it changes",
+            + " could not be reconciled and is quarantined; the leader retries with exponential"
+            + " backoff and when the object changes",
         fault);
   }
 
   @Override
   public void recovered(Key key) {
     LOG.info(
-        "{} recovered from an internal error and is no longer quarantined",
+        "{} was reconciled successfully after an internal error and is no longer quarantined",
         key.describe(snapshot.get()));
   }
 }

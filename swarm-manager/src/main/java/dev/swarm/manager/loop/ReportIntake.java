@@ -33,7 +33,7 @@ final class ReportIntake {
     try {
       add(taken, turn);
     } catch (RuntimeException | Error fault) {
-      faults.contain("cannot apply task status reports", fault);
+      faults.contain("cannot apply the task status updates that nodes sent", fault);
       taken.forEach(report -> addAlone(report, turn));
     }
   }

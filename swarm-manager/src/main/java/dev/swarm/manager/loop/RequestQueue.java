@@ -92,7 +92,7 @@ final class RequestQueue {
     } catch (RuntimeException | Error fault) {
       // The draft is untouched, so only the one who asked is told of our mistake.
       pending.reply.completeExceptionally(new Decision.FaultException(fault));
-      faults.contain("cannot process a request", fault);
+      faults.contain("the leader cannot process an API request", fault);
     }
   }
 

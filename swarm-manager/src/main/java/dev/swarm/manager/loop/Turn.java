@@ -56,7 +56,7 @@ final class Turn {
       reply.complete(answer.get());
     } catch (RuntimeException | Error fault) {
       reply.completeExceptionally(fault);
-      faults.contain("cannot build the reply to a request", fault);
+      faults.contain("the leader cannot build the response to an API request", fault);
     }
   }
 

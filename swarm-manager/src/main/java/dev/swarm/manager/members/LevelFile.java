@@ -44,7 +44,9 @@ public final class LevelFile implements CommitListener {
     String text = Files.readString(file).strip();
     if (!text.matches("[0-9]{1,9}")) {
       throw new IOException(
-          file + " does not contain a valid feature level: delete it and restart the daemon");
+          file
+              + " does not contain a valid feature level (Raft log format version): delete the file"
+              + " and restart the daemon");
     }
     if (Integer.parseInt(text) > FeatureLevel.known()) {
       throw new IOException(
@@ -76,7 +78,8 @@ public final class LevelFile implements CommitListener {
       written = level;
     } catch (IOException e) {
       // An older program would then stop at the first entry that it does not know.
-      LOG.warn("cannot write the feature level to {}: {}", file, Reason.of(e));
+      LOG.warn(
+          "cannot write the feature level (Raft log format version) to {}: {}", file, Reason.of(e));
     }
   }
 }

@@ -96,7 +96,9 @@ public final class LevelKeeper implements CommitListener {
   private void heard(List<Peer> asked, List<Integer> levels, Throwable failure) {
     // One that has entered meanwhile may know less.
     if (failure != null || !asked.equals(log.peers())) {
-      LOG.debug("not raising the feature level: not every manager responded", failure);
+      LOG.debug(
+          "not raising the feature level (Raft log format version): not every manager responded",
+          failure);
       lookAgain();
       return;
     }
@@ -106,11 +108,14 @@ public final class LevelKeeper implements CommitListener {
         .whenComplete(
             (level, refused) -> {
               if (refused != null) {
-                LOG.warn("the feature level cannot be raised yet: {}", Reason.of(refused));
+                LOG.warn(
+                    "the swarm's feature level (Raft log format version) cannot be raised yet: {}",
+                    Reason.of(refused));
               } else if (level > before) {
                 LOG.info(
-                    "all managers support feature level {} and now use it: older versions can no"
-                        + " longer be managers",
+                    "all managers support feature level {} (Raft log format version), which the"
+                        + " swarm now uses: nodes that run older versions can no longer be"
+                        + " managers",
                     level);
               }
               lookAgain();

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
   private static final String STOCK =
-      "the managers of this swarm are Docker Engines, and a native node cannot join their Raft"
-          + " group: remove this node with 'docker node rm --force' on a manager and 'swarm leave"
-          + " --force' here, then join it again as a worker";
+      "the managers of this swarm are Docker Engines, and a node that runs the 'swarm' daemon"
+          + " cannot join their Raft group: remove this node with 'docker node rm --force' on a"
+          + " manager and 'swarm leave --force' here, then join this node again as a worker";
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
@@ -98,7 +98,7 @@ public final class ManagerJoin {
     if (!prepared.outside) {
       throw new IOException(
           "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or"
-              + " demote this node, wait until it is a worker, and promote it again");
+              + " demote this node, wait until the node is a worker, and promote the node again");
     }
     return prepared.keys;
   }
@@ -175,7 +175,9 @@ public final class ManagerJoin {
       }
       if (clock.nanoTime() - startNanos >= patience.toNanos()) {
         throw new IOException(
-            failures.isEmpty() ? "no other manager is known" : String.join("; ", failures));
+            failures.isEmpty()
+                ? "this node does not know the address of any other manager"
+                : String.join("; ", failures));
       }
       sleep(PAUSES.first().multipliedBy(5));
     }

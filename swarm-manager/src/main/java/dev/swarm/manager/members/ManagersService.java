@@ -88,7 +88,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
                         .withDescription(
                             "this manager cannot currently determine whether node "
                                 + id
-                                + " is a voter: "
+                                + " is a Raft voter: "
                                 + reason(failure))
                         .asRuntimeException());
                 return;
@@ -147,7 +147,9 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
                     Reason.of(failure));
                 observer.onError(
                     Status.UNAVAILABLE
-                        .withDescription("the manager cannot be added yet: " + reason(failure))
+                        .withDescription(
+                            "the joining manager cannot be added to the Raft group yet: "
+                                + reason(failure))
                         .asRuntimeException());
                 return;
               }

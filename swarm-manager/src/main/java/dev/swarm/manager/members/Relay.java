@@ -55,7 +55,8 @@ final class Relay<Q, R> {
 
     @Override
     public void onCancel() {
-      leader.cancel("the caller cancelled the call", null);
+      leader.cancel(
+          "the client cancelled the call that this manager forwarded to the leader", null);
     }
 
     @Override

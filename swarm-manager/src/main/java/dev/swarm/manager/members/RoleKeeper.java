@@ -187,14 +187,14 @@ public final class RoleKeeper implements CommitListener {
         requests.snapshot().nodes().find(id), votes(id), id.value().equals(self))) {
       case NOTHING -> Optional.empty();
       case RECORD_MANAGER -> {
-        LOG.info("recording node {} as a manager", id);
+        LOG.info("setting the role of node {} to manager in the cluster state", id);
         yield Optional.of(requests.submit(RoleDecisions.record(id, NodeRole.MANAGER)));
       }
       case RECORD_WORKER -> Optional.of(recordWorker(id));
       case HAND_OVER -> {
         LOG.info(
             "this manager is being demoted: transferring leadership so that the new leader can"
-                + " demote it");
+                + " complete the demotion");
         yield Optional.of(log.transferLeadership(""));
       }
       case LEAVE_LOG_THEN_RECORD_WORKER ->

@@ -70,12 +70,13 @@ public final class ClusterGauges implements MeterBinder {
     gauge(
         registry,
         "swarm.manager.set.aside",
-        "Objects that this leader quarantined after an internal error",
+        "Objects, such as services and nodes, that the leader failed to reconcile because of an"
+            + " internal error and will retry",
         () -> manager.get().map(one -> one.setAside().size()).orElse(0));
     gauge(
         registry,
         "swarm.manager.loop.queue",
-        "Requests queued for the control loop",
+        "API requests waiting for this manager to process them",
         () -> manager.get().map(Manager::waiting).orElse(0));
     health(registry);
     services(
@@ -92,17 +93,18 @@ public final class ClusterGauges implements MeterBinder {
     nodesWith(
         registry,
         "network.failed",
-        "Nodes that cannot apply their network state",
+        "Nodes that cannot apply the swarm's network configuration to their kernel",
         NodeCondition.Kind.NETWORK_FAILED);
     nodesWith(
         registry,
         "legacy.network",
-        "Nodes with an old-style bridge network for an overlay",
+        "Nodes on which an overlay network exists in Docker Engine as a local bridge network and"
+            + " must be recreated",
         NodeCondition.Kind.LEGACY_NETWORK);
     nodesWith(
         registry,
         "low.disk",
-        "Nodes whose engine is low on disk space",
+        "Nodes whose Docker Engine is low on disk space",
         NodeCondition.Kind.LOW_DISK);
   }
 
@@ -146,15 +148,18 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "status",
-        "0 healthy, 1 degraded, 2 no quorum",
+        "Swarm health status: 0 healthy, 1 degraded, 2 no quorum",
         report -> Optional.of(report.status().ordinal()));
     health(
         registry,
         "problems",
-        "Problems that 'swarm health' reports",
+        "Number of problems that 'swarm health' reports",
         report -> Optional.of(report.problems().size()));
     health(
-        registry, "managers", "Voting managers", report -> Optional.of(report.quorum().managers()));
+        registry,
+        "managers",
+        "Managers that are voting members of the Raft group",
+        report -> Optional.of(report.quorum().managers()));
     health(
         registry,
         "managers.answering",
@@ -174,13 +179,14 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "tasks.waiting",
-        "Tasks that wait for their Down node instead of being replaced",
+        "Tasks that wait for their Down node to return instead of being rescheduled",
         report ->
             Optional.of(report.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
     health(
         registry,
         "commit.seconds",
-        "Commit time of an empty Raft entry through the slowest manager",
+        "Time that the slowest manager took to get an empty Raft entry committed during the health"
+            + " check",
         report ->
             report.facts().managers().stream()
                 .filter(ManagerHealth::serves)
@@ -190,7 +196,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "certificate.left.seconds",
-        "Time until the first certificate of a node that is not down expires",
+        "Time until the earliest node certificate expiry, excluding Down nodes",
         report ->
             report.facts().nodes().stream()
                 .filter(node -> node.state() != Node.State.DOWN)
@@ -200,7 +206,7 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "clock.skew.seconds",
-        "Largest offset between a node's clock and the leader's",
+        "Largest offset between a node's clock and the leader's clock",
         report ->
             report.facts().nodes().stream()
                 .flatMap(node -> node.beat().stream())
@@ -210,12 +216,12 @@ public final class ClusterGauges implements MeterBinder {
     health(
         registry,
         "disk.free.bytes",
-        "Lowest free space on a manager's Raft log disk",
+        "Free space on the disk that holds the Raft log, on the manager with the least free space",
         report -> disks(report).map(ManagerHealth.Disk::freeBytes).min(Long::compare));
     health(
         registry,
         "log.bytes",
-        "Size of the largest Raft log",
+        "Size of the largest Raft log among the managers",
         report -> disks(report).map(ManagerHealth.Disk::logBytes).max(Long::compare));
   }
 

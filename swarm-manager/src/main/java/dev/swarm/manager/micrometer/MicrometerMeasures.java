@@ -55,7 +55,7 @@ public final class MicrometerMeasures implements Measures {
     }
     entries =
         Counter.builder("swarm.raft.entries")
-            .description("Raft log entries applied")
+            .description("Number of Raft log entries that this manager has applied")
             .register(registry);
     bytes =
         Counter.builder("swarm.raft.entry.bytes")
@@ -69,7 +69,8 @@ public final class MicrometerMeasures implements Measures {
           timer(
               registry,
               "swarm.manager.loop.turn",
-              "Duration of a control loop iteration, which produces one Raft entry",
+              "Time that the leader takes to process one batch of requests and orchestration work"
+                  + " into a Raft entry",
               USUAL);
       case COMMIT ->
           timer(registry, "swarm.raft.transaction.latency", "Raft transaction latency.", USUAL);
@@ -89,7 +90,7 @@ public final class MicrometerMeasures implements Measures {
           timer(
               registry,
               "swarm.failover.detection",
-              "Time from a failed node's last heartbeat until it was marked Down",
+              "Time from a failed node's last heartbeat until the node was marked Down",
               LONG);
       case REPLACEMENT ->
           timer(

@@ -19,8 +19,16 @@ public final class ServiceGauges {
   public ServiceGauges(MeterRegistry registry) {
     families =
         List.of(
-            family(registry, "tasks.desired", "Desired number of tasks", ServiceHealth::desired),
-            family(registry, "tasks.running", "Number of running tasks", ServiceHealth::running),
+            family(
+                registry,
+                "tasks.desired",
+                "Desired number of tasks of the service",
+                ServiceHealth::desired),
+            family(
+                registry,
+                "tasks.running",
+                "Number of running tasks of the service",
+                ServiceHealth::running),
             family(
                 registry,
                 "below.replicas",

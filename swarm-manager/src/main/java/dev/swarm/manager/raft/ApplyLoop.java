@@ -71,7 +71,7 @@ final class ApplyLoop implements AutoCloseable {
       done.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for the state machine");
+      throw new InterruptedIOException("interrupted while waiting for the Raft state machine");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
     }

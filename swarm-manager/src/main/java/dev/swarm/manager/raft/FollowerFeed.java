@@ -123,7 +123,8 @@ final class FollowerFeed extends LogAppenderBase {
         transport.heartbeat(request),
         () -> heartbeatsUnderWay--,
         reply -> handleHeartbeat(reply, sent),
-        failure -> LOG.debug("{}: heartbeat failed: {}", this, failure.toString()));
+        failure ->
+            LOG.debug("{}: Raft heartbeat to the follower failed: {}", this, failure.toString()));
   }
 
   private void sendWhatItLacks() throws RaftLogIOException {
@@ -185,7 +186,10 @@ final class FollowerFeed extends LogAppenderBase {
         }
       }
       case UNRECOGNIZED ->
-          LOG.warn("{}: unknown reply type; check that all managers run the same version", this);
+          LOG.warn(
+              "{}: the Raft follower sent an unknown reply type; check that all managers run the"
+                  + " same version",
+              this);
     }
     getLeaderState().onAppendEntriesReply(this, reply);
   }
@@ -207,7 +211,8 @@ final class FollowerFeed extends LogAppenderBase {
         long first = request.getEntries(0).getIndex();
         getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       }
-      case UNRECOGNIZED -> failed(new IllegalStateException("unknown reply"));
+      case UNRECOGNIZED ->
+          failed(new IllegalStateException("the Raft follower sent an unknown reply type"));
     }
     getLeaderState().onAppendEntriesReply(this, reply);
   }
@@ -231,13 +236,18 @@ final class FollowerFeed extends LogAppenderBase {
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
       case IN_PROGRESS, SNAPSHOT_EXPIRED -> pauseForSnapshot();
       case CONF_MISMATCH, UNRECOGNIZED ->
-          failed(new IllegalStateException("refused the snapshot: " + reply.getResult()));
+          failed(
+              new IllegalStateException(
+                  "the follower refused the Raft snapshot with result " + reply.getResult()));
     }
   }
 
   private void failed(Throwable failure) {
     if (failures++ == 0) {
-      LOG.warn("{}: manager is not responding: {}", this, Reason.of(failure));
+      LOG.warn(
+          "{}: the follower manager is not responding to Raft replication: {}",
+          this,
+          Reason.of(failure));
     }
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
   }

@@ -127,7 +127,7 @@ final class LogDirectory implements AutoCloseable {
     if (options.start() == Start.FORCE_NEW_CLUSTER) {
       files.makeOnlyVoter(options.self(), last);
       LOG.warn(
-          "forcing a new cluster: this manager becomes the only Raft voter after entry {}",
+          "forcing a new cluster: this manager becomes the only Raft voter after Raft entry {}",
           last.index());
       alone = true;
     }
@@ -144,7 +144,7 @@ final class LogDirectory implements AutoCloseable {
     Optional<LogFiles.Lost> lost = files.setAsideDamaged(aside, covered);
     if (lost.isPresent()) {
       String what =
-          "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: their changes are lost. Their files are in %s; delete that directory when you no longer need them"
+          "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: the changes in those entries are lost. The unreadable files are in %s; delete that directory when you no longer need the files"
               .formatted(lost.get().first(), lost.get().last(), aside);
       DurableFiles.replace(aside.resolve(WHAT), what.getBytes(StandardCharsets.UTF_8));
       LOG.warn(what);
@@ -193,7 +193,7 @@ final class LogDirectory implements AutoCloseable {
       // Held by another log of this process: the same to whoever asks.
     }
     channel.close();
-    throw new IOException(directory + " is in use");
+    throw new IOException(directory + " is in use by another manager");
   }
 
   UUID group() {

@@ -173,7 +173,7 @@ final class LogFiles {
       long expected = next < 0 ? Math.min(segment.start(), covered + 1) : next;
       if (segment.start() != expected) {
         throw new IOException(
-            "entries %d to %d of the Raft log are missing in %s: remove this manager's state and join it again"
+            "entries %d to %d of the Raft log are missing in %s: remove this manager's state and join the node to the swarm again"
                 .formatted(expected, segment.start() - 1, current));
       }
       next = segment.end() + 1;

@@ -131,13 +131,19 @@ final class Proposals {
     stopped = cause;
     for (CompletableFuture<Void> request : underWay.values()) {
       request.completeExceptionally(
-          new IOException("the Raft log stopped: unknown outcome", cause));
+          new IOException(
+              "the Raft log stopped before the change was confirmed: unknown outcome, the change"
+                  + " may have been committed",
+              cause));
     }
   }
 
   private static void expire(CompletableFuture<Void> result, Duration timeout) {
     result.completeExceptionally(
-        new TimeoutException("no answer within " + timeout.toMillis() + " ms: unknown outcome"));
+        new TimeoutException(
+            "the Raft group did not answer within "
+                + timeout.toMillis()
+                + " ms: unknown outcome, the request may have taken effect"));
   }
 
   private static void finish(
@@ -158,7 +164,9 @@ final class Proposals {
     boolean appended = proposal != null && proposal.isAppended();
     if (appended) {
       return new IOException(
-          "leadership was lost before the commit was confirmed: unknown outcome", cause);
+          "leadership was lost before the commit was confirmed: unknown outcome, the change may"
+              + " have been committed",
+          cause);
     }
     return switch (cause) {
       case org.apache.ratis.protocol.exceptions.NotLeaderException e -> notLeader(e);

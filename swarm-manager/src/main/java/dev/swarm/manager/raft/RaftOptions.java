@@ -59,13 +59,14 @@ public record RaftOptions(
   public RaftOptions {
     require(!clusterId.isEmpty(), "the cluster ID must not be empty");
     var _ = HostPort.exact(self.address());
-    require(electionTimeoutMin.toMillis() >= 50, "the election timeout must be at least 50 ms");
+    require(
+        electionTimeoutMin.toMillis() >= 50, "the Raft election timeout must be at least 50 ms");
     require(
         electionTimeoutMin.compareTo(electionTimeoutMax) < 0,
-        "the minimum election timeout must be less than the maximum");
+        "the minimum Raft election timeout must be less than the maximum");
     require(
         proposeTimeout.isPositive() && membershipTimeout.isPositive(),
-        "the propose and membership timeouts must be positive");
+        "the timeouts for Raft proposals and membership changes must be positive");
     require(entriesKept >= 0, "the number of Raft entries to keep must not be negative");
   }
 

@@ -180,7 +180,8 @@ final class RaftTransport implements RaftServerRpc {
       Thread.sleep(VOTE_AGAIN_AFTER);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while requesting votes");
+      throw new InterruptedIOException(
+          "interrupted while requesting votes for a Raft leader election");
     }
   }
 
@@ -303,9 +304,10 @@ final class RaftTransport implements RaftServerRpc {
     } catch (InterruptedException e) {
       future.cancel(true);
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for another manager");
+      throw new InterruptedIOException(
+          "interrupted while waiting for another manager's Raft response");
     } catch (ExecutionException e) {
-      throw new IOException("a call to another manager failed: " + Reason.of(e), e.getCause());
+      throw new IOException("a Raft call to another manager failed: " + Reason.of(e), e.getCause());
     }
   }
 }

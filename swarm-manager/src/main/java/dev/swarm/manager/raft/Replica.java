@@ -224,7 +224,7 @@ final class Replica implements AutoCloseable {
     boolean behind = log.getFlushIndex() < log.getNextIndex() - 1;
     if (behind && members.all().size() > 1 && yielding.compareAndSet(false, true)) {
       LOG.warn(
-          "Raft entry {} was not written to disk in time: giving up leadership",
+          "Raft entry {} was not written to disk in time: this manager is giving up leadership",
           log.getFlushIndex());
       CompletableFuture<Void> _ =
           members
@@ -233,7 +233,10 @@ final class Replica implements AutoCloseable {
                   (done, failure) -> {
                     yielding.set(false);
                     if (failure != null) {
-                      LOG.warn("no other manager took over leadership: {}", Reason.of(failure));
+                      LOG.warn(
+                          "cannot give up leadership after a slow disk write: no other manager took"
+                              + " over: {}",
+                          Reason.of(failure));
                     }
                   });
     }

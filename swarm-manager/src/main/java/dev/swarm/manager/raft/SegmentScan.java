@@ -214,7 +214,8 @@ final class SegmentScan {
 
   private void cutOff() throws IOException {
     LOG.warn(
-        "{}: truncated an incomplete write of {} bytes after entry {}: it was never acknowledged",
+        "{}: truncated an incomplete write of {} bytes after Raft entry {}: the write was never"
+            + " acknowledged",
         file,
         bytes.length - position,
         lastIndex);
@@ -227,7 +228,7 @@ final class SegmentScan {
   private IOException damaged() {
     String after = lastIndex < 0 ? "at its beginning" : "after entry " + lastIndex;
     return new IOException(
-        "%s is damaged %s (byte %d): remove this manager's state and join it again"
+        "%s is damaged %s (byte %d): remove this manager's state and join the node to the swarm again"
             .formatted(file, after, position));
   }
 }

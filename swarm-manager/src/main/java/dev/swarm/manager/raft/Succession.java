@@ -171,7 +171,7 @@ final class Succession {
                   .setLeaderLastEntry(last.toProto())
                   .build());
     } catch (IOException e) {
-      LOG.debug("cannot start an election yet", e);
+      LOG.debug("cannot start a Raft leader election yet", e);
     }
   }
 

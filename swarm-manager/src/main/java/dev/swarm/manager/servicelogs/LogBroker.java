@@ -71,7 +71,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
       throw new Rejection.RejectedException(
           new Rejection(
               Rejection.Kind.UNAVAILABLE,
-              "%d log streams are open already: close one".formatted(SUBSCRIPTIONS_MAX)));
+              "this manager has reached its limit of %d open service log streams: close a stream and try again"
+                  .formatted(SUBSCRIPTIONS_MAX)));
     }
     Subscription subscription = new Subscription(selector, options, reader);
     loop.execute(() -> registry.open(subscription));

@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Publication implements AgentLink.LogPublication {
   private static final int UNDER_WAY_MAX = 64;
-  private static final Rejection OVER = Rejection.notFound("the log subscription has ended");
+  private static final Rejection OVER =
+      Rejection.notFound("the service log subscription has ended");
 
   private final EventLoop loop;
   private final SubscriptionRegistry registry;
@@ -51,7 +52,12 @@ public final class Publication implements AgentLink.LogPublication {
     }
     if (underWay.incrementAndGet() > UNDER_WAY_MAX) {
       loop.execute(
-          () -> refuse(new Rejection(Kind.UNAVAILABLE, "logs are sent faster than they are read")));
+          () ->
+              refuse(
+                  new Rejection(
+                      Kind.UNAVAILABLE,
+                      "the node sends service logs faster than the manager can forward them to the"
+                          + " client")));
       return;
     }
     loop.execute(() -> taken(!ended && take(message)));

@@ -90,7 +90,10 @@ final class SubscriptionRegistry {
     StreamReceiver<SubscriptionMessage> old = listeners.put(node, receiver);
     if (old != null) {
       lost(node);
-      old.closed("node " + node + " opened a newer log subscription stream");
+      old.closed(
+          "node "
+              + node
+              + " opened a newer stream for service log requests, which replaces this stream");
     }
     partsOf(node).filter(part -> part.subscription.isFollowing()).forEach(this::ask);
   }

@@ -125,7 +125,7 @@ public final class Authority {
   private Verdict judge(String method, Optional<PeerCertificate> peer, Reliance reliance) {
     Optional<Access> access = access(method);
     if (access.isEmpty()) {
-      return new Verdict.Denied("unknown method " + method);
+      return new Verdict.Denied("unknown gRPC method " + method);
     }
     if (access.get() == Access.ANYONE) {
       // A stranger's certificate is worth as much as none: a machine may move between clusters.

@@ -83,10 +83,12 @@ public final class ForwardedCaller implements ClientInterceptor {
     List<String> parts = List.of(header.split(SEPARATOR, -1));
     Optional<NodeRole> role = PeerIdentity.role(parts.getFirst());
     if (parts.size() != 3 || role.isEmpty() || parts.get(1).isEmpty() || parts.get(2).isEmpty()) {
-      throw new CredentialException("malformed header " + HEADER.name());
+      throw new CredentialException(
+          "a call forwarded by another manager has a malformed header " + HEADER.name());
     }
     if (serial.length() > SERIAL_MAX) {
-      throw new CredentialException("malformed header " + SERIAL.name());
+      throw new CredentialException(
+          "a call forwarded by another manager has a malformed header " + SERIAL.name());
     }
     return Optional.of(
         new PeerCertificate(new PeerIdentity(parts.get(1), role.get(), parts.get(2)), serial));

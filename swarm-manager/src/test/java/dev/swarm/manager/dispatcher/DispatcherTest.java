@@ -246,7 +246,9 @@ class DispatcherTest {
   void onlyTheNewestSessionOfANodeCounts() {
     Heard<SessionMessage> old = register(NODE);
     Heard<SessionMessage> fresh = register(NODE);
-    assertEquals("the node opened another session", old.closed);
+    assertEquals(
+        "this session was closed because the node opened another session with the manager",
+        old.closed);
     assertNotEquals(sessionId(old), sessionId(fresh));
     for (String invalid : List.of("", "made-up", sessionId(old))) {
       assertEquals(Rejection.Kind.INVALID, rejection(beat(NODE, invalid)).kind());

@@ -50,11 +50,11 @@ class FrameMeterProperties {
   void eachKindHasItsBound() {
     assertEquals(Optional.of("calls"), of(1, 11, 5));
     assertEquals(Optional.empty(), of(1, 10, 5));
-    assertEquals(Optional.of("stream resets"), of(3, 4, 4));
-    assertEquals(Optional.of("settings"), of(4, 5, 0));
-    assertEquals(Optional.of("pings"), of(6, 6, 8));
-    assertEquals(Optional.of("frames"), of(0, 41, 0));
-    assertEquals(Optional.of("frames"), of(9, 41, 1));
+    assertEquals(Optional.of("HTTP/2 stream resets"), of(3, 4, 4));
+    assertEquals(Optional.of("HTTP/2 SETTINGS frames"), of(4, 5, 0));
+    assertEquals(Optional.of("HTTP/2 pings"), of(6, 6, 8));
+    assertEquals(Optional.of("HTTP/2 frames"), of(0, 41, 0));
+    assertEquals(Optional.of("HTTP/2 frames"), of(9, 41, 1));
     assertEquals(Optional.of("bytes"), of(0, 300, 4000));
     assertEquals(Optional.empty(), of(0, 200, 4000), "messages are as many as they like");
   }

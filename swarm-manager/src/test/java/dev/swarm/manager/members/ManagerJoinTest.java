@@ -74,7 +74,7 @@ class ManagerJoinTest {
     String why = String.valueOf(assertThrows(IOException.class, join::begin).getMessage());
     assertEquals(
         "this manager is a Raft voter, but its Raft log is missing from disk: restore the log, or"
-            + " demote this node, wait until it is a worker, and promote it again",
+            + " demote this node, wait until the node is a worker, and promote the node again",
         why);
   }
 

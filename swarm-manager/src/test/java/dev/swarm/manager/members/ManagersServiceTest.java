@@ -188,7 +188,7 @@ class ManagersServiceTest {
     var answer = prepare(caller("coming"));
     log.open("propose").completeExceptionally(new IOException("no majority"));
     assertEquals(
-        "this manager cannot currently determine whether node coming is a voter: no majority",
+        "this manager cannot currently determine whether node coming is a Raft voter: no majority",
         answer.refusal(Code.UNAVAILABLE));
   }
 
@@ -322,7 +322,7 @@ class ManagersServiceTest {
         .completeExceptionally(
             new CompletionException(new IOException("another change is under way")));
     assertEquals(
-        "the manager cannot be added yet: another change is under way",
+        "the joining manager cannot be added to the Raft group yet: another change is under way",
         answer.refusal(Code.UNAVAILABLE));
   }
 }

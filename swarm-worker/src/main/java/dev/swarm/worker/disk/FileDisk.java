@@ -59,7 +59,8 @@ public final class FileDisk implements Disk {
 
   private static String checked(String name) {
     if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("invalid name for a stored value: " + name);
+      throw new IllegalArgumentException(
+          "invalid file name for the worker's stored state: " + name);
     }
     return name;
   }

@@ -51,7 +51,7 @@ public final class ForeignTree {
     Path parent = absolute.getParent();
     Path name = absolute.getFileName();
     if (parent == null || name == null) {
-      throw new IOException("refusing to remove " + directory);
+      throw new IOException("refusing to recursively remove the path " + directory);
     }
     if (!Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)) {
       return;
@@ -78,7 +78,8 @@ public final class ForeignTree {
       }
     }
     throw new IOException(
-        "cannot empty the directory: files are created as fast as they are removed");
+        "cannot delete a directory tree: a process creates files in the tree as fast as the daemon"
+            + " removes them");
   }
 
   /** Returns whether there was anything. */

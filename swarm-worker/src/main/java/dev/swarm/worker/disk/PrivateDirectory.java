@@ -85,7 +85,8 @@ public final class PrivateDirectory {
       throw new IOException(
           "other users can rename the files in "
               + above
-              + ": remove their write permission, or set its sticky bit");
+              + ": remove group and other write permission from that directory, or set the"
+              + " directory's sticky bit");
     }
   }
 
@@ -97,8 +98,7 @@ public final class PrivateDirectory {
           directory
               + " belongs to "
               + found.owner().getName()
-              + " and not to this daemon's user;"
-              + " remove it");
+              + " and not to this daemon's user; remove the directory");
     }
     Set<PosixFilePermission> others = EnumSet.copyOf(found.permissions());
     others.removeAll(OWNER);
@@ -107,7 +107,8 @@ public final class PrivateDirectory {
           directory
               + " is open to other users ("
               + PosixFilePermissions.toString(found.permissions())
-              + "); remove it, or check its contents and run chmod 0700 on it");
+              + "); remove the directory, or check its contents and run chmod 0700 on the"
+              + " directory");
     }
   }
 
@@ -123,7 +124,8 @@ public final class PrivateDirectory {
           secure.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
         return opened.getFileAttributeView(PosixFileAttributeView.class).readAttributes();
       } catch (FileSystemException e) {
-        throw new IOException(directory + " is not a directory owned by this daemon; remove it", e);
+        throw new IOException(
+            directory + " is not a directory owned by this daemon's user; remove that path", e);
       }
     }
   }

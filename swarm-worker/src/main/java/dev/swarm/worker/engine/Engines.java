@@ -23,7 +23,7 @@ public final class Engines implements Engine {
   /** The first engine of {@code engines} also speaks for the node's platform and resources. */
   public Engines(List<? extends Engine> engines) {
     if (engines.isEmpty()) {
-      throw new IllegalArgumentException("a node needs at least one engine");
+      throw new IllegalArgumentException("a worker needs at least one engine to run tasks");
     }
     this.engines = List.copyOf(engines);
   }

@@ -64,7 +64,9 @@ public final class GuardedEngine implements Engine {
       engine.whenOfferChanges(changed);
     } catch (RuntimeException | Error fault) {
       LOG.error(
-          "cannot subscribe to engine changes; polling the engine's description instead", fault);
+          "cannot subscribe to change notifications from this node's engine; polling the engine for"
+              + " the node description instead",
+          fault);
     }
   }
 
@@ -133,7 +135,7 @@ public final class GuardedEngine implements Engine {
             value -> {
               @Nullable T given = value;
               if (given == null) {
-                throw fault(what, "it returned a null result");
+                throw fault(what, "the engine adapter returned a null result");
               }
               return given;
             });
@@ -146,12 +148,12 @@ public final class GuardedEngine implements Engine {
     } catch (EngineException e) {
       return CompletableFuture.failedFuture(e);
     } catch (RuntimeException | Error e) {
-      LOG.error("the engine failed: it could not {}", what, e);
+      LOG.error("internal error: this node's engine could not {}", what, e);
       return CompletableFuture.failedFuture(fault(what, Reason.of(e)));
     }
     return stage == null
         ? CompletableFuture.failedFuture(
-            fault(what, "it returned null instead of a CompletionStage"))
+            fault(what, "the engine adapter returned null instead of a CompletionStage"))
         : stage;
   }
 

@@ -45,7 +45,10 @@ public final class NoEngine implements Engine {
   }
 
   private static <T> CompletionStage<T> nothing() {
-    return CompletableFuture.failedFuture(new EngineException("this node runs no tasks"));
+    return CompletableFuture.failedFuture(
+        new EngineException(
+            "this node runs no tasks because neither a Docker Engine nor the process runtime is"
+                + " configured"));
   }
 
   @Override
@@ -75,7 +78,10 @@ public final class NoEngine implements Engine {
 
   @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
-    subscriber.onError(new EngineException("this node runs no tasks"));
+    subscriber.onError(
+        new EngineException(
+            "this node runs no tasks because neither a Docker Engine nor the process runtime is"
+                + " configured"));
   }
 
   @Override

@@ -85,7 +85,8 @@ public final class LogPublisher {
             () -> subscriptions.remove(message.getId()));
     if (subscriptions.size() >= SUBSCRIPTIONS_MAX) {
       LOG.warn(
-          "rejected a log subscription: the limit of {} concurrent subscriptions is reached",
+          "rejected a request for service logs: this node has reached its limit of {} concurrent"
+              + " log streams",
           SUBSCRIPTIONS_MAX);
       subscription.finish();
       return;

@@ -48,7 +48,8 @@ final class Forwarding {
         }
       }
     } catch (KernelException e) {
-      LOG.debug("cannot remove the firewall rule for a deleted device: {}", e.getMessage());
+      LOG.debug(
+          "cannot remove the firewall rule for a deleted network interface: {}", e.getMessage());
     }
   }
 

@@ -100,7 +100,8 @@ public final class KernelPrograms {
             command.get(0) + " did not finish within " + LIMIT.toSeconds() + " s");
       }
       if (out.length > OUT_BYTES_MAX) {
-        throw new KernelException(command.get(0) + " exceeded the output size limit");
+        throw new KernelException(
+            command.get(0) + " printed more output than the swarm daemon accepts");
       }
       return ran;
     } catch (CompletionException e) {

@@ -76,7 +76,11 @@ public final class KernelReader {
     Ran ran = ok(List.of("ip", "-n", name, "-j", "-d", "-batch", "-"), OF_A_NAMESPACE);
     List<JsonNode> answers = answers(ran);
     if (answers.size() != ANSWERS) {
-      throw new KernelException("ip returned " + answers.size() + " results, expected " + ANSWERS);
+      throw new KernelException(
+          "cannot read the state of a network namespace: 'ip -batch' returned "
+              + answers.size()
+              + " results, expected "
+              + ANSWERS);
     }
     Devices devices = Devices.read(answers.get(0), into);
     Rows.neighbours(answers.get(1), into);

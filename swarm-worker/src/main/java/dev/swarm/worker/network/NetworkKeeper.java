@@ -152,8 +152,8 @@ public final class NetworkKeeper implements AutoCloseable {
     boolean news = inPlace.isEmpty() || now.view() != inPlace.get().view();
     if (look && !news && !commands.isEmpty()) {
       LOG.warn(
-          "kernel network configuration was modified externally; repairing it with {} changes,"
-              + " starting with {}",
+          "the swarm's network configuration in this node's kernel was modified externally;"
+              + " restoring the configuration with {} commands, the first of which is: {}",
           commands.size(),
           commands.get(0));
     }
@@ -176,7 +176,8 @@ public final class NetworkKeeper implements AutoCloseable {
     String message = String.valueOf(failure.getMessage());
     if (!message.equals(lastFailure)) {
       lastFailure = message;
-      LOG.warn("cannot apply the network configuration, retrying: {}", message);
+      LOG.warn(
+          "cannot apply the network configuration to this node's kernel, retrying: {}", message);
     }
   }
 

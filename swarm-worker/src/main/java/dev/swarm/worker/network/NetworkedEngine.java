@@ -80,8 +80,8 @@ public final class NetworkedEngine implements Engine {
           new EngineException(
               "network "
                   + encrypted.get()
-                  + " is encrypted, which native nodes do not support yet: use a placement"
-                  + " constraint to keep its services off this node"));
+                  + " is encrypted, which only Docker Engine nodes support so far: use a placement"
+                  + " constraint to keep the network's services off this node"));
     }
     return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
   }

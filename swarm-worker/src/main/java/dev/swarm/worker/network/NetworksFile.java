@@ -60,7 +60,8 @@ final class NetworksFile {
       return new Remembered(new NodeId(record.getNodeId()), record.getVxlanPort(), view);
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn(
-          "cannot load this node's saved network state; waiting for the managers to send it: {}",
+          "cannot load this node's saved network state; waiting for the managers to send the"
+              + " current state: {}",
           e.getMessage());
       return NOTHING;
     }

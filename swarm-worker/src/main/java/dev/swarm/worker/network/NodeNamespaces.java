@@ -23,7 +23,7 @@ public final class NodeNamespaces {
       }
       Ran ran = programs.run(List.of("ip", "netns", "delete", name), "");
       if (!ran.succeeded() && reader.names(name).contains(name)) {
-        throw new KernelException("cannot delete namespace " + name + ": " + ran.message());
+        throw new KernelException("cannot delete network namespace " + name + ": " + ran.message());
       }
     }
   }

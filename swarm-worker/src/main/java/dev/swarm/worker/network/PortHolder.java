@@ -70,20 +70,26 @@ final class PortHolder implements AutoCloseable {
     try {
       held.put(key, open(key));
       if (foreign.remove(key)) {
-        LOG.info("port {} is free again on this node and now routes to its service", key);
+        LOG.info(
+            "published port {} is free again on this node and now routes to the service that"
+                + " publishes the port",
+            key);
       }
       return true;
     } catch (BindException e) {
       if (foreign.add(key)) {
         LOG.warn(
-            "port {} is published, but {} already uses it on this node and keeps it; the service is"
+            "port {} is published, but {} already uses that port on this node; the service is"
                 + " reachable through the other nodes",
             key,
             PortOwner.of(key.transport(), key.port()));
       }
       return false;
     } catch (IOException e) {
-      LOG.warn("cannot reserve port {}; publishing it anyway: {}", key, e.getMessage());
+      LOG.warn(
+          "cannot bind port {} to reserve it for a service; publishing the port anyway: {}",
+          key,
+          e.getMessage());
       return true;
     }
   }
@@ -122,7 +128,7 @@ final class PortHolder implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("cannot release a reserved port: {}", e.getMessage());
+      LOG.debug("cannot close the socket that reserved a published port: {}", e.getMessage());
     }
   }
 

@@ -309,7 +309,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
                     PortOwner.of(port.transport(), port.published())));
       }
     }
-    await(there, "the ports of " + address + " were not published in time");
+    await(
+        there,
+        "the ports of the container with address " + address + " were not published in time");
   }
 
   @Override

@@ -113,7 +113,7 @@ public final class StatusReporter {
     }
     sending = false;
     if (error != null) {
-      current.failed.accept("a status report failed: " + error.getMessage());
+      current.failed.accept("cannot send task statuses to the manager: " + error.getMessage());
       return;
     }
     batch.forEach(update -> pending.remove(update.getTaskId(), update.getStatus()));

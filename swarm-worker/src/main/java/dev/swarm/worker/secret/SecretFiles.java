@@ -169,7 +169,8 @@ public final class SecretFiles {
     try {
       number = id.isEmpty() ? 0 : Integer.parseInt(id);
     } catch (NumberFormatException e) {
-      throw new EngineException("a secret's owner must be a number, not \"" + id + "\"");
+      throw new EngineException(
+          "the UID or GID of a secret or config file must be a number, not \"" + id + "\"");
     }
     if (Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)) {
       // Ids are unsigned 32-bit numbers.

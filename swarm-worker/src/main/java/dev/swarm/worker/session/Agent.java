@@ -63,7 +63,7 @@ public final class Agent {
      * @return what is wrong with the message, empty if it applied
      */
     default String update(NodeUpdate update) {
-      return "this node does not handle network updates";
+      return "the manager sent a network update, but this node does not handle network updates";
     }
 
     /** The manager is a stock engine: it sends assignments, and tells nothing of networks. */
@@ -152,7 +152,7 @@ public final class Agent {
     if (closed || current == null) {
       return;
     }
-    LOG.info("registering again: {}", why);
+    LOG.info("this node is registering again with a manager: {}", why);
     end(current);
     connect();
   }
@@ -210,7 +210,8 @@ public final class Agent {
             (heard, failure) -> {
               if (failure != null) {
                 LOG.info(
-                    "cannot notify the managers of this node's shutdown; they may mark it Down: {}",
+                    "cannot notify the managers of this node's shutdown; the managers may mark this"
+                        + " node Down: {}",
                     Reason.of(failure));
               }
               loop.execute(over);
@@ -269,7 +270,7 @@ public final class Agent {
     Optional<String> chosen = back.or(() -> managers.choose(random, silentSince.keySet()));
     back = Optional.empty();
     if (chosen.isEmpty()) {
-      retry("no manager is known");
+      retry("this node does not know the address of any manager");
       return;
     }
     address = chosen.get();
@@ -277,7 +278,7 @@ public final class Agent {
     try {
       link = links.connect(address);
     } catch (RuntimeException fault) {
-      LOG.error("cannot connect to the manager at {}, trying another", address, fault);
+      LOG.error("cannot connect to the manager at {}, trying another manager", address, fault);
       retry("cannot connect to the manager: " + fault.getMessage());
       return;
     }
@@ -301,7 +302,7 @@ public final class Agent {
         .ifPresent(
             tries ->
                 LOG.warn(
-                    "no session with a manager{}, retrying: {}",
+                    "this node has no session with a manager{}, retrying: {}",
                     tries == 1 ? "" : " after " + tries + " tries",
                     cause));
     work.refused(cause);
@@ -311,13 +312,15 @@ public final class Agent {
 
   /** Whatever was to go on does not, so all of it begins anew. */
   private void fault(RuntimeException fault) {
-    LOG.error("internal error in this node's agent, please report it; registering again", fault);
+    LOG.error(
+        "internal error in this node's agent, please report it; registering again with a manager",
+        fault);
     Session current = session;
     if (current != null) {
       try {
         end(current);
       } catch (RuntimeException another) {
-        LOG.error("internal error while closing the session", another);
+        LOG.error("internal error while closing this node's session with the manager", another);
       }
     }
     retry("internal error in the agent: " + fault);
@@ -344,7 +347,9 @@ public final class Agent {
                         return;
                       }
                       if (error == null && !description.equals(current.description())) {
-                        restart("this node's description changed");
+                        restart(
+                            "this node's description (such as hostname, resources or engine"
+                                + " details) changed");
                         return;
                       }
                       // An engine that does not answer now may be about to be restarted.

@@ -60,7 +60,10 @@ public final class CarefulListener implements AgentListener {
     try {
       what.run();
     } catch (RuntimeException fault) {
-      LOG.error("a listener of this node's agent failed; the agent continues to run", fault);
+      LOG.error(
+          "an event listener callback in this node's agent threw an exception; the agent continues"
+              + " to run",
+          fault);
     }
   }
 }

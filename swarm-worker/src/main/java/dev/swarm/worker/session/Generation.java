@@ -49,8 +49,8 @@ public final class Generation {
         disk.put(NAME, ByteBuffer.allocate(Long.BYTES).putLong(told).array());
       } catch (IOException e) {
         LOG.error(
-            "cannot save the swarm's restore generation; after a restart this node may accept"
-                + " managers from before the restore: {}",
+            "cannot record on disk that the swarm was restored from a backup; after a restart, this"
+                + " node may connect to outdated managers from before the restore: {}",
             Reason.of(e));
       }
     }

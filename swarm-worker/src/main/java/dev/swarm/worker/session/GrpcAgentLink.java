@@ -164,7 +164,9 @@ public final class GrpcAgentLink implements AgentLink {
           @Override
           public void onCompleted() {
             future.completeExceptionally(
-                Status.INTERNAL.withDescription("no reply").asRuntimeException());
+                Status.INTERNAL
+                    .withDescription("the manager ended the call without a reply")
+                    .asRuntimeException());
           }
         });
     return future;
@@ -193,7 +195,7 @@ public final class GrpcAgentLink implements AgentLink {
             receiver.closed("the manager ended the stream");
           }
         });
-    return () -> call.cancel("cancelled by the agent", null);
+    return () -> call.cancel("the stream was cancelled by this node's agent", null);
   }
 
   /** {@code CODE: description}, beginning with the name of the gRPC status. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeartbeatSender {
   /** Why a session is lost whose manager says nothing at all any more. */
-  static final String NO_ANSWER = "no answer to a heartbeat";
+  static final String NO_ANSWER = "the manager did not answer a heartbeat";
 
   private final EventLoop loop;
   private final Clock clock;
@@ -164,7 +164,8 @@ final class HeartbeatSender {
     } else if (hedges == 0) {
       hedge();
     } else if (waiting == 0) {
-      lose("heartbeats failed: " + (error == null ? "no reply" : error.getMessage()));
+      lose(
+          "heartbeats to the manager failed: " + (error == null ? "no reply" : error.getMessage()));
     }
   }
 
@@ -177,7 +178,9 @@ final class HeartbeatSender {
     long now = clock.nanoTime();
     Duration silence = Duration.ofNanos(now - standingAnsweredAt);
     if (silence.compareTo(Timing.STANDING_SILENCE_MAX.plus(period)) > 0) {
-      lose("the session's connection is stalled: heartbeats succeed only on new connections");
+      lose(
+          "this node's connection to the manager is stalled: heartbeats succeed only on new"
+              + " connections");
       return;
     }
     timer = loop.schedule(period.minusNanos(now - sentAt), this::beat);

@@ -60,7 +60,7 @@ final class Session {
     void lost(Session session, String cause);
   }
 
-  private static final String ASSIGNMENTS_ENDED = "the assignment stream ended: ";
+  private static final String ASSIGNMENTS_ENDED = "the manager's task assignment stream ended: ";
 
   private final EventLoop loop;
   private final AgentLink link;
@@ -106,12 +106,15 @@ final class Session {
             patience,
             () -> {
               if (id.isEmpty()) {
-                fail("the manager did not answer the registration");
+                fail("the manager did not answer this node's registration request");
               }
             }));
     SessionRequest request =
         SessionRequest.newBuilder().setDescription(description).setSessionId(previousId).build();
-    stream("the session ended: ", receiver -> link.session(request, receiver), this::message);
+    stream(
+        "the session with the manager ended: ",
+        receiver -> link.session(request, receiver),
+        this::message);
   }
 
   /** Ends the session, once; {@code cause} is for people. */
@@ -133,7 +136,7 @@ final class Session {
   private void message(SessionMessage message) {
     if (id.isEmpty()) {
       if (message.getSessionId().isEmpty()) {
-        fail("the manager sent no session id");
+        fail("the manager's response to this node's registration has no session ID");
         return;
       }
       String refusal = listener.refusal(message);
@@ -208,7 +211,7 @@ final class Session {
         cause -> {
           // A manager without a log broker is still one to work for.
           if (!cause.startsWith(AgentLink.UNIMPLEMENTED)) {
-            fail("the log subscription stream ended: " + cause);
+            fail("the manager's stream of service log requests ended: " + cause);
           }
         });
   }

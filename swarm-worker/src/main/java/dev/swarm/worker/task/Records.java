@@ -63,9 +63,12 @@ final class Records {
       if (name.equals(PREFIX + record.getTask().getId())) {
         return Optional.of(record);
       }
-      LOG.warn("discarding task record {}: it belongs to another task", name);
+      LOG.warn(
+          "discarding the saved task state file {}: the task ID in the file does not match the file"
+              + " name",
+          name);
     } catch (InvalidProtocolBufferException e) {
-      LOG.warn("discarding corrupt task record {}: {}", name, e.getMessage());
+      LOG.warn("discarding the corrupt task state file {}: {}", name, e.getMessage());
     }
     disk.remove(name);
     return Optional.empty();
@@ -127,7 +130,9 @@ final class Records {
       return true;
     } catch (IOException | RuntimeException e) {
       if (!broken) {
-        LOG.error("cannot write task records to disk, retrying every second: {}", Reason.of(e));
+        LOG.error(
+            "cannot save the state of this node's tasks to disk, retrying every second: {}",
+            Reason.of(e));
       }
       broken = true;
       return false;

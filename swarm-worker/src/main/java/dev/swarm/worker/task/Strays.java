@@ -63,7 +63,9 @@ final class Strays {
     listing = false;
     ids.stream().filter(known.negate()).forEach(removing::add);
     for (String id : List.copyOf(removing)) {
-      LOG.info("removing the container of task {}, which has no record", id);
+      LOG.info(
+          "removing the container of task {}, because this node has no saved state for that task",
+          id);
       remove(id);
     }
     notifyIfCleared();
@@ -77,7 +79,10 @@ final class Strays {
                 onLoop(
                     () -> {
                       if (error != null) {
-                        LOG.warn("task {} could not be removed: {}", id, Outcomes.text(error));
+                        LOG.warn(
+                            "the leftover container of task {} could not be removed: {}",
+                            id,
+                            Outcomes.text(error));
                       }
                       if (error != null && Outcomes.isAway(error)) {
                         retry(() -> removeUnlessKnown(id));

@@ -49,7 +49,8 @@ final class TaskRunner {
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
   private static final Duration AWAY_RETRY_MAX = Duration.ofSeconds(2);
   private static final int STOPS_BEFORE_REMOVAL = 2;
-  private static final String BEGUN_AGAIN = "restarted by its node while no manager was reachable";
+  private static final String BEGUN_AGAIN =
+      "the node restarted this task locally while no manager was reachable";
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
 
   private final Engine engine;
@@ -343,7 +344,8 @@ final class TaskRunner {
   }
 
   private void beginAgain() {
-    LOG.info("task {} exited; restarting it locally because no manager is reachable", id());
+    LOG.info(
+        "task {} exited; restarting the task on this node because no manager is reachable", id());
     unsaid = Optional.empty();
     restarts.add(clock.now());
     sink.changed(this);
@@ -432,7 +434,7 @@ final class TaskRunner {
     boolean soon = Outcomes.isAway(error) && grown.compareTo(AWAY_RETRY_MAX) > 0;
     Duration wait = soon ? AWAY_RETRY_MAX : grown;
     if (retries++ == 0) {
-      LOG.warn("task {}: {} failed, retrying: {}", id(), step, Outcomes.text(error));
+      LOG.warn("task {}: step {} failed, retrying: {}", id(), step, Outcomes.text(error));
     }
     later(step, wait, () -> take(step));
   }

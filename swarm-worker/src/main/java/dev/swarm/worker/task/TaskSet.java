@@ -146,7 +146,10 @@ public final class TaskSet {
           }
         });
     if (!stale.isEmpty()) {
-      LOG.info("waiting for {} old tasks to stop before starting new ones", stale.size());
+      LOG.info(
+          "waiting for {} tasks that are marked for shutdown to stop before starting new tasks on"
+              + " this node",
+          stale.size());
       runners.values().forEach(TaskRunner::hold);
       loop.schedule(longestGrace().plus(STALE_BEYOND_GRACE), this::giveUpOnStale);
     }
@@ -173,13 +176,14 @@ public final class TaskSet {
         Optional<WrittenVolumes.Location> shared = starting.volumes().sharedWith(other.volumes());
         if (shared.isPresent()) {
           return Optional.of(
-              "waiting for task %s to stop: it writes to %s"
+              "waiting for task %s to stop: that task writes to %s"
                   .formatted(TaskContext.nameOf(other.task()), shared.get().describe()));
         }
       }
     }
     return strays.mayRun()
-        ? Optional.of("waiting for the removal of leftover containers that may use its volumes")
+        ? Optional.of(
+            "waiting for the removal of leftover containers that may use this task's volumes")
         : Optional.empty();
   }
 

@@ -136,6 +136,6 @@ final class Payloads implements Dependencies {
     if (arguments.size() == 1 && arguments.getFirst() instanceof String name) {
       return name;
     }
-    throw new IllegalArgumentException("expected one string argument");
+    throw new IllegalArgumentException("the template function expects one string argument");
   }
 }

@@ -155,7 +155,7 @@ final class SecretFilesTest {
     boolean root0 = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     assumeTrue(root0, "only root can give a directory away");
     Files.setAttribute(root, "unix:uid", 65534);
-    assertRefused("and not to this daemon's user; remove it");
+    assertRefused("and not to this daemon's user; remove the directory");
   }
 
   @Test

@@ -115,7 +115,8 @@ final class VolumeWaitTest implements TaskSet.Listener {
     assertTrue(engine.isRunning("old"));
     assertEquals(TaskState.READY, statusOfNew().getState());
     assertEquals(
-        "waiting for task db.1.old to stop: it writes to volume data", statusOfNew().getErr());
+        "waiting for task db.1.old to stop: that task writes to volume data",
+        statusOfNew().getErr());
   }
 
   private void assertRunsAloneAfter(long millis) {

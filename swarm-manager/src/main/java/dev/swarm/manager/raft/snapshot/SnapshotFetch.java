@@ -47,11 +47,16 @@ public final class SnapshotFetch {
         }
         piece = source.read(managerId, next(term, index, offset));
         if (piece.getData().isEmpty()) {
-          throw new IOException("the snapshot ended at " + offset + " of " + size + " bytes");
+          throw new IOException(
+              "the Raft snapshot download ended early, after " + offset + " of " + size + " bytes");
         }
       }
       Snapshots.Stored stored = incoming.finish();
-      LOG.info("fetched the Raft snapshot at entry {} from {}: {} bytes", index, managerId, size);
+      LOG.info(
+          "fetched the Raft snapshot at entry {} from manager {}: {} bytes",
+          index,
+          managerId,
+          size);
       return Optional.of(stored);
     }
   }

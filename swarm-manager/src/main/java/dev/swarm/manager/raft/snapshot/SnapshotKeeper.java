@@ -123,7 +123,8 @@ public final class SnapshotKeeper {
               outcome.failed(e);
               throw new CompletionException(e);
             } catch (IOException | RuntimeException e) {
-              LOG.warn("could not fetch a snapshot from {}: {}", leaderId, Reason.of(e));
+              LOG.warn(
+                  "could not fetch a Raft snapshot from the leader {}: {}", leaderId, Reason.of(e));
               throw new CompletionException(e);
             }
           },

@@ -12,10 +12,10 @@ public record SnapshotLimits(int entries, long bytes, int kept) {
   public SnapshotLimits {
     if (entries <= 0 || bytes <= 0) {
       throw new IllegalArgumentException(
-          "the snapshot thresholds for entries and bytes must be positive");
+          "the entry count and the byte count that trigger a Raft snapshot must be positive");
     }
     if (kept <= 0) {
-      throw new IllegalArgumentException("at least one snapshot must be kept");
+      throw new IllegalArgumentException("at least one Raft snapshot must be kept");
     }
   }
 }

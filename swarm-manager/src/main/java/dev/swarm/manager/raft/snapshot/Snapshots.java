@@ -103,7 +103,7 @@ public final class Snapshots {
     if (!Arrays.equals(in.readNBytes(FORMAT.length), FORMAT)) {
       in.close();
       throw new UnsealException(
-          file.toString(), "it is not in a snapshot format that this version supports");
+          file.toString(), "the file is not in a Raft snapshot format that this version supports");
     }
     return new SealedInput(in, sealer, identity(term, index), file.toString());
   }

@@ -13,7 +13,8 @@ public final class DataKey {
 
   DataKey(long id, byte[] key) {
     if (key.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a data key must have " + KEY_BYTES + " bytes");
+      throw new IllegalArgumentException(
+          "a Raft log encryption key must have " + KEY_BYTES + " bytes");
     }
     this.id = id;
     this.key = key.clone();

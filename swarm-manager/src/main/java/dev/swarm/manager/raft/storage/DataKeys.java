@@ -36,7 +36,7 @@ public final class DataKeys {
   private DataKeys(List<DataKey> keys) {
     if (keys.isEmpty() || keys.size() > KEYS_MAX) {
       throw new IllegalArgumentException(
-          "expected 1 to " + KEYS_MAX + " data keys, not " + keys.size());
+          "expected 1 to " + KEYS_MAX + " Raft log encryption keys, not " + keys.size());
     }
     this.keys = List.copyOf(keys);
   }
@@ -102,7 +102,7 @@ public final class DataKeys {
     try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
       int count = in.readInt();
       if (count < 1 || count > KEYS_MAX || encoded.length != 4 + count * (8 + DataKey.KEY_BYTES)) {
-        throw new IOException("not an encoded list of data keys");
+        throw new IOException("the data is not a valid list of Raft log encryption keys");
       }
       List<DataKey> keys = new ArrayList<>();
       for (int i = 0; i < count; i++) {
@@ -137,7 +137,7 @@ public final class DataKeys {
   public static DataKeys load(Path file, Optional<UnlockKey> unlock) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
     if (lines.size() != 2) {
-      throw new IOException(file + " is not a data key file");
+      throw new IOException(file + " is not a Raft log encryption key file");
     }
     byte[] body = body(file, lines.get(1));
     return switch (lines.getFirst()) {
@@ -145,7 +145,9 @@ public final class DataKeys {
       case SEALED -> decode(unseal(file, body, unlock));
       default ->
           throw new IOException(
-              file + " is not in a data key file format that this version supports");
+              file
+                  + " stores the Raft log encryption keys in a format that this version does not"
+                  + " support");
     };
   }
 

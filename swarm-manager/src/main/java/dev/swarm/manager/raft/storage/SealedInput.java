@@ -77,13 +77,13 @@ public final class SealedInput extends InputStream {
     try {
       int length = in.readInt();
       if (length < Sealer.OVERHEAD_BYTES || length > SEALED_FRAME_BYTES_MAX) {
-        throw new UnsealException(what, "frame " + frames + " has an invalid length");
+        throw new UnsealException(what, "encrypted block " + frames + " has an invalid length");
       }
       byte[] sealed = new byte[length];
       in.readFully(sealed);
       return sealed;
     } catch (EOFException e) {
-      throw new UnsealException(what, "it is truncated in frame " + frames);
+      throw new UnsealException(what, "the data is truncated in encrypted block " + frames);
     }
   }
 

@@ -91,12 +91,12 @@ public final class Sealer {
       String what)
       throws UnsealException {
     if (sealed.length < OVERHEAD_BYTES) {
-      throw new UnsealException(what, "it is too short to be encrypted data");
+      throw new UnsealException(what, "the data is too short to be valid encrypted data");
     }
     ByteBuffer in = ByteBuffer.wrap(sealed);
     byte format = in.get();
     if (format != FORMAT) {
-      throw new UnsealException(what, "its format " + format + " is not known");
+      throw new UnsealException(what, "encryption format " + format + " is not known");
     }
     long id = in.getLong();
     DataKey key = find.apply(id).orElseThrow(() -> unknownKey(what, id));
@@ -107,7 +107,8 @@ public final class Sealer {
       authenticate(cipher, id, context);
       return cipher.doFinal(sealed, HEADER_BYTES, sealed.length - HEADER_BYTES);
     } catch (AEADBadTagException e) {
-      throw new UnsealException(what, "it was changed since it was written");
+      throw new UnsealException(
+          what, "the encrypted data is corrupt or was changed since it was written");
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
@@ -116,7 +117,9 @@ public final class Sealer {
   private static UnsealException unknownKey(String what, long id) {
     return new UnsealException(
         what,
-        "it is encrypted with key " + Long.toHexString(id) + ", which this manager does not hold");
+        "the data is encrypted with key "
+            + Long.toHexString(id)
+            + ", which this manager does not hold");
   }
 
   static Cipher newCipher() {

@@ -83,7 +83,7 @@ final class ContainerWatch implements AutoCloseable {
         checkAll();
       } catch (RuntimeException e) {
         // Of one round, not of the watch: nobody else would notice what ended without an event.
-        LOG.error("cannot inspect the containers, retrying at the next check", e);
+        LOG.error("cannot inspect this node's task containers, retrying at the next check", e);
       }
     }
   }
@@ -136,7 +136,8 @@ final class ContainerWatch implements AutoCloseable {
       }
     } catch (ApiException e) {
       if (e.status() == 404 && waiters.remove(waiter)) {
-        waiter.future.completeExceptionally(new EngineException("the container was removed"));
+        waiter.future.completeExceptionally(
+            new EngineException("the task's container was removed"));
       }
       // Otherwise the engine is away: when it is back, its event stream begins anew.
     } catch (RuntimeException e) {

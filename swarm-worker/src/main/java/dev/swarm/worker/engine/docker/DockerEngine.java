@@ -218,7 +218,7 @@ public final class DockerEngine implements Engine {
     handle.lock.lock();
     try {
       if (handle.cancelled.isDone()) {
-        throw new EngineException("the task was stopped");
+        throw new EngineException("the task was stopped before its container finished starting");
       }
       TaskFiles.Written written = files.write(task, dependencies);
       createOrAdopt(task, written.mounts(), handle);
@@ -262,7 +262,7 @@ public final class DockerEngine implements Engine {
     handle.lock.lock();
     try {
       if (handle.cancelled.isDone()) {
-        throw new EngineException("the task was stopped");
+        throw new EngineException("the task was stopped before its container finished starting");
       }
       String id = need(task);
       // One that has run already must not run again, also where that was asked but not answered.
@@ -399,7 +399,9 @@ public final class DockerEngine implements Engine {
   }
 
   private String need(Task task) {
-    return find(task.getId()).orElseThrow(() -> new EngineException("the container is gone"));
+    return find(task.getId())
+        .orElseThrow(
+            () -> new EngineException("the task's container no longer exists in Docker Engine"));
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {

@@ -195,10 +195,11 @@ public final class EngineApi implements AutoCloseable {
     } catch (TimeoutException e) {
       throw ApiException.unanswered(
           "the engine cannot be reached",
-          "it did not answer within " + patience.toMillis() + " ms");
+          "Docker Engine did not answer within " + patience.toMillis() + " ms");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ApiException.unanswered("stopped waiting for the engine", "interrupted");
+      throw ApiException.unanswered(
+          "stopped waiting for the engine", "the waiting thread was interrupted");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ApiException refusal) {
         throw refusal;
@@ -215,7 +216,7 @@ public final class EngineApi implements AutoCloseable {
     try {
       return callers.submit(call);
     } catch (RejectedExecutionException e) {
-      throw ApiException.unanswered("the engine cannot be reached", "this daemon is stopping");
+      throw ApiException.unanswered("the engine cannot be reached", "the swarm daemon is stopping");
     }
   }
 
@@ -223,7 +224,8 @@ public final class EngineApi implements AutoCloseable {
     try {
       response.close();
     } catch (RuntimeException e) {
-      LOG.debug("a late reply could not be closed", e);
+      LOG.debug(
+          "cannot close a Docker Engine response that arrived after its request was abandoned", e);
     }
   }
 
@@ -235,7 +237,7 @@ public final class EngineApi implements AutoCloseable {
       InputStream body = response.getBody();
       byte[] bytes = body == null ? new byte[0] : body.readNBytes(REPLY_BYTES_MAX + 1);
       if (bytes.length > REPLY_BYTES_MAX) {
-        throw new IOException("its reply is longer than " + REPLY_BYTES_MAX + " bytes");
+        throw new IOException("the response is longer than " + REPLY_BYTES_MAX + " bytes");
       }
       return bytes.length == 0 ? MissingNode.getInstance() : JSON.readTree(bytes);
     } catch (IOException e) {
@@ -287,7 +289,8 @@ public final class EngineApi implements AutoCloseable {
     try {
       client.close();
     } catch (IOException e) {
-      throw new ApiException(0, "closing: " + e.getMessage());
+      throw new ApiException(
+          0, "cannot close the HTTP client for Docker Engine: " + e.getMessage());
     }
   }
 }

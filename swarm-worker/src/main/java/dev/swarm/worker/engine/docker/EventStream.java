@@ -59,13 +59,15 @@ final class EventStream implements AutoCloseable {
         read(events);
       } catch (ApiException | IOException e) {
         if (!closed && wait.equals(RECONNECTS.first())) {
-          LOG.warn("lost the engine's event stream, reconnecting: {}", e.getMessage());
+          LOG.warn(
+              "lost the connection to Docker Engine's event stream, reconnecting: {}",
+              e.getMessage());
         }
         if (!(e instanceof ApiException refusal) || refusal.isUnanswered()) {
           silent.run();
         }
       } catch (RuntimeException e) {
-        LOG.error("internal error while reading the engine's events; reconnecting", e);
+        LOG.error("internal error while reading Docker Engine's events; reconnecting", e);
         wait = RECONNECTS.max();
       }
       try {
@@ -91,7 +93,7 @@ final class EventStream implements AutoCloseable {
     try {
       event.accept(what);
     } catch (RuntimeException e) {
-      LOG.error("cannot handle an engine event; skipping it", e);
+      LOG.error("cannot handle a Docker Engine event; skipping the event", e);
     }
   }
 

@@ -47,7 +47,8 @@ final class ImageDownloads {
       return await(request, progress);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw ApiException.unanswered("the pull was interrupted", "this daemon is stopping");
+      throw ApiException.unanswered(
+          "the image pull was interrupted", "the swarm daemon is stopping");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ApiException away ? away : new IllegalStateException(e);
     } finally {
@@ -97,7 +98,7 @@ final class ImageDownloads {
     } catch (IOException e) {
       throw new ApiException(
           ApiException.UNANSWERED,
-          "the engine closed the connection during a pull: " + e.getMessage());
+          "the engine closed the connection during an image pull: " + e.getMessage());
     }
   }
 

@@ -179,7 +179,11 @@ final class ImagePuller {
     }
     Optional<PullFailure> second = downloads.pull(request.image(), auth.get());
     if (second.isEmpty()) {
-      LOG.info("pulled {} with the node's credentials after: {}", request.image(), first.reason());
+      LOG.info(
+          "pulled image {} with this node's own registry credentials after the first attempt"
+              + " failed: {}",
+          request.image(),
+          first.reason());
     }
     return second.map(again -> first.withRetry(again.reason()));
   }

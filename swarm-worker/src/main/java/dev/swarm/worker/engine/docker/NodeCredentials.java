@@ -31,6 +31,6 @@ public final class NodeCredentials {
     if (EngineApi.JSON.readValue(text, Object.class) instanceof Map<?, ?> fields) {
       return fields;
     }
-    throw new IOException("not a JSON object");
+    throw new IOException("the registry credentials data is not a JSON object");
   }
 }

@@ -61,7 +61,7 @@ final class PullProgress {
     if (layers.containsValue(QUEUED)) {
       idle = Math.min(idle, nowNanos - anyAdvancedNanos);
     }
-    return exceeds(idle, STALL_TIMEOUT, "the download made no progress for");
+    return exceeds(idle, STALL_TIMEOUT, "the image download made no progress for");
   }
 
   private static Optional<String> exceeds(long idleNanos, Duration limit, String reason) {

@@ -61,7 +61,8 @@ record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
     Matcher ids = REMAPPED_ROOT.matcher(dataRoot);
     if (!ids.find()) {
       throw new EngineException(
-          "cannot set the owner of secrets and configs: the engine remaps users, but its data root "
+          "cannot set the owner of secrets and configs: Docker Engine uses userns-remap, but its"
+              + " data root "
               + dataRoot
               + " does not end in UID.GID");
     }

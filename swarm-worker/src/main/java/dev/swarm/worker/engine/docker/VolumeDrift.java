@@ -60,8 +60,9 @@ record VolumeDrift(EngineApi api) {
     }
     return Optional.of(
         Printable.of(
-            ("volume %s already exists with different driver options (%s) and keeps them; to apply"
-                    + " the new options, use a new volume name or remove the volume from the node")
+            ("volume %s already exists with different driver options (%s), which stay in effect; to"
+                    + " apply the new options, use a new volume name or remove the volume from the"
+                    + " node")
                 .formatted(mount.getSource(), String.join(", ", changed))));
   }
 }

@@ -110,14 +110,17 @@ public final class ProcessEngine implements Engine {
     TaskProcess process = process(task.getId());
     Optional<LiveProcess> shim = process.directory().shim();
     if (shim.isEmpty()) {
-      return CompletableFuture.failedFuture(new EngineException("the process is gone"));
+      return CompletableFuture.failedFuture(
+          new EngineException("the task's process no longer exists"));
     }
     return shim.get()
         .gone()
         .thenApplyAsync(
             gone -> {
               if (closed) {
-                throw new CompletionException(new EngineException("the engine was closed"));
+                throw new CompletionException(
+                    new EngineException(
+                        "the process runtime was shut down while waiting for the task to exit"));
               }
               return settle(task, process);
             },
@@ -130,7 +133,7 @@ public final class ProcessEngine implements Engine {
       return Exit.of(unit(task, process.directory()), guess);
     } catch (IOException e) {
       throw new EngineException(
-          "cannot determine the exit status of the process: " + e.getMessage(), e);
+          "cannot determine the exit status of the task's process: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new EngineException("interrupted", e);
@@ -194,7 +197,7 @@ public final class ProcessEngine implements Engine {
               .toList());
     } catch (IOException e) {
       return CompletableFuture.failedFuture(
-          new EngineException("cannot list the processes of this node", e));
+          new EngineException("cannot list the process tasks on this node", e));
     }
   }
 
@@ -216,7 +219,8 @@ public final class ProcessEngine implements Engine {
           }
         } catch (IOException | RuntimeException e) {
           LOG.warn(
-              "cannot collect the output or clean up after the process in {}, retrying: {}",
+              "cannot collect the output of, or clean up after, the process task in directory {},"
+                  + " retrying: {}",
               process.directory(),
               e.getMessage());
         }

@@ -39,8 +39,8 @@ record ProcessHost(
       case TaskUsers.Own own -> {
         if (isRoot()) {
           throw new IllegalArgumentException(
-              "a daemon running as root must run process tasks as other users: set --process-users"
-                  + " or --process-user");
+              "the swarm daemon runs as root, but process tasks must not run as root: set"
+                  + " --process-users or --process-user");
         }
       }
       case TaskUsers.Shared shared -> {}
@@ -55,7 +55,7 @@ record ProcessHost(
               closed ->
                   LOG.warn(
                       "tasks cannot access their directories in {}: {} is not accessible to other"
-                          + " users; run chmod o+x on it, or choose another --data-dir",
+                          + " users; run chmod o+x on that directory, or choose another --data-dir",
                       settings.directory(),
                       closed));
     }
@@ -86,8 +86,8 @@ record ProcessHost(
           TaskGroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
-            "cannot create cgroups on this node: a process that starts its own session (setsid)"
-                + " will outlive its task");
+            "cannot create cgroups on this node: a task's child process that starts its own session"
+                + " (setsid) will keep running after the task stops");
       }
       return groups;
     } catch (InterruptedException e) {
@@ -137,7 +137,7 @@ record ProcessHost(
   void requireUser(TaskDirectory directory) {
     if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {
       throw new EngineException(
-          "the task's directory on this node is lost, so the user to run it as is unknown");
+          "cannot determine which user runs the task: the task's directory on this node is lost");
     }
   }
 }

@@ -103,7 +103,7 @@ final class ProcessLog {
         if (part.gap()) {
           line.reset();
           line.writeBytes(
-              "(some output is lost: it was written faster than the daemon could read it, or while the daemon was down)"
+              "(some output is lost: the task wrote faster than the swarm daemon could read, or while the daemon was down)"
                   .getBytes(StandardCharsets.US_ASCII));
           record(records, head);
         }

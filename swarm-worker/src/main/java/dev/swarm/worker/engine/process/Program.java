@@ -41,17 +41,17 @@ record Program(
   static Program of(Task task, TaskUsers users) {
     ProcessSpec spec = parse(task.getSpec().getGeneric());
     if (spec.getCommandCount() == 0 || spec.getCommand(0).isEmpty()) {
-      throw new EngineException("a process needs a command");
+      throw new EngineException("a process task needs a command");
     }
     checkUser(spec.getUser(), users);
     boolean isPath = spec.getDir().startsWith("/") && spec.getDir().indexOf('\0') < 0;
     if (!spec.getDir().isEmpty() && !isPath) {
-      throw new EngineException("the working directory of a process must be an absolute path");
+      throw new EngineException("the working directory of a process task must be an absolute path");
     }
     spec.getEnvList().forEach(Program::checkVariable);
     List<String> command = new ArrayList<>(spec.getCommandList());
     if (command.stream().anyMatch(word -> word.indexOf('\0') >= 0)) {
-      throw new EngineException("a command cannot contain a zero byte");
+      throw new EngineException("the command of a process task cannot contain a NUL byte");
     }
     command.set(0, executable(command.getFirst(), path(spec.getEnvList())));
     return new Program(
@@ -74,7 +74,8 @@ record Program(
     boolean fits =
         users instanceof TaskUsers.Shared(String name, TaskUser user) && wanted.equals(name);
     if (!wanted.isEmpty() && !fits) {
-      throw new EngineException("this node runs processes " + kept);
+      throw new EngineException(
+          "cannot run the task as the requested user: this node runs processes " + kept);
     }
   }
 
@@ -105,7 +106,8 @@ record Program(
   private static String executable(String name, String path) {
     if (name.contains("/")) {
       if (!Path.of(name).isAbsolute()) {
-        throw new EngineException("a program must be a name or an absolute path: " + name);
+        throw new EngineException(
+            "the task's executable must be a name in PATH or an absolute path: " + name);
       }
       return check(Path.of(name));
     }
@@ -123,7 +125,7 @@ record Program(
       throw new EngineException("no such program on this node: " + program);
     }
     if (!Files.isExecutable(program)) {
-      throw new EngineException("not executable: " + program);
+      throw new EngineException("the task's program is not executable: " + program);
     }
     return program.toString();
   }

@@ -164,7 +164,8 @@ final class Supervisor {
     try (OutputStream input = process.getOutputStream()) {
       input.write(script.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      LOG.debug("the shell exited before reading its script", e);
+      LOG.debug(
+          "the shell that launches a process task exited before reading the launch script", e);
     }
     return process;
   }
@@ -185,7 +186,7 @@ final class Supervisor {
     return switch (code) {
       case LaunchScript.NO_ENTRY ->
           Optional.of(
-              "cannot enter the directory %s on this node as %s: permission denied on it or on a parent directory (chmod o+x)"
+              "cannot enter the directory %s on this node as %s: permission denied on that directory or on a parent directory (chmod o+x)"
                   .formatted(work, who));
       case LaunchScript.NO_PROGRAM ->
           Optional.of("cannot run %s on this node as %s: permission denied".formatted(file, who));

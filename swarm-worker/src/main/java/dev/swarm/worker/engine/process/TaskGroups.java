@@ -91,7 +91,9 @@ record TaskGroups(Optional<Path> supervisors) {
       Thread.sleep(PAUSE_MILLIS);
     }
     throw new IOException(
-        "processes " + String.join(", ", list(group)) + " are still running after being killed");
+        "processes "
+            + String.join(", ", list(group))
+            + " in the task's cgroup are still running after being killed");
   }
 
   /** Frozen, none of them can start another before its turn comes. */
@@ -180,7 +182,7 @@ record TaskGroups(Optional<Path> supervisors) {
       Files.deleteIfExists(group);
       return true;
     } catch (IOException e) {
-      LOG.debug("{} is in use", group);
+      LOG.debug("cannot remove cgroup {} yet: the cgroup is in use", group);
       return false;
     }
   }

@@ -56,14 +56,16 @@ final class TaskProcess {
 
   private void refuseIfCancelled() {
     if (cancelled) {
-      throw new EngineException("the task was stopped");
+      throw new EngineException("the task was stopped before its process started");
     }
   }
 
   void prepare(Program program) throws IOException, InterruptedException {
     refuseIfCancelled();
     if (!program.directory().isEmpty() && !host.supervisor().isDirectory(program.directory())) {
-      throw new EngineException("no such directory on this node: " + program.directory());
+      throw new EngineException(
+          "cannot use the task's working directory: no such directory on this node: "
+              + program.directory());
     }
     host.furnish(directory);
   }
@@ -86,7 +88,7 @@ final class TaskProcess {
     long start = host.clock().nanoTime();
     while (directory.child().isEmpty() && directory.exitCode().isEmpty()) {
       if (host.clock().nanoTime() - start > BIRTH_MAX.toNanos()) {
-        throw new EngineException("the process did not start");
+        throw new EngineException("the task's process did not start");
       }
       Thread.sleep(5);
     }
@@ -113,7 +115,7 @@ final class TaskProcess {
     } catch (IOException e) {
       if (sweeps.failed(host.clock().nanoTime())) {
         LOG.warn(
-            "cannot clean up the processes left behind by {}, retrying: {}",
+            "cannot clean up the processes left behind by the task in directory {}, retrying: {}",
             directory,
             e.getMessage());
       }
@@ -143,7 +145,7 @@ final class TaskProcess {
     }
     // Whoever killed the supervisor, or switched the host off.
     directory.writeExit(KILLED);
-    return "the process is gone and left no exit code";
+    return "the task's process disappeared without recording an exit code";
   }
 
   private void finish() throws IOException {
@@ -168,7 +170,7 @@ final class TaskProcess {
     host.remains().end(directory);
     dismiss();
     if (shim.isPresent() && !gone(shim.get(), KILL_MAX)) {
-      throw new EngineException("the process did not exit after being killed");
+      throw new EngineException("the task's process did not exit after being killed");
     }
   }
 
@@ -179,7 +181,7 @@ final class TaskProcess {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw new EngineException("cannot wait for the process", e);
+      throw new EngineException("cannot wait for the task's process to exit", e);
     }
   }
 
@@ -208,7 +210,8 @@ final class TaskProcess {
     try {
       log.finish();
     } catch (IOException e) {
-      LOG.debug("cannot read the remaining output in {}", directory, e);
+      LOG.debug(
+          "cannot read the remaining output of the process task in directory {}", directory, e);
     }
     return true;
   }

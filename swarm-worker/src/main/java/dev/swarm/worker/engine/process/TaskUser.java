@@ -4,7 +4,7 @@ package dev.swarm.worker.engine.process;
 public record TaskUser(int uid, int gid) {
   public TaskUser {
     if (uid <= 0 || gid <= 0) {
-      throw new IllegalArgumentException("processes must not run as root");
+      throw new IllegalArgumentException("process tasks must not run as root");
     }
   }
 }

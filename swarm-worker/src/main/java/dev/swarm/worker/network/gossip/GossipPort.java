@@ -258,13 +258,13 @@ final class GossipPort implements AutoCloseable {
   public void close() {
     try (datagrams;
         server) {
-      LOG.debug("closing the gossip port of {}", name);
+      LOG.debug("closing the gossip port of gossip member {}", name);
     } catch (IOException e) {
       LOG.debug("cannot close the gossip port: {}", Reason.of(e));
     }
     try {
       if (!listening.await(LEFT_WITHIN_MILLIS, TimeUnit.MILLISECONDS)) {
-        LOG.debug("a thread is still reading from the gossip port of {}", name);
+        LOG.debug("a thread is still reading from the gossip port of gossip member {}", name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

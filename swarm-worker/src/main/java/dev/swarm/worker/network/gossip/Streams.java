@@ -27,16 +27,19 @@ final class Streams {
   Optional<Message> read(InputStream in, Keyring keys) throws IOException, MalformedException {
     byte[] head = in.readNBytes(Keyring.STREAM_HEAD_BYTES);
     if (head.length < Keyring.STREAM_HEAD_BYTES) {
-      throw new EOFException("the peer closed the connection before sending a message header");
+      throw new EOFException(
+          "the gossip peer closed the connection before sending a message header");
     }
     int length = Keyring.streamLength(head);
     if (!bytes.tryAcquire(length)) {
-      throw new IOException("too much gossip data is being received concurrently");
+      throw new IOException(
+          "rejected a gossip message: this node is already receiving the maximum amount of gossip"
+              + " data");
     }
     try {
       byte[] sealed = in.readNBytes(length);
       if (sealed.length < length) {
-        throw new EOFException("the peer closed the connection in the middle of a message");
+        throw new EOFException("the gossip peer closed the connection in the middle of a message");
       }
       return MessageCodec.stream(keys.openStream(head, sealed));
     } finally {

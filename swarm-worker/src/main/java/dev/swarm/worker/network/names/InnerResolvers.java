@@ -118,8 +118,8 @@ public final class InnerResolvers implements Latecomers {
       inner.renew();
     } catch (IOException e) {
       LOG.warn(
-          "cannot set up swarm DNS in the container at {}; attach the network when you create the"
-              + " container: {}",
+          "cannot set up swarm DNS in the container with address {}; attach the network when you"
+              + " create the container: {}",
           place.address(),
           Reason.of(e));
     }
@@ -200,7 +200,10 @@ public final class InnerResolvers implements Latecomers {
         programs.nft(namespace, script);
       } catch (KernelException e) {
         LOG.warn(
-            "cannot update the DNS redirect in the container of process {}: {}", pid, Reason.of(e));
+            "cannot update the nftables rule that redirects DNS queries to swarm DNS in the"
+                + " container with PID {}: {}",
+            pid,
+            Reason.of(e));
       }
     }
 

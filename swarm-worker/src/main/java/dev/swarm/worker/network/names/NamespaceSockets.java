@@ -84,17 +84,22 @@ final class NamespaceSockets {
       try {
         int there = open(namespace, arena, state);
         try {
-          call(SETNS, state, "cannot enter " + namespace, there, NETWORK);
+          call(SETNS, state, "cannot enter network namespace " + namespace, there, NETWORK);
         } finally {
-          call(CLOSE, state, "cannot close " + namespace, there);
+          call(CLOSE, state, "cannot close the network namespace file " + namespace, there);
         }
         try {
           return opening.open();
         } finally {
-          call(SETNS, state, "cannot return to " + OWN, back, NETWORK);
+          call(
+              SETNS,
+              state,
+              "cannot return to the daemon's network namespace " + OWN,
+              back,
+              NETWORK);
         }
       } finally {
-        call(CLOSE, state, "cannot close " + OWN, back);
+        call(CLOSE, state, "cannot close the network namespace file " + OWN, back);
       }
     }
   }
@@ -115,7 +120,7 @@ final class NamespaceSockets {
       return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       var _ = opened.thenAccept(NamespaceSockets::drop); // it may come yet
-      throw new IOException("cannot open a socket in " + namespace, e);
+      throw new IOException("cannot open a socket in network namespace " + namespace, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
@@ -126,7 +131,10 @@ final class NamespaceSockets {
     try {
       socket.close();
     } catch (Exception e) {
-      LOG.debug("cannot close a DNS socket that opened too late", e);
+      LOG.debug(
+          "cannot close a DNS socket that finished opening after the daemon stopped waiting for the"
+              + " socket",
+          e);
     }
   }
 
@@ -158,7 +166,7 @@ final class NamespaceSockets {
       throw new IllegalStateException(e);
     }
     if (result < 0) {
-      throw new IOException(failure + ": error " + state.get(ValueLayout.JAVA_INT, ERRNO));
+      throw new IOException(failure + ": errno " + state.get(ValueLayout.JAVA_INT, ERRNO));
     }
     return result;
   }

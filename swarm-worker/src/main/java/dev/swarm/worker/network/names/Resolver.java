@@ -108,7 +108,9 @@ public final class Resolver implements AutoCloseable {
             now.stream().filter(why -> !before.contains(why)).forEach(LOG::warn);
             before.stream()
                 .filter(why -> !now.contains(why))
-                .forEach(why -> LOG.info("network path problem resolved: {}", why));
+                .forEach(
+                    why ->
+                        LOG.info("this earlier overlay network problem is now resolved: {}", why));
           } finally {
             checkLater();
           }

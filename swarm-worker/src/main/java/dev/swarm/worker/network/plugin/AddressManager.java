@@ -55,7 +55,7 @@ final class AddressManager {
     }
     Ipv4Prefix address = EngineCall.prefix("Address", asked);
     if (!pool.contains(address.address())) {
-      throw new Refusal(asked + " is not in " + pool);
+      throw new Refusal(asked + " is not in the network's subnet " + pool);
     }
     return answer().put("Address", new Ipv4Prefix(address.address(), pool.length()).toString());
   }

@@ -58,7 +58,12 @@ record EngineCall(JsonNode fields) {
   /** An address with its subnet's length, or a subnet. */
   static Ipv4Prefix prefix(String name, String text) {
     return Ipv4Prefix.parse(text)
-        .orElseThrow(() -> new Refusal(name + " must be like 10.0.1.5/24, not " + text));
+        .orElseThrow(
+            () ->
+                new Refusal(
+                    name
+                        + " must be an IPv4 address in CIDR notation, like 10.0.1.5/24, not "
+                        + text));
   }
 
   /** The ports that are to lead to the container. */

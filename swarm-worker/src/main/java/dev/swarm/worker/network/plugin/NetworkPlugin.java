@@ -107,14 +107,17 @@ public final class NetworkPlugin {
   public JsonNode answer(String name, JsonNode request) {
     try {
       JsonNode answer = answer(name, new EngineCall(request));
-      LOG.debug("network plugin call {} {}: {}", name, request, answer);
+      LOG.debug("network plugin call {} with request {} returned {}", name, request, answer);
       return answer;
     } catch (Refusal | KernelException e) {
       LOG.info("rejected network plugin call {}: {}", name, e.getMessage());
       return refusal(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       LOG.error("network plugin call {} failed", name, e);
-      return refusal("the swarm daemon failed to handle " + name + "; see its log for the cause");
+      return refusal(
+          "the swarm daemon failed to handle the network plugin call "
+              + name
+              + "; see the swarm daemon's log for the cause");
     }
   }
 
@@ -166,7 +169,8 @@ public final class NetworkPlugin {
         yield addresses.requestPool(call);
       }
       case "IpamDriver.RequestAddress" -> addresses.requestAddress(call);
-      default -> throw new Refusal("the swarm daemon does not support the call " + name);
+      default ->
+          throw new Refusal("the swarm daemon does not support the network plugin call " + name);
     };
   }
 

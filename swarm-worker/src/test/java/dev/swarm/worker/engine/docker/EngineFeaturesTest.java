@@ -140,8 +140,8 @@ class EngineFeaturesTest {
         "/volumes/db_data", "{'Driver':'local','Options':{'type':'cifs','o':'password=old'}}");
     assertEquals(
         List.of(
-            "volume db_data already exists with different driver options (device, o) and keeps"
-                + " them; to apply the new options, use a new volume name or remove the volume"
+            "volume db_data already exists with different driver options (device, o), which stay in"
+                + " effect; to apply the new options, use a new volume name or remove the volume"
                 + " from the node"),
         volumeWarnings(changed, false));
     assertEquals(List.of(), volumeWarnings(Map.of("type", "cifs", "o", "password=old"), true));

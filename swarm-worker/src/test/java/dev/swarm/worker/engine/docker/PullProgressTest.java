@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PullProgressTest {
   private static final long STALL = PullProgress.STALL_TIMEOUT.toNanos();
   private static final Optional<String> STALLED =
-      Optional.of("the download made no progress for 300 s");
+      Optional.of("the image download made no progress for 300 s");
 
   private final PullProgress progress = new PullProgress(0);
 

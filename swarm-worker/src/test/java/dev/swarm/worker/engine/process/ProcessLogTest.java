@@ -105,7 +105,7 @@ final class ProcessLogTest {
     assertEquals(
         List.of(
             "one",
-            "(some output is lost: it was written faster than the daemon could read it, or while"
+            "(some output is lost: the task wrote faster than the swarm daemon could read, or while"
                 + " the daemon was down)",
             "six",
             "seven"),
