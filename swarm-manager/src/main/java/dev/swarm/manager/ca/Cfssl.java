@@ -59,7 +59,7 @@ public final class Cfssl implements OutsideAuthority {
           failures.add(address + ": " + shown(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          failures.add("interrupted");
+          failures.add("interrupted while waiting for the external CA");
         }
       }
     } catch (GeneralSecurityException | IOException e) {

@@ -275,7 +275,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       throw new KernelException(otherwise + (problem().isEmpty() ? "" : ": " + problem()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new KernelException("interrupted");
+      throw new KernelException("interrupted while waiting for a network change to be applied");
     }
   }
 

@@ -92,7 +92,7 @@ record ProcessHost(
       return groups;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new EngineException("interrupted", e);
+      throw new EngineException("interrupted while setting up the process runtime", e);
     }
   }
 
