@@ -37,6 +37,13 @@ record RecordedObjects(Map<String, Map<String, JsonNode>> kinds) {
     kinds.get("nodes").values().stream()
         .filter(node -> node.has("ManagerStatus"))
         .forEach(node -> ((ObjectNode) node).remove("Description"));
+    // The scheduler rewrites why a task is pending, because the nodes are Unknown after a start.
+    for (JsonNode task : kinds.get("tasks").values()) {
+      if (task.at("/Status/State").asText().equals("pending")) {
+        ((ObjectNode) task).remove(List.of("Version", "UpdatedAt"));
+        ((ObjectNode) task.get("Status")).remove(List.of("Err", "Timestamp"));
+      }
+    }
     return new RecordedObjects(kinds);
   }
 
