@@ -410,34 +410,50 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>-Xmx256m -XX:+UseSerialGC</argLine>
+          <skipITs>${skipTests}</skipITs>
+          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+          <trimStackTrace>true</trimStackTrace>
+          <properties>
+            <!-- A test that hangs fails with a thread dump. Only classes that opt in run in parallel. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.default = 10 m
+              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 3
+            </configurationParameters>
+          </properties>
+          <systemPropertyVariables>
+            <swarm.e2e.home>${project.build.directory}/swarm</swarm.e2e.home>
+            <swarm.e2e.records>${project.build.directory}/e2e</swarm.e2e.records>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
+            <!-- Each test has its own hosts and waits for them half of the time, so two run at once. -->
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <argLine>-Xmx256m -XX:+UseSerialGC</argLine>
-              <!-- Each story has hosts of its own, and waits for them half of its time. -->
               <forkCount>2</forkCount>
-              <skipITs>${skipTests}</skipITs>
-              <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
-              <trimStackTrace>true</trimStackTrace>
-              <properties>
-                <!-- A test that hangs fails with a thread dump. Only classes that opt in run in parallel. -->
-                <configurationParameters>
-                  junit.jupiter.execution.timeout.default = 10 m
-                  junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
-                  junit.jupiter.execution.timeout.threaddump.enabled = true
-                  junit.jupiter.execution.parallel.enabled = true
-                  junit.jupiter.execution.parallel.config.strategy = fixed
-                  junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-                </configurationParameters>
-              </properties>
-              <systemPropertyVariables>
-                <swarm.e2e.home>${project.build.directory}/swarm</swarm.e2e.home>
-                <swarm.e2e.records>${project.build.directory}/e2e</swarm.e2e.records>
-              </systemPropertyVariables>
+              <excludedGroups>alone</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- These tests come close to real timeouts, which the load of another test could exceed. -->
+            <id>alone</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <groups>alone</groups>
+              <reportsDirectory>${project.build.directory}/failsafe-reports-alone</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports-alone/failsafe-summary.xml</summaryFile>
             </configuration>
           </execution>
         </executions>

@@ -12,10 +12,12 @@ import dev.swarm.cli.e2e.lab.Until;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How soon a lost worker is noticed and replaced, and that a short cut is not a loss. */
 @NeedsHosts
+@Tag("alone") // a 2 s partition is within half a second of the heartbeat timeout
 final class FailureDetectionIT {
   private static final Duration SHORT_CUT = Duration.ofSeconds(2);
 
