@@ -81,7 +81,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} nodes still have an old-style bridge network for an overlay"
+          summary: "{{ $value }} nodes have a local bridge network in place of an overlay network"
           description: "'swarm health' names them. Drain each node, then activate it again."
       - alert: SwarmEngineDiskLow
         expr: max(swarm_health_nodes_low_disk{job="swarm"}) > 0

@@ -89,8 +89,8 @@ class PathCheckTest {
         assertEquals(List.of(), check.look(around()));
       }
       String said = check.look(around()).getFirst();
-      assertTrue(said.startsWith("packets of 1450 bytes"), said);
-      assertTrue(said.contains("from 192.0.2.1 to 192.0.2.2, small ones do"), said);
+      assertTrue(said.startsWith("overlay network packets of 1450 bytes"), said);
+      assertTrue(said.contains("from 192.0.2.1 to 192.0.2.2, but small ones do"), said);
     }
   }
 
