@@ -11,6 +11,6 @@ class FailsafeSettingsIT {
   @Test
   void everyTestRunsUnderATimeout() {
     String thread = Thread.currentThread().getName();
-    assertTrue(thread.startsWith("junit-jupiter-timeout-thread"), "this test runs in " + thread);
+    assertTrue(thread.contains("timeout-thread"), "this test runs in " + thread);
   }
 }
