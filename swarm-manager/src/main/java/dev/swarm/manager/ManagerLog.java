@@ -2,11 +2,13 @@ package dev.swarm.manager;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
+import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.members.LevelFile;
 import dev.swarm.manager.members.ManagerJoin;
 import dev.swarm.manager.raft.MemoryLog;
@@ -155,8 +157,18 @@ final class ManagerLog implements AutoCloseable {
     } else {
       keys = exists ? join.prepare().keys() : join.begin();
     }
-    file.store(keys, options.unlock());
+    file.store(keys, options.unlock().or(() -> initialUnlockKey(options)));
     return keys;
+  }
+
+  /** The unlock key of the cluster that is being created or restored, if it uses autolock. */
+  private static Optional<UnlockKey> initialUnlockKey(ManagerOptions options) {
+    return options
+        .founding()
+        .map(ClusterBootstrap::cluster)
+        .or(() -> options.restored().flatMap(Snapshot::cluster))
+        .flatMap(cluster -> UnlockKeys.of(cluster.object()))
+        .map(key -> new UnlockKey(key.toByteArray()));
   }
 
   private static ManagedChannel dial(ManagerChannels channels, Peer to) {
