@@ -72,7 +72,7 @@ class NetworkPluginTest {
         "IpamDriver.RequestAddress | {'PoolID': '10.0.1.0/24', 'Address': ''} | swarm daemon's"
             + " socket",
         "IpamDriver.RequestAddress | {'PoolID': '10.0.1.0/24', 'Address': '10.0.2.5'} | not in"
-            + " 10.0.1.0/24",
+            + " the network's subnet 10.0.1.0/24",
         "NetworkDriver.CreateNetwork | {'NetworkID': 'network02'} | network create -d overlay",
         "NetworkDriver.CreateNetwork | {'NetworkID': '../../x'} | not a valid Docker Engine ID",
         "NetworkDriver.CreateEndpoint | {'NetworkID': 'network02', 'EndpointID': 'endpoint02'} | no"
