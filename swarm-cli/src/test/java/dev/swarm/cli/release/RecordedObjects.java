@@ -27,6 +27,10 @@ record RecordedObjects(Map<String, Map<String, JsonNode>> kinds) {
       Pattern.compile(
           "(swarm|nodes)/\\w+/(Version|UpdatedAt|FeatureLevel|Status/State|Status/Message)");
 
+  /** A task's reason is rendered from its stored cause. These are the causes' current texts. */
+  private static final Map<String, String> REWORDED =
+      Map.of("the service asks for it", "required by the service");
+
   static RecordedObjects read(Path directory) throws IOException {
     Map<String, Map<String, JsonNode>> kinds = new TreeMap<>();
     for (String route : ROUTES) {
@@ -37,8 +41,11 @@ record RecordedObjects(Map<String, Map<String, JsonNode>> kinds) {
     kinds.get("nodes").values().stream()
         .filter(node -> node.has("ManagerStatus"))
         .forEach(node -> ((ObjectNode) node).remove("Description"));
-    // The scheduler rewrites why a task is pending, because the nodes are Unknown after a start.
     for (JsonNode task : kinds.get("tasks").values()) {
+      if (REWORDED.containsKey(task.path("Reason").asText())) {
+        ((ObjectNode) task).put("Reason", REWORDED.get(task.path("Reason").asText()));
+      }
+      // The scheduler rewrites why a task is pending, because the nodes are Unknown after a start.
       if (task.at("/Status/State").asText().equals("pending")) {
         ((ObjectNode) task).remove(List.of("Version", "UpdatedAt"));
         ((ObjectNode) task.get("Status")).remove(List.of("Err", "Timestamp"));

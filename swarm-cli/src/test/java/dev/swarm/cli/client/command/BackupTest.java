@@ -34,7 +34,7 @@ class BackupTest {
         "backup --to d --key-file k a | either a file or --to",
         "backup --to d | needs --key-file",
         "backup --keep 3 a | --keep requires --to",
-        "backup --to d --key-file k --keep 0 | from 1",
+        "backup --to d --key-file k --keep 0 | of 1 or more",
         "backup inspect /no/such/file | no such file: /no/such/file",
         "restore | requires a backup file",
         "restore --finish a | takes no backup",
