@@ -1,10 +1,15 @@
 package dev.swarm.cli.e2e.lab;
 
-import java.util.List;
 import java.util.Map;
 
 /** Gives a daemon a wall clock of its own through libfaketime. The monotonic clock stays real. */
 public final class Faketime {
+  /**
+   * Debian's path; the dynamic linker expands {@code $LIB}. The {@code faketime} program is not
+   * asked for it, because it fails if a killed process with the same PID left a semaphore behind.
+   */
+  private static final String LIBRARY = "/usr/$LIB/faketime/libfaketimeMT.so.1";
+
   private Faketime() {}
 
   /**
@@ -17,7 +22,7 @@ public final class Faketime {
         variable,
         value,
         "LD_PRELOAD",
-        Programs.run(List.of("faketime", "-m", "now", "printenv", "LD_PRELOAD")).line(),
+        LIBRARY,
         "FAKETIME_CACHE_DURATION",
         "1",
         "FAKETIME_DONT_FAKE_MONOTONIC",
