@@ -72,7 +72,7 @@ public final class Load implements AutoCloseable {
    * failed.
    */
   public Map<String, Integer> served() throws IOException {
-    String line = mark();
+    String line = mark("mark");
     List<String> lines = Files.readAllLines(log);
     assertEquals(
         List.of(),
@@ -83,9 +83,18 @@ public final class Load implements AutoCloseable {
 
   /** Ends a part in which requests may fail. */
   public Tally tally() throws IOException {
-    String line = mark();
+    String line = mark("mark");
     forgiven = Files.readAllLines(log).size();
     return new Tally(pages(line).values().stream().mapToInt(Integer::intValue).sum(), failed(line));
+  }
+
+  /**
+   * Ignores the failures of all requests that have started so far. A request that hangs during a
+   * fault times out long after the fault has ended, so this waits for the requests in progress.
+   */
+  public void ignoreFailuresSoFar() throws IOException {
+    mark("settle");
+    tally();
   }
 
   private static int failed(String line) {
@@ -102,9 +111,9 @@ public final class Load implements AutoCloseable {
     return pages;
   }
 
-  private String mark() throws IOException {
+  private String mark(String command) throws IOException {
     String begin = "mark " + ++marks + " ";
-    tell(begin.strip());
+    tell(command + " " + marks);
     Until.holds(begin, LIMIT, () -> Files.readString(log).contains(begin));
     return Files.readAllLines(log).stream()
         .filter(line -> line.startsWith(begin))

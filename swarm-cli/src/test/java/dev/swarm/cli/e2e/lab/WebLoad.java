@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * A program that asks web servers for their root page, in several threads, one request after the
@@ -18,7 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>Told by lines: {@code to <address:port>…} names the servers from now on; {@code mark <word>}
  * has it print how often each page was served since the last mark, and how many requests failed.
- * {@code pause <millis>} sets the pause between two requests of a thread.
+ * {@code settle <word>} does the same once the requests in progress have ended. {@code pause
+ * <millis>} sets the pause between two requests of a thread.
  */
 final class WebLoad {
   private static final int THREADS = 4;
@@ -30,12 +33,16 @@ final class WebLoad {
   private volatile long pauseMillis = 5;
   private int failed;
 
+  /** One permit per thread, held during each request. */
+  private final List<Semaphore> requests =
+      Stream.generate(() -> new Semaphore(1, true)).limit(THREADS).toList();
+
   private WebLoad() {}
 
   public static void main(String[] args) throws IOException {
     WebLoad load = new WebLoad();
-    for (int i = 0; i < THREADS; i++) {
-      Thread.ofPlatform().daemon().start(load::run);
+    for (Semaphore request : load.requests) {
+      Thread.ofPlatform().daemon().start(() -> load.run(request));
     }
     load.obey();
   }
@@ -49,6 +56,7 @@ final class WebLoad {
         case "to" -> servers = words.subList(1, words.size());
         case "pause" -> pauseMillis = Long.parseLong(words.get(1));
         case "mark" -> mark(words.get(1));
+        case "settle" -> settle(words.get(1));
         default -> throw new IllegalArgumentException(line);
       }
     }
@@ -60,11 +68,24 @@ final class WebLoad {
     failed = 0;
   }
 
-  private void run() {
+  private void settle(String word) {
+    for (Semaphore request : requests) {
+      request.acquireUninterruptibly();
+      request.release();
+    }
+    mark(word);
+  }
+
+  private void run(Semaphore request) {
     while (true) {
       List<String> now = servers;
       if (!now.isEmpty()) {
-        ask(now.get(Math.floorMod(turn.getAndIncrement(), now.size())));
+        request.acquireUninterruptibly();
+        try {
+          ask(now.get(Math.floorMod(turn.getAndIncrement(), now.size())));
+        } finally {
+          request.release();
+        }
       }
       pause();
     }

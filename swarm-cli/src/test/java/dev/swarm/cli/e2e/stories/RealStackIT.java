@@ -287,7 +287,7 @@ final class RealStackIT {
         "all requests return " + page,
         LIMIT,
         () -> {
-          load.tally();
+          load.ignoreFailuresSoFar();
           Until.stays(
               "no request fails",
               Duration.ofSeconds(1),
