@@ -1,0 +1,16 @@
+package dev.swarm.worker.api;
+
+import org.jspecify.annotations.Nullable;
+
+/** The operation conflicts with the current state of its object. */
+public class ConflictException extends SwarmException {
+  private static final long serialVersionUID = 1L;
+
+  public ConflictException(String message) {
+    super(message);
+  }
+
+  public ConflictException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}

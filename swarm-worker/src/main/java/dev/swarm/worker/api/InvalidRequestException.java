@@ -1,0 +1,16 @@
+package dev.swarm.worker.api;
+
+import org.jspecify.annotations.Nullable;
+
+/** An argument is invalid, such as an address, a join token or a spec. Nothing was changed. */
+public class InvalidRequestException extends SwarmException {
+  private static final long serialVersionUID = 1L;
+
+  public InvalidRequestException(String message) {
+    super(message);
+  }
+
+  public InvalidRequestException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}

@@ -1,0 +1,19 @@
+package dev.swarm.worker.api;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation on a node or a cluster failed. A subclass gives the kind of failure; this class
+ * itself means a local failure, such as an I/O error. The message is suitable for users.
+ */
+public class SwarmException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  public SwarmException(String message) {
+    super(message);
+  }
+
+  public SwarmException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}
