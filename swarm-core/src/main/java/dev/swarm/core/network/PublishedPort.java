@@ -1,12 +1,22 @@
 package dev.swarm.core.network;
 
+import java.util.Optional;
+
 /**
  * A port that every node answers for a service.
  *
  * @param published on the nodes
  * @param target in the tasks
+ * @param hostAddress the only destination address on which the port is open; empty for all of a
+ *     node's addresses. A node that does not have this address does not open the port.
  */
-public record PublishedPort(Transport transport, int published, int target) {
+public record PublishedPort(
+    Transport transport, int published, int target, Optional<Ipv4> hostAddress) {
+  /** A port on all of a node's addresses. */
+  public PublishedPort(Transport transport, int published, int target) {
+    this(transport, published, target, Optional.empty());
+  }
+
   /** What has ports. */
   public enum Transport {
     TCP,
