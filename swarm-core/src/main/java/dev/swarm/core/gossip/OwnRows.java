@@ -132,16 +132,23 @@ public final class OwnRows {
     state
         .services()
         .find(id)
-        .filter(service -> !service.ports().isEmpty())
+        .filter(service -> service.ports().stream().anyMatch(OwnRows::isOnAllAddresses))
         .ifPresent(
             service -> {
               ServiceRow.Builder row =
                   name(ServiceRow.newBuilder(), service)
                       .setName(service.name() + "." + self.id())
                       .setEndpointIp(self.address().get().toString());
-              service.ports().forEach(port -> row.addIngressPorts(port(port)));
+              service.ports().stream()
+                  .filter(OwnRows::isOnAllAddresses)
+                  .forEach(port -> row.addIngressPorts(port(port)));
               add(key(service + " " + self.address().get()), row, !serves);
             });
+  }
+
+  /** Gossip cannot carry a host address: Docker Engine would open the port on every address. */
+  private static boolean isOnAllAddresses(PublishedPort port) {
+    return port.hostAddress().isEmpty();
   }
 
   private static ServiceRow.Builder name(ServiceRow.Builder row, NetworkService service) {

@@ -17,6 +17,7 @@ import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PortConfig;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -170,12 +171,18 @@ final class NetworkRecords {
   static List<PublishedPort> ports(Endpoint endpoint) {
     List<PublishedPort> ports = new ArrayList<>();
     for (PortConfig port : endpoint.getPortsList()) {
-      if (port.getPublishMode() == PortConfig.PublishMode.INGRESS && port.getPublishedPort() != 0) {
+      Optional<Ipv4> address = Ipv4.parse(port.getHostIp());
+      if (port.getPublishMode() == PortConfig.PublishMode.INGRESS
+          && port.getPublishedPort() != 0
+          && (port.getHostIp().isEmpty() || address.isPresent())) {
         transport(port)
-            .map(of -> new PublishedPort(of, port.getPublishedPort(), port.getTargetPort()))
+            .map(
+                of -> new PublishedPort(of, port.getPublishedPort(), port.getTargetPort(), address))
             .ifPresent(ports::add);
       }
     }
+    // The order in which a node reads them from an update.
+    ports.sort(Comparator.comparing(port -> port.hostAddress().isPresent()));
     return ports;
   }
 

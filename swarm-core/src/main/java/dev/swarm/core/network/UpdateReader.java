@@ -132,8 +132,10 @@ public final class UpdateReader {
   private static NetworkService service(ServiceRecord record) {
     List<PublishedPort> ports = new ArrayList<>();
     for (PortRecord port : record.getPortsList()) {
-      ports.add(
-          new PublishedPort(transport(port), port(port.getPublished()), port(port.getTarget())));
+      ports.add(port(port, Optional.empty()));
+    }
+    for (PortRecord port : record.getRestrictedPortsList()) {
+      ports.add(port(port, Optional.of(new Ipv4(port.getHostAddress()))));
     }
     return new NetworkService(
         new ServiceId(record.getServiceId()),
@@ -151,6 +153,11 @@ public final class UpdateReader {
           throw new IllegalArgumentException(
               "a published port in a network state update has an unknown protocol");
     };
+  }
+
+  private static PublishedPort port(PortRecord port, Optional<Ipv4> hostAddress) {
+    return new PublishedPort(
+        transport(port), port(port.getPublished()), port(port.getTarget()), hostAddress);
   }
 
   private static int port(int number) {

@@ -140,7 +140,7 @@ public final class UpdateWriter {
             .setName(service.name())
             .setVirtualIp(service.virtualIp().map(Ipv4::bits).orElse(0));
     for (PublishedPort port : service.ports()) {
-      written.addPorts(
+      PortRecord.Builder record =
           PortRecord.newBuilder()
               .setTransport(
                   switch (port.transport()) {
@@ -149,7 +149,11 @@ public final class UpdateWriter {
                     case SCTP -> PortRecord.Transport.SCTP;
                   })
               .setPublished(port.published())
-              .setTarget(port.target()));
+              .setTarget(port.target());
+      port.hostAddress()
+          .ifPresentOrElse(
+              address -> written.addRestrictedPorts(record.setHostAddress(address.bits())),
+              () -> written.addPorts(record));
     }
     return written.build();
   }
