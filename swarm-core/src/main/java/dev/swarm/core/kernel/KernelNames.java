@@ -23,6 +23,12 @@ public final class KernelNames {
   /** The table of nftables, in every namespace. */
   public static final String TABLE = "swarm";
 
+  /** The key of the table of family ip6. Only the key of family ip omits the family. */
+  public static final String IPV6_TABLE = "ip6 " + TABLE;
+
+  /** The key of the table of family bridge, in a network's namespace. */
+  public static final String BRIDGE_TABLE = "bridge " + TABLE;
+
   /** The priority of rules that choose routes by a mark: before the main table. */
   public static final int RULE_PRIORITY = 101;
 

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A table of nftables, of family ip.
+ * A table of nftables.
  *
  * @param sets and maps, by name
  * @param chains by name

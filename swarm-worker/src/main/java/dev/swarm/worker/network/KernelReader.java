@@ -89,7 +89,7 @@ public final class KernelReader {
     Ran bridge = ok(List.of("bridge", "-n", name, "-j", "fdb", "show"), "");
     answers(bridge).forEach(rows -> Rows.bridge(rows, into));
     settings(name, Settings.read(false), into);
-    tables(name, into);
+    tables(ok(Inside.of(name, "nft", "-j", "list", "ruleset"), ""), into);
     return devices;
   }
 
@@ -98,7 +98,8 @@ public final class KernelReader {
         programs.run(
             List.of("ip", "-j", "-d", "address", "show", "dev", KernelNames.HOST_UPLINK), "");
     settings(KernelState.HOST, Settings.read(true), into);
-    tables(KernelState.HOST, into);
+    hostTable("ip", into);
+    hostTable("ip6", into);
     if (!ran.succeeded() && ran.message().contains(NO_DEVICE)) {
       return Devices.NONE;
     }
@@ -119,14 +120,17 @@ public final class KernelReader {
     }
   }
 
-  private void tables(String name, Namespace.Builder into) throws KernelException {
-    Ran ran =
-        programs.run(Inside.of(name, "nft", "-j", "list", "table", "ip", KernelNames.TABLE), "");
-    if (!ran.succeeded() && ran.message().contains(ABSENT)) {
-      return;
+  /** Lists only the named table: nft can crash on tables that another version of nft wrote. */
+  private void hostTable(String family, Namespace.Builder into) throws KernelException {
+    Ran ran = programs.run(List.of("nft", "-j", "list", "table", family, KernelNames.TABLE), "");
+    if (ran.succeeded() || !ran.message().contains(ABSENT)) {
+      tables(must(ran, "nft list table"), into);
     }
-    for (JsonNode answer : answers(must(ran, "nft list table"))) {
-      into.tables.put(KernelNames.TABLE, NftListing.read(answer.path("nftables")));
+  }
+
+  private static void tables(Ran listing, Namespace.Builder into) throws KernelException {
+    for (JsonNode answer : answers(listing)) {
+      into.tables.putAll(NftListing.tables(answer.path("nftables")));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.kernel.KernelNames;
 import dev.swarm.core.kernel.NftTable;
 import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.kernel.NftTable.NftChain;
@@ -15,7 +16,24 @@ import java.util.TreeMap;
 final class NftListing {
   private NftListing() {}
 
-  static NftTable read(JsonNode listing) {
+  /** The daemon's tables in a listing, by their keys in {@link KernelNames}. */
+  static SortedMap<String, NftTable> tables(JsonNode listing) {
+    SortedMap<String, List<JsonNode>> entries = new TreeMap<>();
+    for (JsonNode entry : listing) {
+      for (JsonNode object : entry) {
+        if (object.path(entry.has("table") ? "name" : "table").asText().equals(KernelNames.TABLE)) {
+          String family = object.path("family").asText();
+          String key = family.equals("ip") ? KernelNames.TABLE : family + " " + KernelNames.TABLE;
+          entries.computeIfAbsent(key, _ -> new ArrayList<>()).add(entry);
+        }
+      }
+    }
+    SortedMap<String, NftTable> tables = new TreeMap<>();
+    entries.forEach((key, table) -> tables.put(key, read(table)));
+    return tables;
+  }
+
+  private static NftTable read(List<JsonNode> listing) {
     SortedMap<String, NftSet> sets = new TreeMap<>();
     SortedMap<String, Optional<Hook>> hooks = new TreeMap<>();
     SortedMap<String, List<String>> rules = new TreeMap<>();
