@@ -12,6 +12,7 @@ import java.util.OptionalInt;
  * @param mtu what its user asked for, in bytes
  * @param ingress whether published ports reach tasks through it
  * @param internal whether it has no way out
+ * @param encrypted whether traffic between nodes is encrypted with IPsec
  */
 public record NetworkShape(
     String id,
@@ -20,9 +21,22 @@ public record NetworkShape(
     int vxlan,
     OptionalInt mtu,
     boolean ingress,
-    boolean internal) {
+    boolean internal,
+    boolean encrypted) {
   public NetworkShape {
     subnets = List.copyOf(subnets);
+  }
+
+  /** A network without encryption. */
+  public NetworkShape(
+      String id,
+      String name,
+      List<Ipv4Prefix> subnets,
+      int vxlan,
+      OptionalInt mtu,
+      boolean ingress,
+      boolean internal) {
+    this(id, name, subnets, vxlan, mtu, ingress, internal, false);
   }
 
   /** An address of the network with the length of its subnet; alone where it is in none of them. */
