@@ -3,6 +3,7 @@ package dev.swarm.core.gossip;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
@@ -84,7 +85,7 @@ public final class HeardNetwork {
                     .nodes()
                     .find(node.id())
                     .filter(NetworkNode::isReachable)
-                    .map(NetworkNode::dataPath));
+                    .map(NetworkNode::tunnelEndpoint));
     return nodes == told.nodes()
         ? told
         : new NetworkState(told.shape(), told.endpoints(), told.services(), nodes);
@@ -131,21 +132,21 @@ public final class HeardNetwork {
   }
 
   /** Where the node's own address on the network is said to be. */
-  private Optional<Ipv4> hostOf(NetworkNode node) {
+  private Optional<IpAddress> hostOf(NetworkNode node) {
     return node.address()
         .flatMap(own -> at(own).findFirst())
         .flatMap(said -> heard.nodes().find(said.node()))
-        .map(NetworkNode::dataPath);
+        .map(NetworkNode::tunnelEndpoint);
   }
 
   private static Table<NodeId, NetworkNode> withDataPaths(
-      NetworkState told, Function<NetworkNode, Optional<Ipv4>> better) {
+      NetworkState told, Function<NetworkNode, Optional<IpAddress>> better) {
     Table.Builder<NodeId, NetworkNode> nodes = told.nodes().edit();
     for (NetworkNode node : told.nodes().values()) {
       if (node.stock()) {
         better
             .apply(node)
-            .filter(host -> !host.equals(node.dataPath()))
+            .filter(host -> !host.equals(node.tunnelEndpoint()))
             .ifPresent(
                 host ->
                     nodes.put(node.id(), new NetworkNode(node.id(), host, node.address(), true)));

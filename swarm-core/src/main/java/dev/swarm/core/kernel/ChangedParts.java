@@ -1,6 +1,6 @@
 package dev.swarm.core.kernel;
 
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
@@ -40,7 +40,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
                 changes.put(id, NetworkChange.between(old, state));
               }
             });
-    Set<Ipv4> dataPaths = new HashSet<>();
+    Set<IpAddress> dataPaths = new HashSet<>();
     dataPaths(before, changes, dataPaths);
     dataPaths(after, changes, dataPaths);
     SortedMap<String, NetworkState> earlier = new TreeMap<>(before.networks());
@@ -67,7 +67,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
 
   /** Of nodes that came, went or changed: whose frames are let in is decided for all networks. */
   private static void dataPaths(
-      NetworkView view, SortedMap<String, NetworkChange> changes, Set<Ipv4> into) {
+      NetworkView view, SortedMap<String, NetworkChange> changes, Set<IpAddress> into) {
     view.networks()
         .forEach(
             (id, state) -> {
@@ -76,7 +76,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
               if (change == null || !change.nodes().isEmpty()) {
                 nodes.stream()
                     .filter(node -> change == null || change.nodes().containsKey(node.id()))
-                    .forEach(node -> into.add(node.dataPath()));
+                    .forEach(node -> into.add(node.tunnelEndpoint()));
               }
             });
   }

@@ -1,6 +1,7 @@
 package dev.swarm.core.kernel;
 
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkEndpoint;
@@ -90,13 +91,13 @@ final class Concerned {
    *
    * @param dataPaths of nodes that matter on all networks
    */
-  NetworkState in(NetworkState state, Set<Ipv4> dataPaths) {
+  NetworkState in(NetworkState state, Set<IpAddress> dataPaths) {
     if (isNobody()) {
       return new NetworkState(
           state.shape(),
           Table.empty(),
           Table.empty(),
-          only(state.nodes(), node -> dataPaths.contains(node.dataPath())));
+          only(state.nodes(), node -> dataPaths.contains(node.tunnelEndpoint())));
     }
     return new NetworkState(
         state.shape(),

@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
@@ -56,15 +57,15 @@ public final class DesiredKernel {
   }
 
   /** Addresses of all nodes of the networks, in order. */
-  static SortedSet<Ipv4> dataPaths(NetworkView view) {
-    TreeSet<Ipv4> addresses = new TreeSet<>();
+  static SortedSet<IpAddress> dataPaths(NetworkView view) {
+    TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress.ORDER);
     view.networks()
         .values()
         .forEach(
             state ->
                 state.nodes().values().stream()
                     .filter(NetworkNode::isReachable)
-                    .forEach(node -> addresses.add(node.dataPath())));
+                    .forEach(node -> addresses.add(node.tunnelEndpoint())));
     return addresses;
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.core.kernel.Namespace.Route;
 import dev.swarm.core.kernel.Namespace.RouteKey;
 import dev.swarm.core.kernel.NftTable.NftChain;
 import dev.swarm.core.kernel.NftTable.NftSet;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.MacAddress;
 
@@ -53,9 +54,10 @@ public sealed interface KernelCommand {
 
   record DeleteBridgeRow(String namespace, MacAddress mac, String port) implements KernelCommand {}
 
-  record PutTunnelRow(String namespace, MacAddress mac, Ipv4 node) implements KernelCommand {}
+  record PutTunnelRow(String namespace, MacAddress mac, IpAddress node) implements KernelCommand {}
 
-  record DeleteTunnelRow(String namespace, MacAddress mac, Ipv4 node) implements KernelCommand {}
+  record DeleteTunnelRow(String namespace, MacAddress mac, IpAddress node)
+      implements KernelCommand {}
 
   /**
    * Forgets what was sent to a virtual address or port and met this backend: datagrams, and

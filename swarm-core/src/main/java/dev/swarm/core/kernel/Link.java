@@ -1,6 +1,6 @@
 package dev.swarm.core.kernel;
 
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.MacAddress;
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ public record Link(
    * @param local the address they come from
    * @param port of UDP, here and there
    */
-  public record Vxlan(int id, Ipv4 local, int port) implements Kind {}
+  public record Vxlan(int id, IpAddress local, int port) implements Kind {}
 
   /**
    * This end of a cable to a container.

@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -27,7 +28,7 @@ public record Namespace(
     SortedSet<LinkAddress> addresses,
     SortedMap<Neighbour, MacAddress> neighbours,
     SortedMap<MacAddress, String> bridge,
-    SortedMap<MacAddress, Ipv4> tunnel,
+    SortedMap<MacAddress, IpAddress> tunnel,
     SortedMap<RouteKey, Route> routes,
     SortedSet<MarkRule> rules,
     SortedMap<String, NftTable> tables) {
@@ -86,7 +87,7 @@ public record Namespace(
     public final SortedSet<LinkAddress> addresses = new TreeSet<>();
     public final SortedMap<Neighbour, MacAddress> neighbours = new TreeMap<>();
     public final SortedMap<MacAddress, String> bridge = new TreeMap<>();
-    public final SortedMap<MacAddress, Ipv4> tunnel = new TreeMap<>();
+    public final SortedMap<MacAddress, IpAddress> tunnel = new TreeMap<>();
     public final SortedMap<RouteKey, Route> routes = new TreeMap<>();
     public final SortedSet<MarkRule> rules = new TreeSet<>();
     public final SortedMap<String, NftTable> tables = new TreeMap<>();

@@ -1,7 +1,9 @@
 package dev.swarm.core.kernel;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.PublishedPort;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,7 +16,8 @@ import java.util.TreeMap;
 /**
  * Facts about a node that its networks' state does not contain.
  *
- * @param dataPath where it sends frames to other nodes from
+ * @param dataPath the data path address that other nodes know
+ * @param localAddress the source address of VXLAN packets; differs from {@code dataPath} behind NAT
  * @param vxlanPort of UDP, the same on all nodes
  * @param mtu of the way to the other nodes, in bytes
  * @param settings those of {@link Settings} that its kernel has
@@ -27,7 +30,8 @@ import java.util.TreeMap;
  */
 public record NodeFacts(
     NodeId node,
-    Ipv4 dataPath,
+    IpAddress dataPath,
+    IpAddress localAddress,
     int vxlanPort,
     int mtu,
     Set<String> settings,
@@ -35,7 +39,9 @@ public record NodeFacts(
     Set<LocalPort> localPorts,
     Set<PublishedPort> heldPorts,
     boolean tellsStock) {
-  private static final int VXLAN_OVERHEAD = 50;
+  private static final int VXLAN_IPV4_OVERHEAD = 50;
+  private static final int VXLAN_IPV6_OVERHEAD = 70;
+  private static final int IPV4_MTU_MIN = 68;
   private static final int PREFIX_NODE_MAX = 10;
   private static final int PREFIX_NETWORK_MAX = 12;
 
@@ -46,10 +52,34 @@ public record NodeFacts(
     heldPorts = Set.copyOf(heldPorts);
   }
 
+  /** The facts of a node that is not behind NAT. */
+  public NodeFacts(
+      NodeId node,
+      IpAddress dataPath,
+      int vxlanPort,
+      int mtu,
+      Set<String> settings,
+      SortedMap<String, SortedMap<Ipv4, String>> ports,
+      Set<LocalPort> localPorts,
+      Set<PublishedPort> heldPorts,
+      boolean tellsStock) {
+    this(
+        node,
+        dataPath,
+        dataPath,
+        vxlanPort,
+        mtu,
+        settings,
+        ports,
+        localPorts,
+        heldPorts,
+        tellsStock);
+  }
+
   /** Of a node without ports of its own that takes part in the stock engines' gossip. */
   public NodeFacts(
       NodeId node,
-      Ipv4 dataPath,
+      IpAddress dataPath,
       int vxlanPort,
       int mtu,
       Set<String> settings,
@@ -76,9 +106,23 @@ public record NodeFacts(
     return id.substring(0, Math.min(length, id.length()));
   }
 
+  /**
+   * The MTU of a network's containers. As in Docker, a network's MTU option is the MTU of the
+   * underlay, from which the encapsulation is subtracted.
+   */
+  public int mtuOf(NetworkShape shape) {
+    int overhead = dataPath instanceof Ipv4 ? VXLAN_IPV4_OVERHEAD : VXLAN_IPV6_OVERHEAD;
+    return Math.max(IPV4_MTU_MIN, shape.mtu().orElse(mtu) - overhead);
+  }
+
   /** The longest packet that fits between nodes. */
   public int innerMtu() {
-    return mtu - VXLAN_OVERHEAD;
+    return mtu - VXLAN_IPV4_OVERHEAD;
+  }
+
+  /** The source address that tasks see for clients on this node. */
+  Ipv4 sourceIpv4() {
+    return localAddress instanceof Ipv4 ipv4 ? ipv4 : Uplink.HOST_ADDRESS;
   }
 
   public SortedMap<Ipv4, String> portsOn(String network) {
@@ -103,6 +147,7 @@ public record NodeFacts(
   boolean isOfSameNode(NodeFacts later) {
     return node.equals(later.node)
         && dataPath.equals(later.dataPath)
+        && localAddress.equals(later.localAddress)
         && vxlanPort == later.vxlanPort
         && mtu == later.mtu
         && settings.equals(later.settings)
@@ -135,6 +180,7 @@ public record NodeFacts(
     return new NodeFacts(
         node,
         dataPath,
+        localAddress,
         vxlanPort,
         mtu,
         settings,

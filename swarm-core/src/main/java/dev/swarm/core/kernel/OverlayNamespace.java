@@ -44,7 +44,7 @@ final class OverlayNamespace {
   }
 
   private int mtu(NetworkShape shape) {
-    return shape.mtu().orElse(facts.innerMtu());
+    return facts.mtuOf(shape);
   }
 
   private void links(NetworkShape shape) {
@@ -54,7 +54,7 @@ final class OverlayNamespace {
         members.own().map(own -> bridge.withMac(MacAddress.of(own))).orElse(bridge));
     into.links.put(
         KernelNames.TUNNEL,
-        Link.of(new Link.Vxlan(shape.vxlan(), facts.dataPath(), facts.vxlanPort()), mtu(shape))
+        Link.of(new Link.Vxlan(shape.vxlan(), facts.localAddress(), facts.vxlanPort()), mtu(shape))
             .withMaster(KernelNames.BRIDGE)
             .withPort(Link.Port.TUNNEL));
   }
@@ -91,12 +91,13 @@ final class OverlayNamespace {
   }
 
   private void other(Ipv4 address, MacAddress mac, NetworkNode node) {
-    if (!node.isReachable()) {
+    // A VXLAN device has one address family, and the kernel rejects entries of the other.
+    if (!node.isReachable() || !node.tunnelEndpoint().sameFamily(facts.dataPath())) {
       return;
     }
     into.neighbours.put(new Neighbour(KernelNames.TUNNEL, address), mac);
     into.bridge.put(mac, KernelNames.TUNNEL);
-    into.tunnel.put(mac, node.dataPath());
+    into.tunnel.put(mac, node.tunnelEndpoint());
   }
 
   /** After {@link #others}: what is plugged in here is here, whatever else was said. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
@@ -7,7 +8,7 @@ import java.util.Optional;
  *
  * @param bits its four bytes, the first one highest
  */
-public record Ipv4(int bits) implements Comparable<Ipv4> {
+public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
   private static final int BYTES = 4;
 
   /** Reads {@code 10.0.1.5}: four decimal numbers and nothing else. */
@@ -49,9 +50,15 @@ public record Ipv4(int bits) implements Comparable<Ipv4> {
   }
 
   /** Whether other machines can send to it: to one machine, and not each to itself. */
+  @Override
   public boolean isHost() {
     int first = part(0);
     return first != 0 && first != 127 && first < 224;
+  }
+
+  @Override
+  public byte[] bytes() {
+    return ByteBuffer.allocate(BYTES).putInt(bits).array();
   }
 
   private int part(int index) {

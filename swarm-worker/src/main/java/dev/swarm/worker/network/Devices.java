@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.kernel.KernelNames;
 import dev.swarm.core.kernel.Link;
 import dev.swarm.core.kernel.Namespace;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -84,7 +85,7 @@ record Devices(SortedMap<String, Cable> cables) {
     return switch (info.path("info_kind").asText()) {
       case "bridge" -> new Link.Bridge();
       case "vxlan" ->
-          Ipv4.parse(data.path("local").asText())
+          IpAddress.parse(data.path(data.has("local6") ? "local6" : "local").asText())
               .<Link.Kind>map(
                   local ->
                       data.path("learning").asBoolean() || !data.path("proxy").asBoolean()

@@ -1,12 +1,14 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * What other nodes say of themselves, in the gossip of stock engines. Safe for use by many threads.
@@ -30,6 +32,17 @@ public interface Hearsay {
    * @param heard as for {@link #listen}
    */
   void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard);
+
+  /** Like {@link #overhear}, for hosts of both address families. By default ignores IPv6 hosts. */
+  default void overhearHosts(
+      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+    overhear(
+        hosts.stream()
+            .filter(Ipv4.class::isInstance)
+            .map(Ipv4.class::cast)
+            .collect(Collectors.toSet()),
+        heard);
+  }
 
   /** Takes no part any more. */
   void ignore();

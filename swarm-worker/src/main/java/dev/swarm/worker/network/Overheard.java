@@ -3,7 +3,7 @@ package dev.swarm.worker.network;
 import dev.swarm.core.gossip.HeardNetwork;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
@@ -33,7 +33,7 @@ final class Overheard {
   private final Supplier<String> nodeId;
   private final Runnable changed;
   private final Map<String, HeardNetwork> heard = new HashMap<>();
-  private Set<Ipv4> stock = Set.of();
+  private Set<IpAddress> stock = Set.of();
   private Map<String, List<TableRow>> rows = Map.of();
 
   /** While gossip speaks in the managers' place: the rows that were there when they fell silent. */
@@ -56,11 +56,11 @@ final class Overheard {
     silence.ifPresent(Cancellable::cancel);
     silence = Optional.empty();
     alone = Optional.empty();
-    Set<Ipv4> hosts =
+    Set<IpAddress> hosts =
         view.networks().values().stream()
             .flatMap(state -> state.nodes().stream())
             .filter(node -> node.stock() && node.isReachable())
-            .map(NetworkNode::dataPath)
+            .map(NetworkNode::tunnelEndpoint)
             .collect(Collectors.toSet());
     if (hosts.isEmpty()) {
       rows = Map.of();
@@ -68,7 +68,7 @@ final class Overheard {
     }
     if (!hosts.equals(stock)) {
       stock = hosts;
-      hearsay.overhear(hosts, news -> loop.execute(() -> hear(news)));
+      hearsay.overhearHosts(hosts, news -> loop.execute(() -> hear(news)));
     }
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.core.kernel.Namespace.MarkRule;
 import dev.swarm.core.kernel.Namespace.Neighbour;
 import dev.swarm.core.kernel.Namespace.Route;
 import dev.swarm.core.kernel.Namespace.RouteKey;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -72,7 +73,7 @@ final class Rows {
       if (mac.isEmpty() || !row.path("state").asText().equals("static")) {
         continue;
       }
-      Optional<Ipv4> node = Ipv4.parse(row.path("dst").asText());
+      Optional<IpAddress> node = IpAddress.parse(row.path("dst").asText());
       if (node.isPresent()) {
         into.tunnel.put(mac.get(), node.get());
       } else if (row.has("master")) {

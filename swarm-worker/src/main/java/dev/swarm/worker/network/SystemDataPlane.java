@@ -4,14 +4,12 @@ import dev.swarm.core.kernel.KernelNames;
 import dev.swarm.core.kernel.LocalPort;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.port.EventLoop;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +40,6 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private static final Duration PORTS_LOOKED_AT = Duration.ofSeconds(2);
   private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(1);
-  private static final int MTU_DEFAULT = 1500;
 
   private final NetworkKeeper keeper;
   private final NetworksFile file;
@@ -55,6 +52,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private Set<PublishedPort> taken = Set.of();
   private boolean toldStock;
+  private Optional<Underlay> appliedUnderlay = Optional.empty();
   private NetworksFile.Remembered now;
   private boolean writing;
   private @Nullable NetworkView told;
@@ -106,6 +104,16 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       var _ = follow();
     }
     loop.execute(this::lookAtPorts);
+    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
+  }
+
+  /** The host's addresses, routes and MTU can change while the networks do not. */
+  private synchronized void checkUnderlay() {
+    if (appliedUnderlay.filter(applied -> !applied.equals(findUnderlay(dataPath()))).isPresent()
+        && !now.view().networks().isEmpty()) {
+      var _ = follow();
+    }
+    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
   /** What another program held may be free by now; or it took what gossip needs. */
@@ -182,8 +190,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     taken = hold();
     toldStock = watcher.tellsStock();
     watcher.coming(wanted.view());
+    NodeFacts facts = facts();
+    appliedUnderlay = Optional.of(new Underlay(facts.localAddress(), facts.mtu()));
     return keeper
-        .want(wanted.view(), facts())
+        .want(wanted.view(), facts)
         .thenAccept(
             view -> followed(new NetworksFile.Remembered(wanted.node(), wanted.vxlanPort(), view)));
   }
@@ -206,12 +216,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   /** What of this node the managers do not say. */
   public synchronized NodeFacts facts() {
-    Ipv4 dataPath =
-        now.view().networks().values().stream()
-            .flatMap(state -> state.nodes().find(now.node()).stream())
-            .map(NetworkNode::dataPath)
-            .findFirst()
-            .orElse(new Ipv4(0));
+    IpAddress dataPath = dataPath();
+    Underlay underlay = findUnderlay(dataPath);
     SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
     cables.forEach((network, plugged) -> ports.put(network, new TreeMap<>(plugged)));
     Set<LocalPort> local = new HashSet<>();
@@ -220,8 +226,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     return new NodeFacts(
         now.node(),
         dataPath,
+        underlay.localAddress(),
         now.vxlanPort(),
-        mtu(dataPath),
+        underlay.mtu(),
         settings,
         ports,
         local,
@@ -229,15 +236,24 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         toldStock);
   }
 
-  /** Of the way to the other nodes, as far as this end knows it. */
-  private static int mtu(Ipv4 dataPath) {
-    try {
-      NetworkInterface way =
-          NetworkInterface.getByInetAddress(InetAddress.ofLiteral(dataPath.toString()));
-      return way == null ? MTU_DEFAULT : way.getMTU();
-    } catch (IOException e) {
-      return MTU_DEFAULT;
-    }
+  private Underlay findUnderlay(IpAddress dataPath) {
+    IpAddress peer =
+        now.view().networks().values().stream()
+            .flatMap(state -> state.nodes().stream())
+            .map(NetworkNode::tunnelEndpoint)
+            .filter(
+                other -> other.isHost() && other.sameFamily(dataPath) && !other.equals(dataPath))
+            .findFirst()
+            .orElse(dataPath);
+    return Underlay.find(dataPath, peer);
+  }
+
+  private IpAddress dataPath() {
+    return now.view().networks().values().stream()
+        .flatMap(state -> state.nodes().find(now.node()).stream())
+        .map(NetworkNode::tunnelEndpoint)
+        .findFirst()
+        .orElse(new Ipv4(0));
   }
 
   /** This node's own address on a network: where its names are asked for. */

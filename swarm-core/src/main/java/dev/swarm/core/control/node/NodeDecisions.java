@@ -4,7 +4,7 @@ import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -77,7 +77,7 @@ public final class NodeDecisions {
     long memoryBytes = Math.clamp(resources.getMemoryBytes(), 0, MEMORY_BYTES_MAX);
     // Where it is not the address of a machine, the one that the node comes from counts.
     boolean routable =
-        Ipv4.parse(told.getDataPathAddr()).filter(Ipv4::isHost).isPresent()
+        IpAddress.parse(told.getDataPathAddr()).filter(IpAddress::isHost).isPresent()
             || told.getDataPathAddr().isEmpty();
     return routable
             && nanoCpus == resources.getNanoCpus()

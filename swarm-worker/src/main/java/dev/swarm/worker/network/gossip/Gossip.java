@@ -9,6 +9,7 @@ import dev.swarm.core.gossip.OwnRows;
 import dev.swarm.core.gossip.Sending;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Cancellable;
@@ -62,7 +63,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private final long began;
   private volatile Optional<Keyring> keys = Optional.empty();
   private volatile String problem = "";
-  private Optional<Ipv4> address = Optional.empty();
+  private Optional<IpAddress> address = Optional.empty();
   private NetworkView view = NetworkView.EMPTY;
   private NodeId self = new NodeId("");
 
@@ -108,7 +109,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   public void at(String host) {
     loop.execute(
         () -> {
-          address = Ipv4.parse(host).filter(Ipv4::isHost);
+          address = IpAddress.parse(host).filter(IpAddress::isHost);
           follow();
         });
   }
@@ -138,7 +139,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
       Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
     Set<MemberAddress> managers = new TreeSet<>();
     hosts.stream()
-        .flatMap(host -> Ipv4.parse(host).stream())
+        .flatMap(host -> IpAddress.parse(host).stream())
         .map(MemberAddress::at)
         .forEach(managers::add);
     take(Optional.of(new Listening(managers, true, heard)));
@@ -147,7 +148,13 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
   @Override
   public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {
-    Set<MemberAddress> partners = stock.stream().map(MemberAddress::at).collect(Collectors.toSet());
+    overhearHosts(Set.copyOf(stock), heard);
+  }
+
+  @Override
+  public void overhearHosts(
+      Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+    Set<MemberAddress> partners = hosts.stream().map(MemberAddress::at).collect(Collectors.toSet());
     take(Optional.of(new Listening(partners, false, heard)));
   }
 

@@ -7,9 +7,10 @@ import dev.swarm.core.gossip.MemberAddress;
 import dev.swarm.core.gossip.Message;
 import dev.swarm.core.gossip.MessageCodec;
 import dev.swarm.core.gossip.Sending;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
+import dev.swarm.worker.network.Underlay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -94,7 +95,7 @@ final class GossipPort implements AutoCloseable {
     this.deadlines = deadlines;
     this.workers = workers;
     streams = new Streams(nonces);
-    host = InetAddress.ofLiteral(address.ip().toString());
+    host = bindAddress(address.ip());
     InetSocketAddress at = new InetSocketAddress(host, address.port());
     datagrams = DatagramChannel.open();
     try {
@@ -126,7 +127,7 @@ final class GossipPort implements AutoCloseable {
         buffer.clear();
         if (datagrams.receive(buffer) instanceof InetSocketAddress from) {
           byte[] sealed = Arrays.copyOf(buffer.array(), buffer.position());
-          read(sealed, new MemberAddress(ip(from.getAddress()), from.getPort()));
+          read(sealed, new MemberAddress(IpAddress.of(from.getAddress()), from.getPort()));
         }
       } catch (IOException e) {
         LOG.debug("cannot receive a gossip datagram: {}", Reason.of(e));
@@ -146,9 +147,12 @@ final class GossipPort implements AutoCloseable {
     }
   }
 
-  /** Those who come here have one of IPv4, as the address that this listens at. */
-  private static Ipv4 ip(InetAddress address) {
-    return Ipv4.of(address.getHostAddress());
+  /** Behind 1:1 NAT no interface has the advertised address, so the sockets bind to all. */
+  private static InetAddress bindAddress(IpAddress advertised) {
+    InetAddress address = advertised.toInetAddress();
+    return address.isLoopbackAddress() || Underlay.at(advertised).isPresent()
+        ? address
+        : new InetSocketAddress(0).getAddress();
   }
 
   private void acceptStreams() {
@@ -186,7 +190,7 @@ final class GossipPort implements AutoCloseable {
     InetAddress caller = socket.getInetAddress();
     var deadline = deadlines.schedule(STREAM_ENDS_AFTER, () -> end(socket));
     try (socket) {
-      MemberAddress from = MemberAddress.at(ip(caller));
+      MemberAddress from = MemberAddress.at(IpAddress.of(caller));
       Optional<Message> asked = streams.read(socket.getInputStream(), keys.get());
       Optional<Message> answer = asked.flatMap(message -> inbox.asked(message, from));
       if (answer.isPresent()) {
@@ -229,7 +233,7 @@ final class GossipPort implements AutoCloseable {
   }
 
   private static InetSocketAddress socketAddress(MemberAddress address) {
-    return new InetSocketAddress(InetAddress.ofLiteral(address.ip().toString()), address.port());
+    return new InetSocketAddress(address.ip().toInetAddress(), address.port());
   }
 
   private void speak(MemberAddress to, Message message, boolean asks) {

@@ -1,0 +1,54 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.network.IpAddress;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.Optional;
+
+/**
+ * The host interface that carries traffic to other nodes.
+ *
+ * @param localAddress the source address of that traffic, before any NAT
+ * @param mtu the interface's MTU
+ */
+public record Underlay(IpAddress localAddress, int mtu) {
+  private static final int MTU_DEFAULT = 1500;
+
+  /**
+   * Finds the interface that has the advertised address. Behind 1:1 NAT no interface has it, and
+   * the route to {@code peer} decides.
+   */
+  static Underlay find(IpAddress advertised, IpAddress peer) {
+    return at(advertised)
+        .or(() -> sourceTowards(peer).flatMap(Underlay::at))
+        .orElse(new Underlay(advertised, MTU_DEFAULT));
+  }
+
+  /** The interface that has {@code address}, if any. */
+  public static Optional<Underlay> at(IpAddress address) {
+    try {
+      NetworkInterface found = NetworkInterface.getByInetAddress(address.toInetAddress());
+      return found == null ? Optional.empty() : Optional.of(new Underlay(address, found.getMTU()));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Connecting a UDP socket selects a route and sends nothing. */
+  private static Optional<IpAddress> sourceTowards(IpAddress peer) {
+    if (!peer.isHost()) {
+      return Optional.empty();
+    }
+    try (DatagramChannel socket = DatagramChannel.open()) {
+      socket.connect(new InetSocketAddress(peer.toInetAddress(), SystemDataPlane.VXLAN_PORT));
+      return socket.getLocalAddress() instanceof InetSocketAddress local
+          ? Optional.of(IpAddress.of(local.getAddress()))
+          : Optional.empty();
+    } catch (IOException | UnsupportedAddressTypeException e) {
+      return Optional.empty();
+    }
+  }
+}
