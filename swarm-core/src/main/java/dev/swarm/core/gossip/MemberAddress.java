@@ -30,7 +30,7 @@ public record MemberAddress(IpAddress ip, int port) implements Comparable<Member
 
   @Override
   public int compareTo(MemberAddress other) {
-    int order = IpAddress.ORDER.compare(ip, other.ip);
+    int order = IpAddress.compare(ip, other.ip);
     return order != 0 ? order : Integer.compare(port, other.port);
   }
 

@@ -47,7 +47,8 @@ public final class Batches {
           KernelCommand.DeleteBridgeRow _,
           KernelCommand.PutTunnelRow _,
           KernelCommand.DeleteTunnelRow _,
-          KernelCommand.ForgetFlows _ ->
+          KernelCommand.ForgetFlows _,
+          KernelCommand.DeleteFlows _ ->
           true;
       case KernelCommand.AddNamespace _,
           KernelCommand.DeleteNamespace _,
@@ -91,6 +92,7 @@ public final class Batches {
           KernelCommand.DeleteRule _ ->
           new Place(Tool.IP, command.namespace());
       case KernelCommand.ForgetFlows forget -> new Place(Tool.CONNTRACK, forget.namespace());
+      case KernelCommand.DeleteFlows delete -> new Place(Tool.CONNTRACK, delete.namespace());
       case KernelCommand.Nft nft -> new Place(Tool.NFT, nft.namespace());
     };
   }

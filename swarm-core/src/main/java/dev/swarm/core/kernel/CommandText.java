@@ -77,6 +77,7 @@ final class CommandText {
           "fdb replace " + put.mac() + " dev vxlan0 dst " + put.node() + " self static";
       case KernelCommand.DeleteTunnelRow delete ->
           "fdb delete " + delete.mac() + " dev vxlan0 dst " + delete.node() + " self";
+      case KernelCommand.DeleteFlows delete -> "-D " + delete.filter();
       case KernelCommand.ForgetFlows _, KernelCommand.AddLink _, KernelCommand.Nft _ ->
           throw new IllegalStateException("written elsewhere");
     };
@@ -154,10 +155,11 @@ final class CommandText {
   }
 
   private static String nft(KernelCommand.Nft command) {
-    String of = " ip " + command.table() + " ";
+    String table = command.table().contains(" ") ? command.table() : "ip " + command.table();
+    String of = " " + table + " ";
     return switch (command) {
-      case KernelCommand.AddTable add -> "add table ip " + add.table();
-      case KernelCommand.DeleteTable delete -> "delete table ip " + delete.table();
+      case KernelCommand.AddTable _ -> "add table " + table;
+      case KernelCommand.DeleteTable _ -> "delete table " + table;
       case KernelCommand.AddSet add -> "add " + set(add.declared(), of + add.set());
       case KernelCommand.AddChain add ->
           "add chain" + of + add.chain() + add.declared().hook().map(CommandText::hook).orElse("");

@@ -58,7 +58,7 @@ public final class DesiredKernel {
 
   /** Addresses of all nodes of the networks, in order. */
   static SortedSet<IpAddress> dataPaths(NetworkView view) {
-    TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress.ORDER);
+    TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress::compare);
     view.networks()
         .values()
         .forEach(

@@ -65,6 +65,13 @@ public sealed interface KernelCommand {
    */
   record ForgetFlows(String namespace, Ipv4 backend) implements KernelCommand {}
 
+  /**
+   * Deletes conntrack entries.
+   *
+   * @param filter arguments of {@code conntrack -D}, separated by single spaces
+   */
+  record DeleteFlows(String namespace, String filter) implements KernelCommand {}
+
   /** A step of nftables; those that follow each other take effect at once or not at all. */
   sealed interface Nft extends KernelCommand {
     String table();

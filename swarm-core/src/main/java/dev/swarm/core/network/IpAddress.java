@@ -3,18 +3,17 @@ package dev.swarm.core.network;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.Optional;
 
 /** An IPv4 or IPv6 address. {@code toString} returns the form that iproute2 and nftables print. */
 public sealed interface IpAddress permits Ipv4, Ipv6 {
   /** Numeric order, with IPv4 addresses first. */
-  Comparator<IpAddress> ORDER =
-      (first, second) ->
-          switch (first) {
-            case Ipv4 a -> second instanceof Ipv4 b ? a.compareTo(b) : -1;
-            case Ipv6 a -> second instanceof Ipv6 b ? a.compareTo(b) : 1;
-          };
+  static int compare(IpAddress first, IpAddress second) {
+    return switch (first) {
+      case Ipv4 a -> second instanceof Ipv4 b ? a.compareTo(b) : -1;
+      case Ipv6 a -> second instanceof Ipv6 b ? a.compareTo(b) : 1;
+    };
+  }
 
   /** Parses an address literal without brackets or a zone. Never resolves a name. */
   static Optional<IpAddress> parse(String text) {

@@ -226,10 +226,10 @@ final class NetworkRecords {
         : Optional.empty();
   }
 
-  private static Ipv4 dataPath(Node node) {
-    return Ipv4.parse(node.description().getDataPathAddr())
-        .or(() -> Ipv4.parse(node.status().addr()))
-        .filter(Ipv4::isHost)
+  private static IpAddress dataPath(Node node) {
+    return IpAddress.parse(node.description().getDataPathAddr())
+        .or(() -> IpAddress.parse(node.status().addr()))
+        .filter(IpAddress::isHost)
         .orElse(NetworkNode.NOWHERE);
   }
 }

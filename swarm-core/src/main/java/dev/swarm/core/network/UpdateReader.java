@@ -174,7 +174,7 @@ public final class UpdateReader {
   private static NetworkNode node(NodeRecord record) {
     return new NetworkNode(
         new NodeId(record.getNodeId()),
-        new Ipv4(record.getDataPath()),
+        IpAddress.of(record.getDataPathV6().toByteArray()).orElse(new Ipv4(record.getDataPath())),
         address(record.getAddress()),
         record.getStock());
   }

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.v1.EndpointRecord;
 import dev.swarm.v1.NetworkDescription;
 import dev.swarm.v1.NetworkPiece;
@@ -162,6 +163,10 @@ public final class UpdateWriter {
     return NodeRecord.newBuilder()
         .setNodeId(node.id().value())
         .setDataPath(node.dataPath().bits())
+        .setDataPathV6(
+            node.tunnelEndpoint() instanceof Ipv6 ipv6
+                ? ByteString.copyFrom(ipv6.bytes())
+                : ByteString.EMPTY)
         .setAddress(node.address().map(Ipv4::bits).orElse(0))
         .setStock(node.stock())
         .build();

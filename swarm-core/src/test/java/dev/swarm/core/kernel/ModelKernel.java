@@ -98,7 +98,7 @@ final class ModelKernel {
       }
       case KernelCommand.DeleteTunnelRow delete ->
           check(in.tunnel.remove(delete.mac(), delete.node()), command);
-      case KernelCommand.ForgetFlows _ -> {}
+      case KernelCommand.ForgetFlows _, KernelCommand.DeleteFlows _ -> {}
       case KernelCommand.Nft nft -> nft(in, nft);
     }
   }

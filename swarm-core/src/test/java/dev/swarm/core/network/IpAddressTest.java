@@ -52,6 +52,6 @@ class IpAddressTest {
   void orderIsNumericWithIpv4First() {
     List<IpAddress> sorted =
         List.of(parse("9.0.0.1"), parse("200.0.0.1"), parse("2001:db8::1"), parse("fd00::1"));
-    assertEquals(sorted, sorted.reversed().stream().sorted(IpAddress.ORDER).toList());
+    assertEquals(sorted, sorted.reversed().stream().sorted(IpAddress::compare).toList());
   }
 }

@@ -4,21 +4,29 @@ import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.KernelState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** Changes a kernel by batches of commands. */
 public final class KernelWriter {
   private final KernelPrograms programs;
+  private final ConntrackCleanup conntrack;
 
   public KernelWriter(KernelPrograms programs) {
     this.programs = programs;
+    this.conntrack = new ConntrackCleanup(programs);
   }
 
-  /** Runs all of them, whatever fails, and then says what failed first. */
+  /** Runs all batches and throws the first failure. Conntrack batches run last and never fail. */
   public void apply(List<Batch> batches) throws KernelException {
     List<CompletableFuture<String>> complaints = new ArrayList<>();
     boolean together = false;
+    List<Batch> cleanups = new ArrayList<>();
     for (Batch batch : batches) {
+      if (batch.tool() == Batch.Tool.CONNTRACK) {
+        cleanups.add(batch);
+        continue;
+      }
       together &= batch.rowsOnly();
       if (!together) {
         complaints.forEach(CompletableFuture::join);
@@ -27,6 +35,7 @@ public final class KernelWriter {
       complaints.add(programs.aside(() -> complaint(batch)));
     }
     complaints.forEach(CompletableFuture::join);
+    conntrack.delete(cleanups);
     for (CompletableFuture<String> complaint : complaints) {
       if (!complaint.join().isEmpty()) {
         throw new KernelException(complaint.join());
@@ -38,11 +47,9 @@ public final class KernelWriter {
   private String complaint(Batch batch) {
     try {
       Ran ran = programs.run(command(batch), batch.text());
-      boolean well =
-          ran.succeeded() || (batch.tool() == Batch.Tool.CONNTRACK && isNothingFound(ran));
-      return well
+      return ran.succeeded()
           ? ""
-          : command(batch).get(0)
+          : batch.tool().name().toLowerCase(Locale.ROOT)
               + (batch.namespace().isEmpty() ? "" : " in " + batch.namespace())
               + " failed with code "
               + ran.code()
@@ -51,10 +58,6 @@ public final class KernelWriter {
     } catch (KernelException e) {
       return String.valueOf(e.getMessage());
     }
-  }
-
-  private static boolean isNothingFound(Ran ran) {
-    return ran.message().contains("0 flow entries have been deleted");
   }
 
   private static List<String> command(Batch batch) {
@@ -70,7 +73,7 @@ public final class KernelWriter {
               : List.of("bridge", "-n", batch.namespace(), "-force", "-batch", "-");
       case SYSCTL -> Inside.of(batch.namespace(), "sysctl", "-q", "-p", "-");
       case NFT -> Inside.of(batch.namespace(), "nft", "-f", "-");
-      case CONNTRACK -> Inside.of(batch.namespace(), "conntrack", "-R", "-");
+      case CONNTRACK -> throw new IllegalArgumentException("ConntrackCleanup runs these batches");
     };
   }
 }

@@ -1,0 +1,106 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.Batch;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes conntrack entries in the background, so that a missing, failing or slow {@code conntrack}
+ * does not block other network changes. Thread-safe.
+ */
+final class ConntrackCleanup {
+  private static final Logger LOG = LoggerFactory.getLogger(ConntrackCleanup.class);
+  private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+  private static final int QUEUED_BATCHES_MAX = 1_000;
+  private static final int USAGE_ERROR = 2;
+
+  private final KernelPrograms programs;
+  private final Deque<Batch> queue = new ArrayDeque<>();
+  private boolean draining;
+  private volatile boolean supportsLoadFile = true;
+  private volatile boolean failing;
+
+  ConntrackCleanup(KernelPrograms programs) {
+    this.programs = programs;
+  }
+
+  /** Queues the batches. Waits briefly for them, unless earlier batches are still running. */
+  void delete(List<Batch> batches) {
+    synchronized (this) {
+      queue.addAll(batches);
+      while (queue.size() > QUEUED_BATCHES_MAX + batches.size()) {
+        queue.removeFirst();
+      }
+      if (draining || queue.isEmpty()) {
+        return;
+      }
+      draining = true;
+    }
+    CompletableFuture<Boolean> drained = programs.aside(this::drain);
+    drained.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  private boolean drain() {
+    for (Batch batch = next(); batch != null; batch = next()) {
+      try {
+        run(batch);
+        failing = false;
+      } catch (KernelException e) {
+        if (!failing) {
+          LOG.warn(
+              "cannot delete conntrack entries, so existing flows may stay on stopped tasks until"
+                  + " they expire; check that the conntrack package is installed: {}",
+              e.getMessage());
+        }
+        failing = true;
+      }
+    }
+    return true;
+  }
+
+  private synchronized @Nullable Batch next() {
+    draining = !queue.isEmpty();
+    return queue.poll();
+  }
+
+  /** conntrack 1.4.6 lacks -R, and later versions stop at the first line that fails. */
+  private void run(Batch batch) throws KernelException {
+    boolean rejected = false;
+    if (supportsLoadFile) {
+      Ran ran = programs.run(Inside.of(batch.namespace(), "conntrack", "-R", "-"), batch.text());
+      if (isDone(ran)) {
+        return;
+      }
+      rejected = ran.code() == USAGE_ERROR;
+    }
+    List<Ran> failures = new ArrayList<>();
+    for (String line : batch.lines()) {
+      String[] command = ("conntrack " + line).split(" ", -1);
+      Ran ran = programs.run(Inside.of(batch.namespace(), command), "");
+      if (!isDone(ran)) {
+        failures.add(ran);
+      }
+    }
+    if (!failures.isEmpty()) {
+      Ran first = failures.getFirst();
+      throw new KernelException(
+          "conntrack failed with code " + first.code() + ": " + first.message());
+    }
+    if (rejected) {
+      supportsLoadFile = false;
+    }
+  }
+
+  /** conntrack exits with code 1 if no entry matched. */
+  private static boolean isDone(Ran ran) {
+    return ran.succeeded() || ran.message().contains(" 0 flow entries have been deleted");
+  }
+}

@@ -1,0 +1,78 @@
+package dev.swarm.worker.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.kernel.KernelState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs batches against a script that records each command and plays the part of conntrack. */
+class KernelWriterTest {
+  private static final Batch CLEANUP =
+      new Batch(Batch.Tool.CONNTRACK, KernelState.HOST, List.of("-D -p udp", "-D -p tcp"), true);
+  private static final Batch CHANGE =
+      new Batch(Batch.Tool.NFT, KernelState.HOST, List.of("add table ip swarm"), false);
+
+  @TempDir Path directory;
+
+  private KernelWriter writer(String conntrack, ExecutorService pipes) {
+    String script = "cd \"$0\"; echo \"$*\" >> calls; [ $1 = conntrack ] || exit 0; " + conntrack;
+    return new KernelWriter(
+        new KernelPrograms(List.of("sh", "-c", script, directory.toString()), pipes));
+  }
+
+  private List<String> calls() throws IOException {
+    return Files.readAllLines(directory.resolve("calls"));
+  }
+
+  @Test
+  void conntrackWithoutLoadFileRunsOncePerLine() throws IOException {
+    String version146 =
+        """
+        [ $2 = -R ] && echo "conntrack v1.4.6 (conntrack-tools): unknown option" >&2 && exit 2
+        echo "conntrack v1.4.6 (conntrack-tools): 0 flow entries have been deleted." >&2; exit 1
+        """;
+    try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
+      writer(version146, pipes).apply(List.of(CLEANUP, CLEANUP));
+    }
+
+    assertEquals(
+        List.of(
+            "conntrack -R -",
+            "conntrack -D -p udp",
+            "conntrack -D -p tcp",
+            "conntrack -D -p udp",
+            "conntrack -D -p tcp"),
+        calls());
+  }
+
+  @Test
+  void failedCleanupDoesNotFailTheChange() throws IOException {
+    try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
+      writer("exit 127", pipes).apply(List.of(CLEANUP, CHANGE));
+    }
+
+    assertEquals("nft -f -", calls().getFirst());
+  }
+
+  @Test
+  void hangingCleanupDoesNotBlockLaterChanges() throws IOException {
+    try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
+      KernelWriter writer =
+          writer("until [ -e released ]; do sleep 0.1; done; echo ended >> calls", pipes);
+      writer.apply(List.of(CLEANUP));
+      writer.apply(List.of(CHANGE));
+      Files.createFile(directory.resolve("released"));
+    }
+
+    assertEquals("ended", calls().getLast());
+    assertEquals(3, calls().size());
+  }
+}
