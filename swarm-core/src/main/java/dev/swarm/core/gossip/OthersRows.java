@@ -234,7 +234,12 @@ public final class OthersRows {
   }
 
   private static void put(List<PublishedPort> more, Map<String, PublishedPort> ports) {
-    more.forEach(port -> ports.put(port.transport().word() + port.published(), port));
+    for (PublishedPort port : more) {
+      String key = port.transport().word() + port.published();
+      // A host address replaces the gossiped port of an older task, which was on every address.
+      ports.remove(key);
+      ports.put(key + port.hostAddress().map(address -> "@" + address).orElse(""), port);
+    }
   }
 
   private static Optional<PublishedPort> port(IngressPort port) {

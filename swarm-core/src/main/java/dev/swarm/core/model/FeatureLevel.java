@@ -15,6 +15,9 @@ public final class FeatureLevel {
   /** From here on the state records mass-failure holds and the nodes of node-local volumes. */
   public static final int SAFE_FAILOVER = 6;
 
+  /** From here on a port can be published on one host address. */
+  public static final int HOST_ADDRESSES = 6;
+
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}

@@ -1,7 +1,8 @@
 package dev.swarm.core.orchestrator;
 
 import docker.swarmkit.v1.Endpoint;
-import docker.swarmkit.v1.EndpointSpec;
+import dev.swarm.core.spec.HostAddresses;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.PortConfig;
 
 /** Restores the published ports of a service that goes back to an earlier spec. */
@@ -9,9 +10,9 @@ final class Endpoints {
   private Endpoints() {}
 
   /** The ports of {@code spec}; those it left to be chosen keep the number they have now. */
-  static Endpoint under(Endpoint current, EndpointSpec spec) {
-    Endpoint.Builder endpoint = current.toBuilder().setSpec(spec).clearPorts();
-    for (PortConfig port : spec.getPortsList()) {
+  static Endpoint under(Endpoint current, ServiceSpec spec) {
+    Endpoint.Builder endpoint = current.toBuilder().setSpec(spec.getEndpoint()).clearPorts();
+    for (PortConfig port : HostAddresses.ports(spec)) {
       endpoint.addPorts(port.getPublishedPort() != 0 ? port : assigned(current, port));
     }
     return endpoint.build();
@@ -25,6 +26,7 @@ final class Endpoints {
                     && port.getProtocol() == wanted.getProtocol()
                     && port.getPublishMode() == wanted.getPublishMode())
         .findFirst()
+        .map(port -> HostAddresses.on(port, wanted.getHostIp()))
         .orElse(wanted);
   }
 }

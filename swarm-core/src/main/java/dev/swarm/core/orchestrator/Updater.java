@@ -202,7 +202,7 @@ final class Updater {
                 snapshot,
                 service.previous().orElseThrow(),
                 Endpoints.under(
-                    service.endpoint(), service.previous().orElseThrow().getEndpoint())),
+                    service.endpoint(), service.previous().orElseThrow())),
             snapshot.index() + 1,
             Optional.empty());
     UpdateStatus status =

@@ -26,6 +26,7 @@ public final class Filters {
           new PluginFilter(),
           new ConstraintFilter(),
           new PlatformFilter(),
+          new HostAddressFilter(),
           new NetworkReachFilter(),
           new NetworkHeldFilter());
 

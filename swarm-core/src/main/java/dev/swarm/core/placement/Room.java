@@ -57,7 +57,8 @@ public final class Room {
 
   boolean hasPorts(TaskPolicy policy) {
     for (NodePort port : policy.portsOn(node.carriesOverlays())) {
-      if (load.ports().contains(port) || portsTaken.contains(port)) {
+      if (load.ports().keys().stream().anyMatch(port::conflictsWith)
+          || portsTaken.contains(port)) {
         return false;
       }
     }

@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * @param fixedPorts those of them that no node can share with others through the ingress network
  * @param plugins drivers of volumes and logs, and kinds of mounts, that the node's engine must have
  * @param runtime {@code container} or the kind of a generic runtime
+ * @param usesHostAddresses whether a port is published on one host address
  */
 public record TaskPolicy(
     long nanoCpus,
@@ -42,7 +43,8 @@ public record TaskPolicy(
     List<NodePort> fixedPorts,
     List<PluginDescription> plugins,
     String runtime,
-    RestartPolicy restart) {
+    RestartPolicy restart,
+    boolean usesHostAddresses) {
 
   public static final String CONTAINER = "container";
 
@@ -50,6 +52,23 @@ public record TaskPolicy(
   public static final PluginDescription IMAGE_MOUNTS = plugin("Mount", "image");
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
+
+  /** A policy without host addresses. */
+  public TaskPolicy(
+      long nanoCpus,
+      long memoryBytes,
+      Map<String, Integer> generic,
+      List<Constraint> constraints,
+      List<String> spreadLabels,
+      List<Platform> platforms,
+      int maxReplicas,
+      List<NodePort> hostPorts,
+      List<NodePort> fixedPorts,
+      List<PluginDescription> plugins,
+      String runtime,
+      RestartPolicy restart) {
+    this(nanoCpus, memoryBytes, generic, constraints, spreadLabels, platforms, maxReplicas, hostPorts, fixedPorts, plugins, runtime, restart, false);
+  }
 
   /** Parses a spec that was validated when it came in; what validation lets pass must parse. */
   public static TaskPolicy parse(TaskSpec spec, Endpoint endpoint) {
@@ -70,7 +89,8 @@ public record TaskPolicy(
         ports(endpoint, true),
         plugins(spec),
         spec.hasGeneric() ? spec.getGeneric().getKind() : CONTAINER,
-        RestartPolicy.parse(spec));
+        RestartPolicy.parse(spec),
+        HostAddresses.anyIn(endpoint.getPortsList()));
   }
 
   /** Whether anything of a node is reserved. */
@@ -92,7 +112,8 @@ public record TaskPolicy(
         fixedPorts,
         plugins,
         runtime,
-        restart);
+        restart,
+        usesHostAddresses);
   }
 
   /**
@@ -126,11 +147,15 @@ public record TaskPolicy(
 
   // Without a routing mesh an ingress port is bound where the task runs, as a host port is.
   private static List<NodePort> ports(Endpoint endpoint, boolean fixedOnly) {
+    // The ingress network forwards a task's host ports by number, whatever their address.
+    boolean byAddress =
+        endpoint.getPortsList().stream()
+            .allMatch(port -> port.getPublishMode() == PortConfig.PublishMode.HOST);
     List<NodePort> ports = new ArrayList<>();
     for (PortConfig port : endpoint.getPortsList()) {
       boolean counts = !fixedOnly || port.getPublishMode() == PortConfig.PublishMode.HOST;
       if (port.getPublishedPort() != 0 && counts) {
-        ports.add(new NodePort(port.getPublishedPort(), port.getProtocol()));
+        ports.add(new NodePort(port.getPublishedPort(), port.getProtocol(), byAddress ? port.getHostIp() : ""));
       }
     }
     return List.copyOf(ports);

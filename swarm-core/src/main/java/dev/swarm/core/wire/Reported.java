@@ -1,5 +1,6 @@
 package dev.swarm.core.wire;
 
+import dev.swarm.core.net.Subnet;
 import dev.swarm.core.model.TaskStatus;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.PortStatus;
@@ -68,6 +69,7 @@ public final class Reported {
               .setTargetPort(port.getTargetPort())
               .setPublishedPort(port.getPublishedPort())
               .setPublishModeValue(port.getPublishModeValue())
+              .setHostIp(Subnet.address(port.getHostIp()).isPresent() ? port.getHostIp() : "")
               .build();
       bytes += known.getSerializedSize() + 4;
       if (bytes > PORTS_BYTES_MAX) {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.client.command.spec.PublishedPorts;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.spec.Tree;
@@ -133,6 +134,9 @@ final class Deployment {
   private List<Convergence.Watched> deploy(Map<String, ObjectNode> specs) throws IOException {
     Map<String, JsonNode> there = new HashMap<>();
     selection.all("services").forEach(service -> there.put(StackRm.name(service), service));
+    for (ObjectNode spec : specs.values()) {
+      HostAddressSupport.require(context, spec);
+    }
     List<Convergence.Watched> services = new ArrayList<>();
     for (ObjectNode spec : specs.values()) {
       String name = spec.path("Name").asText();
@@ -172,6 +176,7 @@ final class Deployment {
     String id = old.path("ID").asText();
     context.line("Updating service " + name + " (id: " + id + ")");
     JsonNode oldSpec = old.path("Spec");
+    PublishedPorts.markAllAddresses(spec.at("/EndpointSpec/Ports"), oldSpec);
     JsonNode oldTask = oldSpec.path("TaskTemplate");
     ObjectNode task = Tree.child(spec, "TaskTemplate");
     boolean same =

@@ -30,6 +30,7 @@ final class ServiceCreate {
   private static int run(Context context, Flags flags, List<String> operands) throws IOException {
     Map<String, String> environment = context.surroundings().environment();
     ObjectNode spec = CreateSpec.of(flags, operands, environment, new ApiReferences(context.api()));
+    HostAddressSupport.require(context, spec);
     Map<String, String> headers =
         flags.on("with-registry-auth")
             ? RegistryAuth.header(operands.getFirst(), environment)

@@ -48,6 +48,7 @@ final class ServiceUpdate {
             () -> context.service(reference),
             spec -> {
               UpdateSpec.apply(flags, spec, environment, new ApiReferences(context.api()));
+              HostAddressSupport.require(context, spec);
               warnings.clear();
               if (flags.has("image") && !flags.on("no-resolve-image")) {
                 ImageDigest.pin(context, spec, flags.on("with-registry-auth"))

@@ -8,11 +8,12 @@ import java.util.List;
 /** Formats published ports as one line. */
 final class Ports {
   private record Span(
-      String protocol, long published, long publishedEnd, long target, long targetEnd) {
+      String host, String protocol, long published, long publishedEnd, long target, long targetEnd) {
     /** Whether {@code port} continues this span on both sides. */
     boolean takes(Span port) {
       boolean targetsAreRange = targetEnd != target;
-      return protocol.equals(port.protocol)
+      return host.equals(port.host)
+          && protocol.equals(port.protocol)
           && port.published - publishedEnd <= 1
           && port.target >= target
           && port.target - targetEnd <= 1
@@ -20,11 +21,12 @@ final class Ports {
     }
 
     Span and(Span port) {
-      return new Span(protocol, published, port.published, target, port.target);
+      return new Span(host, protocol, published, port.published, target, port.target);
     }
 
     String text() {
-      return "*:"
+      return host
+          + ":"
           + range(published, publishedEnd)
           + "->"
           + range(target, targetEnd)
@@ -47,7 +49,7 @@ final class Ports {
         all.add(span(port));
       }
     }
-    all.sort(Comparator.comparing(Span::protocol).thenComparingLong(Span::published));
+    all.sort(Comparator.comparing(Span::protocol).thenComparing(Span::host).thenComparingLong(Span::published));
     List<String> spans = new ArrayList<>();
     Span open = null;
     for (Span port : all) {
@@ -78,6 +80,8 @@ final class Ports {
   private static Span span(JsonNode port) {
     long published = port.path("PublishedPort").asLong();
     long target = port.path("TargetPort").asLong();
-    return new Span(port.path("Protocol").asText("tcp"), published, published, target, target);
+    String address = port.path("HostIP").asText();
+    String host = address.isEmpty() ? "*" : address.contains(":") ? "[" + address + "]" : address;
+    return new Span(host, port.path("Protocol").asText("tcp"), published, published, target, target);
   }
 }

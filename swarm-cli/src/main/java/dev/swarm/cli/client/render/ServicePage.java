@@ -204,6 +204,7 @@ public final class ServicePage {
           .line("  Protocol = " + port.path("Protocol").asText())
           .line("  TargetPort = " + port.path("TargetPort").asLong())
           .line("  PublishMode = " + port.path("PublishMode").asText());
+      page.lineIf(port.has("HostIP"), "  HostIP = " + port.path("HostIP").asText());
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.plan.Rejection;
-import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.Resources;
@@ -45,8 +45,7 @@ final class ProcessRules {
                                 + " output of each process itself")))
         .or(
             () ->
-                spec.at(ServiceSpec::getEndpoint)
-                    .checkEach(EndpointSpec::getPortsList, ProcessRules::port));
+                spec.checkEach(HostAddresses::ports, ProcessRules::port));
   }
 
   private static boolean isProcess(ServiceSpec spec) {
@@ -75,6 +74,8 @@ final class ProcessRules {
         port.getPublishMode() != PortConfig.PublishMode.HOST
             || port.getPublishedPort() != port.getTargetPort(),
         "the process runtime does not forward ports, because a process listens directly on its node: publish mode=host,target=%1$s,published=%1$s to reserve the port for one task per node"
-            .formatted(Integer.toUnsignedString(port.getTargetPort())));
+            .formatted(Integer.toUnsignedString(port.getTargetPort())))
+        .or(() -> Checks.refuseIf(!port.getHostIp().isEmpty(),
+            "the process runtime cannot publish a port on one host address: configure the process to listen on that address"));
   }
 }

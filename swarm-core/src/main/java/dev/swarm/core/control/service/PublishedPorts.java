@@ -23,7 +23,7 @@ import java.util.Set;
 
 /**
  * The ports that all other services have published, for finding conflicts and free ports. An
- * ingress port belongs to one service in the whole cluster; a host port only on each node, which
+ * ingress port belongs to one service in the whole cluster, whatever its host address; a host port only on each node, which
  * the scheduler sees to.
  */
 final class PublishedPorts {
@@ -101,17 +101,17 @@ final class PublishedPorts {
   }
 
   /**
-   * The ports of {@code endpoint} with a number for each ingress port that has none: the one it had
+   * The {@code wanted} ports with a number for each ingress port that has none: the one it had
    * before where possible, otherwise the next free one. Empty when there are none left.
    *
    * @param before the ports as allocated for the service's last spec
    */
-  Optional<List<PortConfig>> assign(EndpointSpec endpoint, List<PortConfig> before) {
+  Optional<List<PortConfig>> assign(List<PortConfig> wanted, List<PortConfig> before) {
     Set<NodePort> own = new HashSet<>();
-    endpoint.getPortsList().forEach(port -> own.add(hostPort(port)));
+    wanted.forEach(port -> own.add(hostPort(port)));
     List<PortConfig> reusable = new ArrayList<>(before);
     List<PortConfig> assigned = new ArrayList<>();
-    for (PortConfig port : endpoint.getPortsList()) {
+    for (PortConfig port : wanted) {
       if (port.getPublishedPort() != 0 || port.getPublishMode() == PublishMode.HOST) {
         assigned.add(port);
         continue;
@@ -132,7 +132,7 @@ final class PublishedPorts {
       PortConfig old = candidates.next();
       if (old.getPublishMode() == PublishMode.INGRESS
           && isDynamic(old)
-          && old.toBuilder().clearPublishedPort().build().equals(port)
+          && old.toBuilder().clearPublishedPort().setHostIp(port.getHostIp()).build().equals(port)
           && isFree(hostPort(old), own)) {
         candidates.remove();
         return Optional.of(old.getPublishedPort());

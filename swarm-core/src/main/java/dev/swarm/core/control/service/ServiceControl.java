@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
@@ -42,7 +43,7 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. Its tasks are the orchestrator's to make. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    ServiceSpec spec = request.getSpec();
+    ServiceSpec spec = HostAddressRules.keeping(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceRules.check(request.hasSpec(), spec),
         () -> (draft, context) -> create(spec, draft, context));
@@ -90,23 +91,27 @@ public final class ServiceControl {
                         "rollback must be none or previous"));
     // Validation runs here, off the control loop. Only a spec that fails needs the stored one.
     boolean valid = rollback || ServiceRules.check(request.hasSpec(), request.getSpec()).isEmpty();
-    Decision<UpdateServiceResponse> update = (draft, context) -> update(request, draft, context);
-    return Refuse.unless(wrong, () -> valid ? update : ifChangesAreValid(request, update));
+    return Refuse.unless(wrong, () -> update(request, valid));
   }
 
-  private static Decision<UpdateServiceResponse> ifChangesAreValid(
-      UpdateServiceRequest request, Decision<UpdateServiceResponse> update) {
+  private static Decision<UpdateServiceResponse> update(UpdateServiceRequest request, boolean valid) {
     return (draft, context) -> {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
-      return Refuse.unless(
-              ServiceRules.check(request.hasSpec(), request.getSpec(), stored), () -> update)
-          .decide(draft, context);
+      ServiceSpec spec =
+          HostAddressRules.keeping(
+              stored.map(old -> old.getEndpoint().getPortsList()).orElse(List.of()),
+              request.getSpec());
+      boolean checked =
+          valid && (request.getRollback() == Rollback.PREVIOUS || spec.equals(request.getSpec()));
+      Optional<Rejection> wrong =
+          checked ? Checks.OK : ServiceRules.check(request.hasSpec(), spec, stored);
+      return wrong.isPresent() ? Verdict.reject(wrong.get()) : update(request, spec, draft, context);
     };
   }
 
   private static Verdict<UpdateServiceResponse> update(
-      UpdateServiceRequest request, Snapshot draft, Decision.Context context) {
+      UpdateServiceRequest request, ServiceSpec spec, Snapshot draft, Decision.Context context) {
     Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
     if (found.isEmpty()) {
       return Verdict.reject(Refuse.notFound(KIND, request.getServiceId()));
@@ -118,7 +123,6 @@ public final class ServiceControl {
     if (request.getRollback() == Rollback.PREVIOUS) {
       return rollBack(old, draft, context);
     }
-    ServiceSpec spec = request.getSpec();
     Optional<Rejection> fixed = unchangeable(old.spec(), spec);
     if (fixed.isPresent()) {
       return Verdict.reject(fixed.get());
@@ -221,11 +225,12 @@ public final class ServiceControl {
       return new Placed(List.of(), refused);
     }
     PublishedPorts taken = PublishedPorts.besides(self, draft);
-    Optional<List<PortConfig>> ports = taken.assign(spec.getEndpoint(), before);
+    List<PortConfig> wanted = HostAddresses.ports(spec);
+    Optional<List<PortConfig>> ports = taken.assign(wanted, before);
     return new Placed(
         ports.orElse(List.of()),
-        taken
-            .conflict(spec.getEndpoint())
+        HostAddressRules.supported(wanted, draft)
+            .or(() -> taken.conflict(spec.getEndpoint()))
             .or(
                 () ->
                     ports.isPresent()

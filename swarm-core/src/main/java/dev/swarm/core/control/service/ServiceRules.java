@@ -11,7 +11,6 @@ import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -43,6 +42,7 @@ final class ServiceRules {
         .or(() -> spec.check(ServiceSpec::getUpdate, config -> update("update", config)))
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
+        .or(() -> HostAddressRules.check(spec))
         .or(() -> ProcessRules.check(spec));
   }
 
@@ -139,8 +139,7 @@ final class ServiceRules {
             () ->
                 field
                     .comparedOnlyIf(stored -> stored.getMode() == endpoint.getMode())
-                    .checkEach(EndpointSpec::getPortsList, port -> port(endpoint, port)))
-        .or(() -> field.check(EndpointSpec::getPortsList, ServiceRules::distinctPorts));
+                    .checkEach(EndpointSpec::getPortsList, port -> port(endpoint, port)));
   }
 
   private static Optional<Rejection> port(EndpointSpec endpoint, PortConfig port) {
@@ -164,14 +163,5 @@ final class ServiceRules {
                     endpoint.getMode() == EndpointSpec.ResolutionMode.DNSRR
                         && port.getPublishMode() == PortConfig.PublishMode.INGRESS,
                     "a port of a service in endpoint-mode dnsrr must be published in mode host"));
-  }
-
-  private static Optional<Rejection> distinctPorts(List<PortConfig> ports) {
-    return Checks.distinct(
-        ports.stream()
-            .filter(port -> port.getPublishedPort() != 0)
-            .map(PublishedPorts::hostPort)
-            .toList(),
-        port -> "port " + port + " is published twice");
   }
 }

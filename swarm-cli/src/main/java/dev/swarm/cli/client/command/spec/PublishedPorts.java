@@ -1,5 +1,7 @@
 package dev.swarm.cli.client.command.spec;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.HostAddresses;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.Unexpected;
@@ -10,9 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Parses {@code --publish}: {@code 8080:80/tcp}, ranges, or {@code target=80,mode=host,…}. */
+/** Parses {@code --publish}: {@code 127.0.0.1:8080:80/tcp}, ranges, or {@code target=80,mode=host,…}. */
 public final class PublishedPorts {
-  private static final Pattern LONG = Pattern.compile("\\w+=.*");
+  /** The Engine API field for a port's host address, an extension. */
+  public static final String HOST_IP = "HostIP";
+
+  private static final Pattern LONG = Pattern.compile("[\\w-]+=.*");
   private static final String FORM = "[PUBLISHED:]TARGET[/PROTOCOL], as in 8080:80/tcp";
 
   private record Range(int from, int to) {
@@ -31,6 +36,7 @@ public final class PublishedPorts {
   private static ObjectNode fields(String text) {
     String protocol = "tcp";
     String mode = "ingress";
+    String address = "";
     int target = 0;
     int published = 0;
     for (String field : Words.csv(text)) {
@@ -42,19 +48,34 @@ public final class PublishedPorts {
       switch (pair.key()) {
         case "protocol" -> protocol = protocol(pair.value());
         case "mode" -> mode = mode(pair.value());
+        case "host_ip", "host-ip" -> address = address(pair.value());
         case "target" -> target = port("target", pair.value());
         case "published" -> published = port("published", pair.value());
         default ->
             throw new IllegalArgumentException(
                 "unknown option "
                     + Words.quoted(pair.key())
-                    + "; valid options are target, published, protocol and mode");
+                    + "; valid options are target, published, protocol, mode and host_ip");
       }
     }
     if (target == 0) {
       throw new IllegalArgumentException("target=PORT is missing");
     }
-    return node(protocol, target, published, mode);
+    return node(protocol, target, published, mode, address);
+  }
+
+  /** A host address without brackets; empty for all addresses. */
+  public static String address(String text) {
+    String address = text.replaceFirst("^\\[(.*)]$", "$1");
+    if (HostAddresses.isAll(address)) {
+      return "";
+    }
+    if (!Syntax.isIp(address)) {
+      throw new IllegalArgumentException(
+          "the host address must be an IP address, as in 127.0.0.1:8080:80, not "
+              + Words.quoted(text));
+    }
+    return address;
   }
 
   private static String protocol(String text) {
@@ -84,10 +105,10 @@ public final class PublishedPorts {
   private static List<ObjectNode> shorthand(String text) {
     int slash = text.indexOf('/');
     String protocol = slash < 0 ? "tcp" : protocol(text.substring(slash + 1));
-    String[] parts = (slash < 0 ? text : text.substring(0, slash)).split(":", -1);
-    if (parts.length > 2) {
-      throw new IllegalArgumentException("services cannot be bound to one address; write " + FORM);
-    }
+    String numbers = slash < 0 ? text : text.substring(0, slash);
+    int addressEnd = numbers.lastIndexOf(':', numbers.lastIndexOf(':') - 1);
+    String address = addressEnd < 0 ? "" : address(numbers.substring(0, addressEnd));
+    String[] parts = numbers.substring(addressEnd + 1).split(":", -1);
     Range target = range(parts[parts.length - 1]);
     Range published = parts.length == 1 || parts[0].isEmpty() ? new Range(0, 0) : range(parts[0]);
     boolean chosen = published.to() > 0;
@@ -102,7 +123,8 @@ public final class PublishedPorts {
               protocol,
               target.size() > 1 ? target.from() + i : target.from(),
               chosen ? published.from() + i : 0,
-              "ingress"));
+              "ingress",
+              address));
     }
     return ports;
   }
@@ -133,11 +155,33 @@ public final class PublishedPorts {
     return (int) port;
   }
 
-  private static ObjectNode node(String protocol, int target, int published, String mode) {
+  private static ObjectNode node(String protocol, int target, int published, String mode, String address) {
     ObjectNode port = Json.object().put("Protocol", protocol).put("TargetPort", target);
     if (published > 0) {
       port.put("PublishedPort", published);
     }
-    return port.put("PublishMode", mode);
+    Tree.setText(port.put("PublishMode", mode), HOST_IP, address);
+    return port;
+  }
+
+  /**
+   * Marks the new ports that have no address as open on all addresses. Without the mark, the daemon
+   * would keep the address of a current port.
+   */
+  public static void markAllAddresses(Iterable<? extends JsonNode> ports, JsonNode currentSpec) {
+    if (currentSpec.at("/EndpointSpec/Ports").findValue(HOST_IP) == null) {
+      return;
+    }
+    for (JsonNode port : ports) {
+      if (port instanceof ObjectNode object && !object.has(HOST_IP)) {
+        object.put(HOST_IP, HostAddresses.ALL);
+      }
+    }
+  }
+
+  /** Whether a service spec asks for a host address, in a port or in its labels. */
+  public static boolean hasHostAddress(JsonNode spec) {
+    return spec.path("Labels").has(HostAddresses.LABEL)
+        || spec.at("/EndpointSpec/Ports").findValue(HOST_IP) != null;
   }
 }

@@ -51,7 +51,7 @@ public final class ServiceFlags {
             value("name", "string", "Service name").notEmpty(),
             list("network", "network", "Network to attach the service to"),
             list("placement-pref", "pref", "Placement preference (\"spread=node.labels.zone\")"),
-            list("publish", "port", "Publish a port on the nodes (\"8080:80/tcp\")").or('p'),
+            list("publish", "port", "Publish a port on the nodes (\"[127.0.0.1:]8080:80/tcp\")").or('p'),
             value(
                     "runtime",
                     "string",
@@ -105,7 +105,7 @@ public final class ServiceFlags {
                 "pref",
                 "Add a placement preference (\"spread=node.labels.zone\")"),
             list("placement-pref-rm", "pref", "Remove a placement preference"),
-            list("publish-add", "port", "Publish a port (\"8080:80/tcp\")"),
+            list("publish-add", "port", "Publish a port (\"[127.0.0.1:]8080:80/tcp\")"),
             list("publish-rm", "port", "Remove a published port by its target port"),
             toggle("rollback", "Roll back to the previous specification"),
             list("secret-add", "secret", "Add a secret to the service"),

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.spec;
 
+import dev.swarm.core.spec.HostAddresses;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Durations;
@@ -341,13 +342,15 @@ public final class UpdateSpec {
 
   private void ports(ObjectNode endpoint) {
     List<ObjectNode> removed = ports("publish-rm");
+    List<ObjectNode> added = ports("publish-add");
+    PublishedPorts.markAllAddresses(added, spec);
     Map<String, JsonNode> ports = new java.util.TreeMap<>();
     for (JsonNode port : Tree.items(endpoint, "Ports")) {
       if (removed.stream().noneMatch(gone -> samePort(gone, port))) {
         ports.put(portKey(port), port);
       }
     }
-    ports("publish-add").forEach(port -> ports.putIfAbsent(portKey(port), port));
+    added.forEach(port -> ports.putIfAbsent(portKey(port), port));
     Tree.setItems(endpoint, "Ports", List.copyOf(ports.values()));
   }
 
@@ -356,7 +359,9 @@ public final class UpdateSpec {
   }
 
   private static boolean samePort(JsonNode a, JsonNode b) {
-    return a.path("TargetPort").asLong() == b.path("TargetPort").asLong()
+    JsonNode address = a.path(PublishedPorts.HOST_IP);
+    return (address.isMissingNode() || address.equals(b.path(PublishedPorts.HOST_IP)))
+        && a.path("TargetPort").asLong() == b.path("TargetPort").asLong()
         && or(a.path("Protocol"), "tcp").equals(or(b.path("Protocol"), "tcp"))
         && or(a.path("PublishMode"), "ingress").equals(or(b.path("PublishMode"), "ingress"));
   }
@@ -368,7 +373,9 @@ public final class UpdateSpec {
         + "/"
         + or(port.path("Protocol"), "tcp")
         + "/"
-        + or(port.path("PublishMode"), "ingress");
+        + or(port.path("PublishMode"), "ingress")
+        + "@"
+        + or(port.path(PublishedPorts.HOST_IP), HostAddresses.ALL);
   }
 
   private static String or(JsonNode text, String otherwise) {

@@ -33,7 +33,7 @@ final class PortShapes {
       if (item instanceof Mapping) {
         ports.add(full(item, notes));
       } else {
-        ports.addAll(brief((Scalar) Shapes.TEXT.read(item, notes), notes));
+        ports.addAll(brief((Scalar) Shapes.TEXT.read(item, notes)));
       }
     }
     return new Sequence(list.place(), ports);
@@ -46,8 +46,15 @@ final class PortShapes {
     }
     port.scalar("target").ifPresent(target -> range(target, 1));
     port.scalar("published").ifPresent(published -> range(published, 0));
-    port.text("host_ip").ifPresent(ip -> noteAddress(ip, notes));
-    return port.without("host_ip");
+    try {
+      return on(port.without("host_ip"), PublishedPorts.address(port.text("host_ip").orElse("")));
+    } catch (IllegalArgumentException e) {
+      throw port.place().error("\"host_ip:\": " + e.getMessage());
+    }
+  }
+
+  private static Mapping on(Mapping port, String address) {
+    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.place(), address));
   }
 
   private static Value number(Value value, Notes notes) {
@@ -65,26 +72,18 @@ final class PortShapes {
   }
 
   /** {@code [address:][published:]target[/protocol]}, ranges included. */
-  private static List<Mapping> brief(Scalar scalar, Notes notes) {
+  private static List<Mapping> brief(Scalar scalar) {
     String text = scalar.text();
-    int slash = text.indexOf('/');
-    String protocol = slash < 0 ? "" : text.substring(slash);
-    String ports = slash < 0 ? text : text.substring(0, slash);
-    int target = ports.lastIndexOf(':');
-    int published = target < 0 ? -1 : ports.lastIndexOf(':', target - 1);
-    if (published >= 0) {
-      noteAddress(ports.substring(0, published), notes);
-      ports = ports.substring(published + 1);
-    }
     List<Mapping> all = new ArrayList<>();
     try {
       Place place = scalar.place();
-      for (var port : PublishedPorts.parse(ports + protocol)) {
+      for (var port : PublishedPorts.parse(text)) {
         Mapping mapping =
             Mapping.empty(place)
-                .with("mode", Scalar.text(place, "ingress"))
+                .with("mode", Scalar.text(place, port.path("PublishMode").asText()))
                 .with("protocol", Scalar.text(place, port.path("Protocol").asText()))
                 .with("target", Scalar.integer(place, port.path("TargetPort").asLong()));
+        mapping = on(mapping, port.path(PublishedPorts.HOST_IP).asText());
         long number = port.path("PublishedPort").asLong();
         all.add(number == 0 ? mapping : mapping.with("published", Scalar.integer(place, number)));
       }
@@ -92,12 +91,5 @@ final class PortShapes {
       throw scalar.place().error("\"" + text + "\": " + e.getMessage());
     }
     return all;
-  }
-
-  private static void noteAddress(String address, Notes notes) {
-    if (!address.isEmpty() && !address.equals("0.0.0.0")) {
-      notes.warn(
-          "ignoring IP-address (" + address + "): published ports are open on every address");
-    }
   }
 }

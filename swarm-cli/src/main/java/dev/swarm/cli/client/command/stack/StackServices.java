@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.stack;
 
+import dev.swarm.cli.client.command.spec.PublishedPorts;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.spec.References;
 import dev.swarm.cli.client.command.spec.Tree;
@@ -151,6 +152,7 @@ public final class StackServices {
       port.number("published")
           .filter(published -> published > 0)
           .ifPresent(published -> node.put("PublishedPort", published));
+      port.text("host_ip").ifPresent(address -> node.put(PublishedPorts.HOST_IP, address));
       ports.add(node.put("PublishMode", port.text("mode").orElse("ingress")));
     }
     ports.sort(

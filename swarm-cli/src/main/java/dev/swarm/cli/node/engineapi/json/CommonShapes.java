@@ -75,6 +75,7 @@ final class CommonShapes {
           .field("TargetPort", "target_port", Scalar.PORT)
           .field("PublishedPort", "published_port", Scalar.PORT)
           .always("PublishMode", "publish_mode")
+          .field("HostIP", "host_ip")
           .check(CommonShapes::targetByDefault)
           .build();
 

@@ -547,7 +547,7 @@ class ServiceFlagsTest {
         Arguments.of(125, "--limit-cpu x"),
         Arguments.of(125, "--publish 99999:80"),
         Arguments.of(125, "--publish 80:"),
-        Arguments.of(125, "--publish 1.2.3.4:80:80"),
+        Arguments.of(125, "--publish localhost:80:80"),
         Arguments.of(125, "--publish 80-82:80-81"),
         Arguments.of(125, "--publish target=x"),
         Arguments.of(125, "--publish published=80"),

@@ -148,7 +148,8 @@ class StackConversionTest {
             "ports: ['80', '8080:81/udp', '9000-9001:90-91', '127.0.0.1:5:6']",
             "/EndpointSpec/Ports",
             "[{'Protocol':'tcp','TargetPort':80,'PublishMode':'ingress'},"
-                + "{'Protocol':'tcp','TargetPort':6,'PublishedPort':5,'PublishMode':'ingress'},"
+                + "{'Protocol':'tcp','TargetPort':6,'PublishedPort':5,'HostIP':'127.0.0.1',"
+                + "'PublishMode':'ingress'},"
                 + "{'Protocol':'udp','TargetPort':81,'PublishedPort':8080,'PublishMode':'ingress'},"
                 + "{'Protocol':'tcp','TargetPort':90,'PublishedPort':9000,'PublishMode':'ingress'},"
                 + "{'Protocol':'tcp','TargetPort':91,'PublishedPort':9001,'PublishMode':'ingress'}]"),
@@ -156,6 +157,11 @@ class StackConversionTest {
             "ports: [{target: 80, published: '81', mode: host, protocol: udp, name: x}]",
             "/EndpointSpec/Ports",
             "[{'Protocol':'udp','TargetPort':80,'PublishedPort':81,'PublishMode':'host'}]"),
+        c(
+            "ports: [{target: 80, published: 81, mode: host, host_ip: '::1'}, '0.0.0.0:82:80']",
+            "/EndpointSpec/Ports",
+            "[{'Protocol':'tcp','TargetPort':80,'PublishedPort':81,'HostIP':'::1','PublishMode':'host'},"
+                + "{'Protocol':'tcp','TargetPort':80,'PublishedPort':82,'PublishMode':'ingress'}]"),
         c(
             "volumes: [data:/d]",
             C + "/Mounts",
@@ -434,8 +440,7 @@ class StackConversionTest {
         List.of(
             "Ignoring unsupported options: build, links\n\n",
             "Ignoring deprecated options:\n\n"
-                + "container_name: Setting the container name is not supported.\n\n",
-            "ignoring IP-address (1.2.3.4): published ports are open on every address\n"),
+                + "container_name: Setting the container name is not supported.\n\n"),
         project.warnings());
   }
 

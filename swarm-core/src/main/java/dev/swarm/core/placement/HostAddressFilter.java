@@ -1,0 +1,26 @@
+package dev.swarm.core.placement;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+
+/**
+ * Passes nodes that can publish a port on one host address. Docker Engine and older daemons would
+ * open the port on every address.
+ */
+final class HostAddressFilter implements Filter.OfNode {
+  @Override
+  public boolean concerns(Needs needs) {
+    return needs.policy().usesHostAddresses();
+  }
+
+  @Override
+  public boolean admits(Node node, Needs needs) {
+    return node.description().getFeatureLevel() >= FeatureLevel.HOST_ADDRESSES;
+  }
+
+  @Override
+  public String sentence() {
+    return "publishing on one host address is not supported by Docker Engine or the older Swarm"
+        + " version on %d node%s";
+  }
+}

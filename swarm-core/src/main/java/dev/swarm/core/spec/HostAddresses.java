@@ -1,0 +1,103 @@
+package dev.swarm.core.spec;
+
+import dev.swarm.core.net.Subnet;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The host addresses on which a service publishes its ports. An address comes from the port's own
+ * field or, for clients that do not know that field, from the service label {@link #LABEL}.
+ */
+public final class HostAddresses {
+  /**
+   * A comma-separated list of {@code PORT[/PROTOCOL]=ADDRESS}, by published port, and {@code
+   * ADDRESS} for all other ports.
+   */
+  public static final String LABEL = "dev.swarm.publish-address";
+
+  /** In a request, asks for all addresses even if the stored port has one. Never stored. */
+  public static final String ALL = "0.0.0.0";
+
+  private static final Pattern ENTRY =
+      Pattern.compile("(?:([1-9]\\d{0,4})(?:/(tcp|udp|sctp))?=)?([0-9A-Fa-f:.]+)");
+
+  private HostAddresses() {}
+
+  /**
+   * One entry of the label.
+   *
+   * @param published 0 for all ports that no other entry names
+   * @param protocol empty for every protocol
+   */
+  public record Entry(int published, String protocol, String address) {
+    /** Whether this entry names {@code port} by its number. */
+    public boolean names(PortConfig port) {
+      return published != 0
+          && published == port.getPublishedPort()
+          && (protocol.isEmpty()
+              || protocol.equals(port.getProtocol().name().toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /** The label's entries; no entries without the label, and empty if the label is malformed. */
+  public static Optional<List<Entry>> entries(Annotations service) {
+    if (!service.containsLabels(LABEL)) {
+      return Optional.of(List.of());
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (String text : service.getLabelsOrThrow(LABEL).split(",", -1)) {
+      Matcher entry = ENTRY.matcher(text.strip());
+      if (!entry.matches() || Subnet.address(entry.group(3)).isEmpty()) {
+        return Optional.empty();
+      }
+      entries.add(
+          new Entry(
+              entry.group(1) == null ? 0 : Integer.parseInt(entry.group(1)),
+              entry.group(2) == null ? "" : entry.group(2),
+              entry.group(3)));
+    }
+    return Optional.of(entries);
+  }
+
+  /** Whether {@code address} is empty, {@code 0.0.0.0} or {@code ::}. */
+  public static boolean isAll(String address) {
+    return address.isEmpty()
+        || Subnet.address(address).filter(InetAddress::isAnyLocalAddress).isPresent();
+  }
+
+  /** The spec's ports, each with the address from its own field or else from the label. */
+  public static List<PortConfig> ports(ServiceSpec spec) {
+    List<Entry> entries = entries(spec.getAnnotations()).orElse(List.of());
+    return spec.getEndpoint().getPortsList().stream()
+        .flatMap(port -> addresses(port, entries).stream().map(address -> on(port, address)))
+        .toList();
+  }
+
+  private static List<String> addresses(PortConfig port, List<Entry> entries) {
+    if (!isAll(port.getHostIp())) {
+      return List.of(port.getHostIp());
+    }
+    List<Entry> named = entries.stream().filter(entry -> entry.names(port)).toList();
+    List<Entry> chosen =
+        named.isEmpty() ? entries.stream().filter(entry -> entry.published() == 0).toList() : named;
+    return chosen.isEmpty() ? List.of("") : chosen.stream().map(Entry::address).distinct().toList();
+  }
+
+  /** {@code port} on {@code address}, in the form that is stored. */
+  public static PortConfig on(PortConfig port, String address) {
+    return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
+  }
+
+  /** Whether one of the ports is published on a single address. */
+  public static boolean anyIn(List<PortConfig> ports) {
+    return ports.stream().anyMatch(port -> !port.getHostIp().isEmpty());
+  }
+}

@@ -1,0 +1,183 @@
+package dev.swarm.core.control.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.Swarm;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.stage.Specs;
+import dev.swarm.core.stage.Stage;
+import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Publishing a port on one host address. */
+class HostAddressTest {
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private final Swarm swarm = new Swarm();
+
+  @BeforeEach
+  void createCluster() {
+    Stage stage = new Stage();
+    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    swarm.snapshot = stage.snapshot();
+    swarm.addIngress();
+  }
+
+  private static PortConfig port(String address, int published, int target) {
+    return Swarm.port(published, target).toBuilder().setHostIp(address).build();
+  }
+
+  private static PortConfig hostPort(String address) {
+    return port(address, 80, 80).toBuilder().setPublishMode(PortConfig.PublishMode.HOST).build();
+  }
+
+  private static Consumer<ServiceSpec.Builder> ports(PortConfig... ports) {
+    return spec -> spec.getEndpointBuilder().clearPorts().addAllPorts(List.of(ports));
+  }
+
+  private static Consumer<ServiceSpec.Builder> label(String value) {
+    return spec -> spec.getAnnotationsBuilder().putLabels(HostAddresses.LABEL, value);
+  }
+
+  private void update(Consumer<ServiceSpec.Builder> edit) {
+    swarm.accept(ServiceControl.update(swarm.updateRequest("db", edit)));
+  }
+
+  private List<PortConfig> published() {
+    return swarm.service("db").endpoint().getPortsList();
+  }
+
+  private void assertRefused(String reason, Consumer<ServiceSpec.Builder> edit) {
+    String error =
+        swarm.reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("bad", edit)))).toString();
+    assertTrue(error.contains(reason), error);
+  }
+
+  @Test
+  void anUpdateThatOmitsTheAddressesKeepsThem() {
+    PortConfig[] ports = {port(LOOPBACK, 5432, 5432), port("192.0.2.1", 5432, 5432), port("", 80, 5432)};
+    swarm.create(Swarm.spec("db", ports(ports)));
+    long version = swarm.service("db").specVersion();
+
+    update(
+        ports(port("", 5432, 5432), port("", 5432, 5432), port("", 80, 5432))
+            .andThen(spec -> spec.getReplicatedBuilder().setReplicas(2)));
+
+    assertEquals(List.of(ports), published());
+    assertEquals(version, swarm.service("db").specVersion(), "no task is replaced");
+  }
+
+  @Test
+  void aPortWithANewNumberOrTargetKeepsTheAddress() {
+    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 5432, 5432))));
+    update(ports(port("", 5433, 5432)));
+    assertEquals(List.of(port(LOOPBACK, 5433, 5432)), published());
+    update(ports(port("", 80, 80), port("", 5433, 6000)));
+    assertEquals(List.of(port("", 80, 80), port(LOOPBACK, 5433, 6000)), published());
+  }
+
+  @Test
+  void theWildcardAddressOpensThePortOnAllAddresses() {
+    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 5432, 5432))));
+    update(ports(port(HostAddresses.ALL, 5432, 5432)));
+    assertEquals(List.of(port("", 5432, 5432)), published());
+    assertEquals(published(), swarm.service("db").spec().getEndpoint().getPortsList());
+  }
+
+  @Test
+  void theLabelSetsAddressesUntilItIsRemoved() {
+    PortConfig[] open = {port("", 5432, 5432), port("", 0, 80)};
+    swarm.create(Swarm.spec("db", ports(open).andThen(label("192.0.2.1, 5432/tcp=127.0.0.1"))));
+    assertEquals(List.of(port(LOOPBACK, 5432, 5432), port("192.0.2.1", 30000, 80)), published());
+
+    update(spec -> spec.getAnnotationsBuilder().clearLabels());
+    assertEquals(List.of(port("", 5432, 5432), port("", 30000, 80)), published());
+  }
+
+  @Test
+  void aPortThatTheLabelNamesCannotMoveWithoutTheLabel() {
+    swarm.create(Swarm.spec("db", ports(port("", 5432, 5432)).andThen(label("5432=127.0.0.1"))));
+    swarm.reject(ServiceControl.update(swarm.updateRequest("db", ports(port("", 5433, 5432)))));
+    assertEquals(List.of(port(LOOPBACK, 5432, 5432)), published());
+  }
+
+  @Test
+  void invalidAddressesAndConflictsAreRefused() {
+    assertRefused("specify an IP address", ports(port("localhost", 80, 80)));
+    assertRefused("specify an IP address", ports(port("224.0.0.1", 80, 80)));
+    assertRefused("mode=host", ports(port("::1", 80, 80)));
+    assertRefused("must be an IP address", ports(port("", 80, 80)).andThen(label("80:127.0.0.1")));
+    assertRefused("names port 81", ports(port("", 80, 80)).andThen(label("81=127.0.0.1")));
+    assertRefused("published twice", ports(port("", 80, 80), port(LOOPBACK, 80, 80)));
+    assertRefused("published twice", ports(port("192.0.2.1", 80, 81), port(LOOPBACK, 80, 80)));
+    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 80, 80))));
+    assertRefused("already in use", ports(port("192.0.2.1", 80, 80)));
+  }
+
+  @Test
+  void aClusterWithOlderManagersRefusesAnAddress() {
+    Stage old = new Stage();
+    old.cluster(FeatureLevel.HOST_ADDRESSES - 1, 5);
+    swarm.snapshot = old.snapshot();
+    assertRefused("requires feature level 6", ports(hostPort(LOOPBACK)));
+    assertRefused("requires feature level 6", ports(hostPort("")).andThen(label(LOOPBACK)));
+  }
+
+  @Test
+  void tasksRunOnlyOnNodesThatKnowHostAddresses() {
+    Stage stage = new Stage();
+    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    stage.stock(stage.node("docker"));
+    node(stage, "released", FeatureLevel.HOST_ADDRESSES - 1);
+    ServiceId id = create(stage, "db", LOOPBACK);
+    assertEquals(
+        "no suitable node (publishing on one host address is not supported by Docker Engine or the"
+            + " older Swarm version on 2 nodes)",
+        stage.only(stage.wanted(id)).status().err());
+
+    NodeId current = node(stage, "current", FeatureLevel.HOST_ADDRESSES);
+    stage.settle();
+    assertEquals(current, stage.only(stage.wanted(id)).node());
+  }
+
+  @Test
+  void hostModePortsOnDifferentAddressesShareANode() {
+    Stage stage = new Stage();
+    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    node(stage, "a", FeatureLevel.HOST_ADDRESSES);
+    assertTrue(isPlaced(stage, create(stage, "first", LOOPBACK)));
+    assertTrue(isPlaced(stage, create(stage, "second", "::1")));
+    assertFalse(isPlaced(stage, create(stage, "same", LOOPBACK)));
+    assertFalse(isPlaced(stage, create(stage, "all", "")));
+  }
+
+  private static boolean isPlaced(Stage stage, ServiceId id) {
+    return !stage.only(stage.wanted(id)).node().isNone();
+  }
+
+  private static ServiceId create(Stage stage, String name, String address) {
+    ServiceSpec spec = Specs.with(Specs.replicated(name, 1), ports(hostPort(address)));
+    String id = stage.accept(ServiceControl.create(Swarm.createRequest(spec))).getService().getId();
+    stage.settle();
+    return new ServiceId(id);
+  }
+
+  private static NodeId node(Stage stage, String name, int level) {
+    Node node = stage.node(stage.node(name));
+    stage.apply(
+        new Change.PutNode(
+            node.withDescription(node.description().toBuilder().setFeatureLevel(level).build())));
+    return node.id();
+  }
+}
