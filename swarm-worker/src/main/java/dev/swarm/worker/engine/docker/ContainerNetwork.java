@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
@@ -15,16 +16,28 @@ import java.util.Optional;
  *     choose themselves
  * @param resolver who knows the network's names; none where the engine does
  * @param nameservers that the resolver is to ask for other names; its own if there are none
+ * @param driverOptions the attachment's options for the network's driver
+ * @param gateway whether the container's default route must use this network, although another of
+ *     its networks has a gateway too
  */
 public record ContainerNetwork(
     String network,
     boolean predefined,
     String address,
     Optional<Ipv4> resolver,
-    List<String> nameservers) {
+    List<String> nameservers,
+    Map<String, String> driverOptions,
+    boolean gateway) {
 
   public ContainerNetwork {
     nameservers = List.copyOf(nameservers);
+    driverOptions = Map.copyOf(driverOptions);
+  }
+
+  /** An attachment without options. */
+  public ContainerNetwork(
+      String network, boolean predefined, String address, Optional<Ipv4> resolver, List<String> nameservers) {
+    this(network, predefined, address, resolver, nameservers, Map.of(), false);
   }
 
   /** Of a network that the engine has all to itself. */
@@ -38,11 +51,24 @@ public record ContainerNetwork(
   }
 
   ContainerNetwork on(String otherNetwork) {
-    return new ContainerNetwork(otherNetwork, predefined, address, resolver, nameservers);
+    return new ContainerNetwork(otherNetwork, predefined, address, resolver, nameservers, driverOptions, gateway);
   }
 
   ContainerNetwork resolvedBy(Ipv4 node, List<String> otherNames) {
-    return new ContainerNetwork(network, predefined, address, Optional.of(node), otherNames);
+    return new ContainerNetwork(network, predefined, address, Optional.of(node), otherNames, driverOptions, gateway);
+  }
+
+  ContainerNetwork withOptions(Map<String, String> options) {
+    return new ContainerNetwork(network, predefined, address, resolver, nameservers, options, gateway);
+  }
+
+  ContainerNetwork asGateway() {
+    return new ContainerNetwork(network, predefined, address, resolver, nameservers, driverOptions, true);
+  }
+
+  /** Whether this is the host's own network, to which a container cannot be connected. */
+  boolean isHost() {
+    return predefined && network.equals("host");
   }
 
   /** The endpoint as the engine is asked for it. */
@@ -50,6 +76,12 @@ public record ContainerNetwork(
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     if (!address.isEmpty()) {
       endpoint.putObject("IPAMConfig").put("IPv4Address", address);
+    }
+    if (!driverOptions.isEmpty()) {
+      endpoint.set("DriverOpts", ContainerRequest.object(driverOptions));
+    }
+    if (gateway) {
+      endpoint.put("GwPriority", 1);
     }
     if (resolver.isPresent()) {
       EngineEndpoint.putNameservers(endpoint, nameservers);

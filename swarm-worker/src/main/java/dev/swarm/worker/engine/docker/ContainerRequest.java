@@ -68,7 +68,7 @@ final class ContainerRequest {
     }
     Optional<ContainerNetwork> main = places.stream().findFirst();
     main.ifPresent(place -> host.put("NetworkMode", place.network()));
-    main.filter(place -> !place.predefined())
+    main.filter(place -> !place.predefined() || !(place.isHost() || place.driverOptions().isEmpty()))
         .ifPresent(
             place ->
                 body.putObject("NetworkingConfig")

@@ -202,6 +202,7 @@ public final class DockerEngine implements Engine {
           CompletableFuture.anyOf(pulled, handle.cancelled).join();
           TaskImages images = pulled.getNow(TaskImages.AS_SPECIFIED);
           List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
+          warnings.addAll(networks.warnings(task));
           TaskFiles.Written written = create(images.applyTo(task), dependencies, handle);
           String id = need(task);
           files.relabel(written, id).ifPresent(warnings::add);

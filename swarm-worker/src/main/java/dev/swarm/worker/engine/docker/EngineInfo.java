@@ -109,10 +109,13 @@ final class EngineInfo {
 
   /** Docker's engine mounts images from version 28 on; the numbers of others are far lower. */
   private static List<PluginDescription> mounts(String version) {
+    return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
+  }
+
+  /** The first number of an engine's version; 0 if it has none. */
+  static int major(String version) {
     Matcher major = MAJOR.matcher(version);
-    return major.lookingAt() && Integer.parseInt(major.group()) >= MOUNTS_IMAGES_SINCE
-        ? List.of(TaskPolicy.IMAGE_MOUNTS)
-        : List.of();
+    return major.lookingAt() ? Integer.parseInt(major.group()) : 0;
   }
 
   private static PluginDescription plugin(String type, String name) {

@@ -1,5 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.network.InterfaceName;
+import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -39,6 +41,14 @@ final class NodeNetworks {
   private static final String NODE = dev.swarm.core.model.Network.NODE_LABEL + "=";
   private static final String MTU = dev.swarm.core.model.Network.MTU_OPTION;
 
+  /**
+   * Engines before version 28 take the default route from the network whose name sorts first. A
+   * second instance of the ingress network has this prefix, which sorts before any valid name.
+   */
+  private static final String SORTS_FIRST = ".";
+
+  private static final int GATEWAY_PRIORITY_SINCE = 28;
+
   private final EngineApi api;
   private final Supplier<String> nodeId;
   private final OwnAddresses addresses;
@@ -70,7 +80,7 @@ final class NodeNetworks {
     Lock lock = use.readLock();
     lock.lock();
     try {
-      return join.apply(resolve(task, this::ensure));
+      return join.apply(resolve(task, network -> ensure(network, needsFirstName(network, task))));
     } finally {
       lock.unlock();
     }
@@ -104,15 +114,49 @@ final class NodeNetworks {
   List<ContainerNetwork> places(Task task) {
     return resolve(
         task,
-        network -> existing(network).orElseGet(() -> network.getSpec().getAnnotations().getName()));
+        network ->
+            existing(network, false).orElseGet(() -> network.getSpec().getAnnotations().getName()));
+  }
+
+  private boolean needsFirstName(Network network, Task task) {
+    return network.getSpec().getIngress()
+        && !TaskPlaces.withOwnGateway(task).isEmpty()
+        && engineVersion() < GATEWAY_PRIORITY_SINCE;
+  }
+
+  private int engineVersion() {
+    return EngineInfo.major(api.get("/info").path("ServerVersion").asText());
+  }
+
+  /** Describes the settings of the task's attachments that this engine is too old to apply. */
+  List<String> warnings(Task task) {
+    List<String> warnings = new ArrayList<>();
+    for (NetworkAttachment attachment : task.getNetworksList()) {
+      Network network = attachment.getNetwork();
+      String name = network.getSpec().getAnnotations().getName();
+      Map<String, Integer> since = new TreeMap<>(Map.of(InterfaceName.SYSCTLS_OPTION, 27));
+      if (!Places.spansNodes(network)) {
+        since.put(InterfaceName.OPTION, 28);
+      }
+      since.forEach(
+          (option, version) -> {
+            if (attachment.containsDriverAttachmentOpts(option) && engineVersion() < version) {
+              warnings.add(
+                  "the option %s has no effect on network %s: it requires Docker Engine %d"
+                      .formatted(option, name, version));
+            }
+          });
+    }
+    return warnings;
   }
 
   /** Skips a former node identity's overlay, which the driver may no longer know. */
-  private Optional<String> existing(Network network) {
+  private Optional<String> existing(Network network, boolean sortsFirst) {
     return find("label", NETWORK + network.getId())
         .valueStream()
         .filter(found -> !hasSwarmDriver(found) || owner(found).equals(nodeId.get()))
         .map(NodeNetworks::name)
+        .filter(name -> name.startsWith(SORTS_FIRST) == sortsFirst)
         .findFirst();
   }
 
@@ -152,11 +196,11 @@ final class NodeNetworks {
   }
 
   /** The name that the engine knows the network by. */
-  private String ensure(Network network) {
-    String name = network.getSpec().getAnnotations().getName();
+  private String ensure(Network network, boolean sortsFirst) {
+    String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     making.lock();
     try {
-      return existing(network).orElseGet(() -> make(network, free(name, network)));
+      return existing(network, sortsFirst).orElseGet(() -> make(network, free(name, network)));
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         throw e;
@@ -192,30 +236,46 @@ final class NodeNetworks {
     NetworkSpec spec = network.getSpec();
     Driver driver = network.getDriverState();
     boolean spansNodes = Places.spansNodes(network);
-    ObjectNode body = EngineApi.JSON.createObjectNode();
+    ObjectNode body = spansNodes ? overlayConfig(network) : localConfig(spec);
     body.put("Name", name);
     body.put("CheckDuplicate", true);
     body.put("Driver", spansNodes ? NetworkPlugin.DRIVER : driver.getName());
     body.put("Internal", spec.getInternal());
-    body.put("EnableIPv6", spec.getIpv6Enabled() && !spansNodes);
-    if (!spec.getNetwork().isEmpty()) {
-      body.putObject("ConfigFrom").put("Network", spec.getNetwork());
-    }
-    ObjectNode ipam = body.putObject("IPAM");
-    ipam.put("Driver", spansNodes ? NetworkPlugin.DRIVER : "default");
-    ArrayNode subnets = ipam.putArray("Config");
-    (spansNodes ? network.getIpam() : spec.getIpam())
-        .getConfigsList()
-        .forEach(config -> subnets.add(subnet(config)));
-    Map<String, String> labels = new LinkedHashMap<>(spec.getAnnotations().getLabelsMap());
+    Map<String, String> labels = new LinkedHashMap<>();
+    body.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+    labels.putAll(spec.getAnnotations().getLabelsMap());
     labels.put(dev.swarm.core.model.Network.ID_LABEL, network.getId());
     labels.put(dev.swarm.core.model.Network.DRIVER_LABEL, driver.getName());
     labels.put(dev.swarm.core.model.Network.NODE_LABEL, nodeId.get());
     body.set("Labels", ContainerRequest.object(labels));
-    body.set(
-        "Options",
-        ContainerRequest.object(
-            spansNodes ? options(network) : spec.getDriverConfig().getOptionsMap()));
+    return body;
+  }
+
+  private ObjectNode localConfig(NetworkSpec spec) {
+    String source = spec.getNetwork();
+    if (source.isEmpty()) {
+      return LocalNetworkConfig.of(spec);
+    }
+    return api.get("/networks")
+        .valueStream()
+        .filter(other -> other.path("ConfigOnly").asBoolean() && name(other).equals(source))
+        .findFirst()
+        .map(LocalNetworkConfig::copyOf)
+        .orElseThrow(
+            () ->
+                new EngineException(
+                    ("cannot create network %s on this node: configuration network \"%s\" does not"
+                            + " exist; create it on this node with 'network create --config-only'")
+                        .formatted(spec.getAnnotations().getName(), source)));
+  }
+
+  private ObjectNode overlayConfig(Network network) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("EnableIPv6", false);
+    ArrayNode subnets = body.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER).putArray("Config");
+    network.getIpam().getConfigsList().stream()
+        .filter(config -> config.getFamily() != IPAMConfig.AddressFamily.IPV6)
+        .forEach(config -> subnets.add(LocalNetworkConfig.subnet(config)));
+    body.set("Options", ContainerRequest.object(options(network)));
     return body;
   }
 
@@ -235,14 +295,6 @@ final class NodeNetworks {
               .toString());
     }
     return options;
-  }
-
-  private static ObjectNode subnet(IPAMConfig config) {
-    ObjectNode subnet = EngineApi.JSON.createObjectNode();
-    subnet.put("Subnet", config.getSubnet());
-    ContainerRequest.text(subnet, "Gateway", config.getGateway());
-    ContainerRequest.text(subnet, "IPRange", config.getRange());
-    return subnet;
   }
 
   /** Removes the networks that nothing is on: no container, none in the making, none promised. */

@@ -1,5 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.net.Subnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import docker.swarmkit.v1.PortConfig;
@@ -32,22 +34,23 @@ final class Ports {
     for (PortConfig port : ports) {
       exposed.putObject(key(port));
       // One port of the container may be published more than once.
-      bindings
-          .withArray("/" + key(port).replace("/", "~1"))
-          .addObject()
-          .put(
-              "HostPort",
-              port.getPublishedPort() == 0 ? "" : Integer.toString(port.getPublishedPort()));
+      ObjectNode binding = bindings.withArray("/" + key(port).replace("/", "~1")).addObject();
+      ContainerRequest.text(binding, "HostIp", port.getHostIp());
+      binding.put(
+          "HostPort", port.getPublishedPort() == 0 ? "" : Integer.toString(port.getPublishedPort()));
     }
   }
 
-  private static boolean isOnIngress(Task task) {
+  static boolean isOnIngress(Task task) {
     return task.getNetworksList().stream().anyMatch(at -> at.getNetwork().getSpec().getIngress());
   }
 
   /** The host-mode ports with the numbers that the engine really gave them. */
   static List<PortConfig> published(Task task, JsonNode inspected) {
-    JsonNode bound = inspected.path("NetworkSettings").path("Ports");
+    // The engine does not report the ports that it leaves to the swarm driver.
+    JsonNode bound =
+        inspected.at(isOnIngress(task) ? "/HostConfig/PortBindings" : "/NetworkSettings/Ports");
+    List<PortConfig> accounted = new ArrayList<>(task.getEndpoint().getPortsList());
     List<PortConfig> result = new ArrayList<>();
     for (PortConfig port : task.getEndpoint().getPortsList()) {
       if (port.getPublishMode() != PublishMode.HOST) {
@@ -55,13 +58,32 @@ final class Ports {
       }
       int number = port.getPublishedPort();
       if (number == 0) {
-        number = bound.path(key(port)).path(0).path("HostPort").asInt();
+        number = chosen(port, bound.path(key(port)), accounted);
+        accounted.add(port.toBuilder().setPublishedPort(number).build());
       }
       if (number != 0) {
         result.add(port.toBuilder().setPublishedPort(number).build());
       }
     }
     return result;
+  }
+
+  /** The first binding on the port's address that belongs to no other port; 0 if there is none. */
+  private static int chosen(PortConfig port, JsonNode bindings, List<PortConfig> accounted) {
+    for (JsonNode binding : bindings) {
+      String address = binding.path("HostIp").asText();
+      int number = binding.path("HostPort").asInt();
+      boolean sameAddress =
+          port.getHostIp().isEmpty()
+              ? address.isEmpty() || address.equals(HostAddresses.ALL)
+              : Subnet.address(address).equals(Subnet.address(port.getHostIp()));
+      if (sameAddress
+          && accounted.stream()
+              .noneMatch(other -> other.getPublishedPort() == number && key(other).equals(key(port)))) {
+        return number;
+      }
+    }
+    return 0;
   }
 
   private static String key(PortConfig port) {

@@ -21,6 +21,7 @@ final class TaskContainers {
   private static final long GRACE_SECONDS_DEFAULT = 10;
 
   private final EngineApi api;
+  private final FreeHostPorts freePorts = new FreeHostPorts();
 
   TaskContainers(EngineApi api) {
     this.api = api;
@@ -33,7 +34,7 @@ final class TaskContainers {
     String id =
         api.post(
                 "/containers/create?name=" + EngineApi.escape(ContainerRequest.name(task)),
-                ContainerRequest.of(task, files, places))
+                ContainerRequest.of(freePorts.assign(task), files, places))
             .path("Id")
             .asText();
     connect(id, places);
@@ -46,7 +47,7 @@ final class TaskContainers {
    */
   void connect(String containerId, List<ContainerNetwork> places) {
     List<ContainerNetwork> further =
-        places.stream().skip(1).filter(place -> !place.predefined()).toList();
+        places.stream().skip(1).filter(place -> !place.isHost()).toList();
     if (further.isEmpty()) {
       return;
     }

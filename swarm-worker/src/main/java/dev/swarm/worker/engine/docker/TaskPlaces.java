@@ -1,5 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.network.InterfaceName;
+import java.util.Map;
 import dev.swarm.core.model.Network;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.network.Places;
@@ -19,7 +21,37 @@ final class TaskPlaces {
    * @throws EngineException for a network between nodes on which the task has no address
    */
   static List<ContainerNetwork> of(Task task) {
-    return task.getNetworksList().stream().map(TaskPlaces::place).toList();
+    return task.getNetworksList().stream()
+        .map(
+            attachment ->
+                attachment.getNetwork().getSpec().getIngress()
+                    ? onIngress(place(attachment), task)
+                    : place(attachment).withOptions(attachment.getDriverAttachmentOptsMap()))
+        .toList();
+  }
+
+  /**
+   * Published ports keep the client's address, so replies must take the default route to the
+   * ingress network. The ingress interface also leaves a name such as eth1 to the attachment that
+   * asks for it.
+   */
+  private static ContainerNetwork onIngress(ContainerNetwork ingress, Task task) {
+    boolean claimsDefaultName =
+        task.getNetworksList().stream()
+            .map(other -> other.getDriverAttachmentOptsOrDefault(InterfaceName.OPTION, ""))
+            .anyMatch(name -> name.matches(InterfaceName.DEFAULT_PREFIX + "\\d+"));
+    ContainerNetwork named =
+        claimsDefaultName ? ingress.withOptions(Map.of(InterfaceName.OPTION, "ingress0")) : ingress;
+    return withOwnGateway(task).isEmpty() ? named : named.asGateway();
+  }
+
+  /** The task's node-local networks from which the engine could take the default route. */
+  static List<docker.swarmkit.v1.Network> withOwnGateway(Task task) {
+    return task.getNetworksList().stream()
+        .map(NetworkAttachment::getNetwork)
+        .filter(network -> !Places.spansNodes(network) && !network.getSpec().getInternal())
+        .filter(network -> !network.getDriverState().getName().equals("host"))
+        .toList();
   }
 
   private static ContainerNetwork place(NetworkAttachment attachment) {

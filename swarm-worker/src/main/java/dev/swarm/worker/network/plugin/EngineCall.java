@@ -1,5 +1,8 @@
 package dev.swarm.worker.network.plugin;
 
+import java.util.Optional;
+import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.network.Ipv4;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.PublishedPort;
@@ -75,11 +78,10 @@ record EngineCall(JsonNode fields) {
     List<PublishedPort> ports = new ArrayList<>();
     for (JsonNode port : map) {
       String host = text(port, "HostIP");
-      if (!host.isEmpty() && !host.equals("0.0.0.0") && !host.equals("::")) {
+      Optional<Ipv4> address = HostAddresses.isAll(host) ? Optional.empty() : Ipv4.parse(host);
+      if (address.isEmpty() && !HostAddresses.isAll(host)) {
         throw new Refusal(
-            "ports on the ingress network are published on all addresses of the node, not on "
-                + host
-                + " alone");
+            "a port on the ingress network needs an IPv4 host address or none, not " + host);
       }
       int published = number(port, "HostPort", 0);
       int end = number(port, "HostPortEnd", 0);
@@ -87,7 +89,7 @@ record EngineCall(JsonNode fields) {
         throw new Refusal(
             "ports on the ingress network must be published individually, not as a range");
       }
-      ports.add(new PublishedPort(transport(port), published, number(port, "Port", 1)));
+      ports.add(new PublishedPort(transport(port), published, number(port, "Port", 1), address));
     }
     return List.copyOf(ports);
   }

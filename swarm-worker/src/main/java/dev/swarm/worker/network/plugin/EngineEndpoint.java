@@ -1,5 +1,7 @@
 package dev.swarm.worker.network.plugin;
 
+import dev.swarm.core.network.InterfaceName;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -21,13 +23,15 @@ import java.util.stream.Stream;
  * @param suffix what the names of its cable's ends have that no others have
  * @param ports of this node that lead to it by us; none where the engine has them
  * @param nameservers that its user wants asked for names of no network of ours, as addresses
+ * @param interfacePrefix the prefix from which the engine names the container's interface
  */
 public record EngineEndpoint(
     String network,
     Ipv4 address,
     String suffix,
     List<PublishedPort> ports,
-    List<String> nameservers) {
+    List<String> nameservers,
+    String interfacePrefix) {
   private static final String NAMESERVERS = "dev.swarm.nameservers";
   private static final int NAMESERVERS_MAX = 3; // resolvers ask no more
   private static final int SUFFIX_LENGTH = 9;
@@ -35,6 +39,12 @@ public record EngineEndpoint(
   public EngineEndpoint {
     ports = List.copyOf(ports);
     nameservers = List.copyOf(nameservers);
+  }
+
+  /** An endpoint with the default interface name. */
+  public EngineEndpoint(
+      String network, Ipv4 address, String suffix, List<PublishedPort> ports, List<String> nameservers) {
+    this(network, address, suffix, ports, nameservers, InterfaceName.DEFAULT_PREFIX);
   }
 
   /**
@@ -79,7 +89,11 @@ public record EngineEndpoint(
   }
 
   EngineEndpoint withPorts(List<PublishedPort> next) {
-    return new EngineEndpoint(network, address, suffix, next, nameservers);
+    return new EngineEndpoint(network, address, suffix, next, nameservers, interfacePrefix);
+  }
+
+  EngineEndpoint withInterfacePrefix(String prefix) {
+    return new EngineEndpoint(network, address, suffix, ports, nameservers, prefix);
   }
 
   JsonNode write() {
@@ -88,13 +102,17 @@ public record EngineEndpoint(
             .objectNode()
             .put("network", network)
             .put("address", address.toString())
-            .put("suffix", suffix);
+            .put("suffix", suffix)
+.put("interfacePrefix", interfacePrefix);
     ArrayNode list = json.putArray("ports");
     for (PublishedPort port : ports) {
-      list.addObject()
+      // Older versions fail on the field's absence, instead of opening the port on every address.
+      String number = port.hostAddress().isPresent() ? "publishedOnAddress" : "published";
+      ObjectNode written = list.addObject()
           .put("transport", port.transport().name())
-          .put("published", port.published())
+          .put(number, port.published())
           .put("target", port.target());
+      port.hostAddress().ifPresent(host -> written.put("hostAddress", host.toString()));
     }
     nameservers.forEach(json.putArray("nameservers")::add);
     return json;
@@ -103,11 +121,13 @@ public record EngineEndpoint(
   static EngineEndpoint read(JsonNode json) {
     List<PublishedPort> ports = new ArrayList<>();
     for (JsonNode port : json.required("ports")) {
+      Optional<Ipv4> host =
+          Optional.ofNullable(port.get("hostAddress")).map(text -> Ipv4.of(text.textValue()));
       ports.add(
           new PublishedPort(
               Transport.valueOf(port.required("transport").textValue()),
-              port.required("published").intValue(),
-              port.required("target").intValue()));
+              port.required(host.isPresent() ? "publishedOnAddress" : "published").intValue(),
+              port.required("target").intValue(), host));
     }
     List<String> nameservers = new ArrayList<>();
     json.path("nameservers").forEach(server -> nameservers.add(server.textValue()));
@@ -116,6 +136,7 @@ public record EngineEndpoint(
         Ipv4.of(json.required("address").textValue()),
         json.required("suffix").textValue(),
         ports,
-        nameservers);
+        nameservers,
+        json.path("interfacePrefix").asText(InterfaceName.DEFAULT_PREFIX));
   }
 }

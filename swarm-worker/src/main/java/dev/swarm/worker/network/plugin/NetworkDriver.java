@@ -1,5 +1,6 @@
 package dev.swarm.worker.network.plugin;
 
+import dev.swarm.core.network.InterfaceName;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -74,7 +75,8 @@ final class NetworkDriver {
             id,
             network.network(),
             address.address(),
-            EngineEndpoint.nameservers(call.fields().path("Options")));
+            EngineEndpoint.nameservers(call.fields().path("Options")))
+            .withInterfacePrefix(interfacePrefix(call.fields().path("Options")));
     endpoints.put(id, endpoint).filter(before -> !before.equals(endpoint)).ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
@@ -83,6 +85,12 @@ final class NetworkDriver {
       device.put("MacAddress", mac);
     }
     return answer;
+  }
+
+  private static String interfacePrefix(JsonNode options) {
+    return InterfaceName.prefix(
+            options.path(InterfaceName.OPTION).asText(), options.has(InterfaceName.SYSCTLS_OPTION))
+        .orElse(InterfaceName.DEFAULT_PREFIX);
   }
 
   void deleteEndpoint(EngineCall call) {
@@ -110,7 +118,7 @@ final class NetworkDriver {
     answer
         .putObject("InterfaceName")
         .put("SrcName", KernelNames.PEER_PREFIX + endpoint.suffix())
-        .put("DstPrefix", "eth");
+        .put("DstPrefix", endpoint.interfacePrefix());
     network.gateway().ifPresent(gateway -> answer.put("Gateway", gateway.toString()));
     return answer;
   }

@@ -1,0 +1,51 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.NetworkSpec;
+import java.util.List;
+
+/** The addresses and options of a node-local network, as fields of {@code /networks/create}. */
+final class LocalNetworkConfig {
+  private LocalNetworkConfig() {}
+
+  /** The configuration that the network's own spec gives. */
+  static ObjectNode of(NetworkSpec spec) {
+    ObjectNode body = EngineApi.JSON.createObjectNode();
+    body.put("EnableIPv6", spec.getIpv6Enabled());
+    body.set("Options", ContainerRequest.object(spec.getDriverConfig().getOptionsMap()));
+    ObjectNode ipam = body.putObject("IPAM").put("Driver", "default");
+    if (spec.getIpam().getDriver().getOptionsCount() > 0) {
+      ipam.set("Options", ContainerRequest.object(spec.getIpam().getDriver().getOptionsMap()));
+    }
+    ArrayNode subnets = ipam.putArray("Config");
+    for (IPAMConfig config : spec.getIpam().getConfigsList()) {
+      ObjectNode subnet = subnet(config);
+      if (config.getReservedCount() > 0) {
+        subnet.set("AuxiliaryAddresses", ContainerRequest.object(config.getReservedMap()));
+      }
+      subnets.add(subnet);
+    }
+    return body;
+  }
+
+  /**
+   * The configuration of one of the engine's config-only networks. It is copied because the engine
+   * forbids labels next to {@code ConfigFrom}, and labels identify the swarm's networks.
+   */
+  static ObjectNode copyOf(JsonNode configOnly) {
+    return configOnly
+        .<ObjectNode>deepCopy()
+        .retain(List.of("EnableIPv4", "EnableIPv6", "IPAM", "Options", "Labels"));
+  }
+
+  static ObjectNode subnet(IPAMConfig config) {
+    ObjectNode subnet = EngineApi.JSON.createObjectNode();
+    subnet.put("Subnet", config.getSubnet());
+    ContainerRequest.text(subnet, "Gateway", config.getGateway());
+    ContainerRequest.text(subnet, "IPRange", config.getRange());
+    return subnet;
+  }
+}
