@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -41,7 +42,7 @@ public final class OthersRows {
   private static final int PORT_MAX = 65_535;
 
   private final NetworkState own;
-  private final Ipv4 here;
+  private final IpAddress here;
   private final Set<Ipv4> taken = new HashSet<>();
   private final Map<Ipv4, Place> places = new TreeMap<>();
   private final Table.Builder<TaskId, NetworkEndpoint> endpoints;
@@ -51,11 +52,11 @@ public final class OthersRows {
   /**
    * @param host whose address frames are sent to
    */
-  private record Place(Ipv4 host, Optional<MacAddress> given) {}
+  private record Place(IpAddress host, Optional<MacAddress> given) {}
 
   private OthersRows(NetworkState own, NetworkNode self) {
     this.own = own;
-    here = self.dataPath();
+    here = self.tunnelEndpoint();
     own.nodes().values().forEach(node -> node.address().ifPresent(taken::add));
     own.endpoints().values().forEach(endpoint -> taken.add(endpoint.address()));
     endpoints = own.endpoints().edit();
@@ -132,8 +133,8 @@ public final class OthersRows {
       PeerRow peer = PeerRow.parseFrom(row.value());
       Optional<Ipv4> address =
           Ipv4Prefix.parse(peer.getEndpointIp()).map(Ipv4Prefix::address).filter(this::isFree);
-      Optional<Ipv4> host =
-          Ipv4.parse(peer.getTunnelEndpointIp())
+      Optional<IpAddress> host =
+          IpAddress.parse(peer.getTunnelEndpointIp())
               .filter(at -> at.isHost() && !at.equals(here)); // an earlier life of this node
       if (address.isPresent() && host.isPresent()) {
         MacAddress byRule = MacAddress.of(address.get());

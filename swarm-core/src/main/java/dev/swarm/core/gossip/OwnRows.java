@@ -96,7 +96,7 @@ public final class OwnRows {
         PeerRow.newBuilder()
             .setEndpointIp(state.shape().withLength(address).toString())
             .setEndpointMac(MacAddress.of(address).toString())
-            .setTunnelEndpointIp(self.dataPath().toString())
+            .setTunnelEndpointIp(self.tunnelEndpoint().toString())
             .build();
     rows.add(new TableRow(TableRow.PEERS, key, row.toByteString()));
   }

@@ -1,9 +1,9 @@
 package dev.swarm.core.orchestrator;
 
-import docker.swarmkit.v1.Endpoint;
 import dev.swarm.core.spec.HostAddresses;
-import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
 
 /** Restores the published ports of a service that goes back to an earlier spec. */
 final class Endpoints {

@@ -201,8 +201,7 @@ final class Updater {
             VirtualIps.assign(
                 snapshot,
                 service.previous().orElseThrow(),
-                Endpoints.under(
-                    service.endpoint(), service.previous().orElseThrow())),
+                Endpoints.under(service.endpoint(), service.previous().orElseThrow())),
             snapshot.index() + 1,
             Optional.empty());
     UpdateStatus status =

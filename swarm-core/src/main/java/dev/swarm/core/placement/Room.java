@@ -57,8 +57,7 @@ public final class Room {
 
   boolean hasPorts(TaskPolicy policy) {
     for (NodePort port : policy.portsOn(node.carriesOverlays())) {
-      if (load.ports().keys().stream().anyMatch(port::conflictsWith)
-          || portsTaken.contains(port)) {
+      if (load.ports().keys().stream().anyMatch(port::conflictsWith) || portsTaken.contains(port)) {
         return false;
       }
     }

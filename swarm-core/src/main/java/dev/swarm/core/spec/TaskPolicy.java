@@ -67,7 +67,20 @@ public record TaskPolicy(
       List<PluginDescription> plugins,
       String runtime,
       RestartPolicy restart) {
-    this(nanoCpus, memoryBytes, generic, constraints, spreadLabels, platforms, maxReplicas, hostPorts, fixedPorts, plugins, runtime, restart, false);
+    this(
+        nanoCpus,
+        memoryBytes,
+        generic,
+        constraints,
+        spreadLabels,
+        platforms,
+        maxReplicas,
+        hostPorts,
+        fixedPorts,
+        plugins,
+        runtime,
+        restart,
+        false);
   }
 
   /** Parses a spec that was validated when it came in; what validation lets pass must parse. */
@@ -155,7 +168,9 @@ public record TaskPolicy(
     for (PortConfig port : endpoint.getPortsList()) {
       boolean counts = !fixedOnly || port.getPublishMode() == PortConfig.PublishMode.HOST;
       if (port.getPublishedPort() != 0 && counts) {
-        ports.add(new NodePort(port.getPublishedPort(), port.getProtocol(), byAddress ? port.getHostIp() : ""));
+        ports.add(
+            new NodePort(
+                port.getPublishedPort(), port.getProtocol(), byAddress ? port.getHostIp() : ""));
       }
     }
     return List.copyOf(ports);

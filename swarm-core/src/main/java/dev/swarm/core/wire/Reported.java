@@ -1,7 +1,7 @@
 package dev.swarm.core.wire;
 
-import dev.swarm.core.net.Subnet;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.net.Subnet;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.PortStatus;
 import java.time.Duration;

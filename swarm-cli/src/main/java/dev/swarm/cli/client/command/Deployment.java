@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command;
 
-import dev.swarm.cli.client.command.spec.PublishedPorts;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.spec.PublishedPorts;
 import dev.swarm.cli.client.command.spec.Tree;
 import dev.swarm.cli.client.command.stack.Project;
 import dev.swarm.cli.client.command.stack.Stack;

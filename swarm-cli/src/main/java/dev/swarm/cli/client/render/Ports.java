@@ -8,7 +8,12 @@ import java.util.List;
 /** Formats published ports as one line. */
 final class Ports {
   private record Span(
-      String host, String protocol, long published, long publishedEnd, long target, long targetEnd) {
+      String host,
+      String protocol,
+      long published,
+      long publishedEnd,
+      long target,
+      long targetEnd) {
     /** Whether {@code port} continues this span on both sides. */
     boolean takes(Span port) {
       boolean targetsAreRange = targetEnd != target;
@@ -49,7 +54,10 @@ final class Ports {
         all.add(span(port));
       }
     }
-    all.sort(Comparator.comparing(Span::protocol).thenComparing(Span::host).thenComparingLong(Span::published));
+    all.sort(
+        Comparator.comparing(Span::protocol)
+            .thenComparing(Span::host)
+            .thenComparingLong(Span::published));
     List<String> spans = new ArrayList<>();
     Span open = null;
     for (Span port : all) {
@@ -82,6 +90,7 @@ final class Ports {
     long target = port.path("TargetPort").asLong();
     String address = port.path("HostIP").asText();
     String host = address.isEmpty() ? "*" : address.contains(":") ? "[" + address + "]" : address;
-    return new Span(host, port.path("Protocol").asText("tcp"), published, published, target, target);
+    return new Span(
+        host, port.path("Protocol").asText("tcp"), published, published, target, target);
   }
 }

@@ -152,7 +152,8 @@ final class HostAddressRules {
     inherit(ports, unmatched, (old, port) -> old.getTargetPort() == port.getTargetPort());
     ServiceSpec.Builder spec = requested.toBuilder();
     for (int i = 0; i < ports.size(); i++) {
-      spec.getEndpointBuilder().setPorts(i, HostAddresses.on(ports.get(i), ports.get(i).getHostIp()));
+      spec.getEndpointBuilder()
+          .setPorts(i, HostAddresses.on(ports.get(i), ports.get(i).getHostIp()));
     }
     return spec.build();
   }
@@ -167,7 +168,8 @@ final class HostAddressRules {
         PortConfig old = unmatched.get(k);
         if (old.getProtocol() == port.getProtocol() && replaces.test(old, port)) {
           String address = unmatched.remove(k).getHostIp();
-          port = port.toBuilder().setHostIp(address.isEmpty() ? HostAddresses.ALL : address).build();
+          port =
+              port.toBuilder().setHostIp(address.isEmpty() ? HostAddresses.ALL : address).build();
           ports.set(i, port);
         }
       }

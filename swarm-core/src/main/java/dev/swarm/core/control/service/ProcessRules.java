@@ -1,9 +1,9 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.HostAddresses;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.Resources;
@@ -43,9 +43,7 @@ final class ProcessRules {
                             driver.isPresent(),
                             "the process runtime does not support log drivers: the node stores the"
                                 + " output of each process itself")))
-        .or(
-            () ->
-                spec.checkEach(HostAddresses::ports, ProcessRules::port));
+        .or(() -> spec.checkEach(HostAddresses::ports, ProcessRules::port));
   }
 
   private static boolean isProcess(ServiceSpec spec) {
@@ -71,11 +69,15 @@ final class ProcessRules {
   /** The program itself listens; what is published says where, so that a node has one such task. */
   private static Optional<Rejection> port(PortConfig port) {
     return Checks.refuseIf(
-        port.getPublishMode() != PortConfig.PublishMode.HOST
-            || port.getPublishedPort() != port.getTargetPort(),
-        "the process runtime does not forward ports, because a process listens directly on its node: publish mode=host,target=%1$s,published=%1$s to reserve the port for one task per node"
-            .formatted(Integer.toUnsignedString(port.getTargetPort())))
-        .or(() -> Checks.refuseIf(!port.getHostIp().isEmpty(),
-            "the process runtime cannot publish a port on one host address: configure the process to listen on that address"));
+            port.getPublishMode() != PortConfig.PublishMode.HOST
+                || port.getPublishedPort() != port.getTargetPort(),
+            "the process runtime does not forward ports, because a process listens directly on its node: publish mode=host,target=%1$s,published=%1$s to reserve the port for one task per node"
+                .formatted(Integer.toUnsignedString(port.getTargetPort())))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !port.getHostIp().isEmpty(),
+                    "the process runtime cannot publish a port on one host address: configure the"
+                        + " process to listen on that address"));
   }
 }

@@ -23,8 +23,8 @@ import java.util.Set;
 
 /**
  * The ports that all other services have published, for finding conflicts and free ports. An
- * ingress port belongs to one service in the whole cluster, whatever its host address; a host port only on each node, which
- * the scheduler sees to.
+ * ingress port belongs to one service in the whole cluster, whatever its host address; a host port
+ * only on each node, which the scheduler sees to.
  */
 final class PublishedPorts {
   /** Where ports are taken from when a spec leaves the choice; swarmkit's port allocator. */

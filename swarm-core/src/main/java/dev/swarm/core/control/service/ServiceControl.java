@@ -1,6 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
@@ -13,6 +12,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -94,7 +94,8 @@ public final class ServiceControl {
     return Refuse.unless(wrong, () -> update(request, valid));
   }
 
-  private static Decision<UpdateServiceResponse> update(UpdateServiceRequest request, boolean valid) {
+  private static Decision<UpdateServiceResponse> update(
+      UpdateServiceRequest request, boolean valid) {
     return (draft, context) -> {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
@@ -106,7 +107,9 @@ public final class ServiceControl {
           valid && (request.getRollback() == Rollback.PREVIOUS || spec.equals(request.getSpec()));
       Optional<Rejection> wrong =
           checked ? Checks.OK : ServiceRules.check(request.hasSpec(), spec, stored);
-      return wrong.isPresent() ? Verdict.reject(wrong.get()) : update(request, spec, draft, context);
+      return wrong.isPresent()
+          ? Verdict.reject(wrong.get())
+          : update(request, spec, draft, context);
     };
   }
 

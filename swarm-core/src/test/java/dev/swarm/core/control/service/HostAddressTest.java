@@ -60,13 +60,17 @@ class HostAddressTest {
 
   private void assertRefused(String reason, Consumer<ServiceSpec.Builder> edit) {
     String error =
-        swarm.reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("bad", edit)))).toString();
+        swarm
+            .reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("bad", edit))))
+            .toString();
     assertTrue(error.contains(reason), error);
   }
 
   @Test
   void anUpdateThatOmitsTheAddressesKeepsThem() {
-    PortConfig[] ports = {port(LOOPBACK, 5432, 5432), port("192.0.2.1", 5432, 5432), port("", 80, 5432)};
+    PortConfig[] ports = {
+      port(LOOPBACK, 5432, 5432), port("192.0.2.1", 5432, 5432), port("", 80, 5432)
+    };
     swarm.create(Swarm.spec("db", ports(ports)));
     long version = swarm.service("db").specVersion();
 

@@ -1,10 +1,10 @@
 package dev.swarm.worker.engine.docker;
 
-import java.util.Map;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,7 +36,11 @@ public record ContainerNetwork(
 
   /** An attachment without options. */
   public ContainerNetwork(
-      String network, boolean predefined, String address, Optional<Ipv4> resolver, List<String> nameservers) {
+      String network,
+      boolean predefined,
+      String address,
+      Optional<Ipv4> resolver,
+      List<String> nameservers) {
     this(network, predefined, address, resolver, nameservers, Map.of(), false);
   }
 
@@ -51,19 +55,23 @@ public record ContainerNetwork(
   }
 
   ContainerNetwork on(String otherNetwork) {
-    return new ContainerNetwork(otherNetwork, predefined, address, resolver, nameservers, driverOptions, gateway);
+    return new ContainerNetwork(
+        otherNetwork, predefined, address, resolver, nameservers, driverOptions, gateway);
   }
 
   ContainerNetwork resolvedBy(Ipv4 node, List<String> otherNames) {
-    return new ContainerNetwork(network, predefined, address, Optional.of(node), otherNames, driverOptions, gateway);
+    return new ContainerNetwork(
+        network, predefined, address, Optional.of(node), otherNames, driverOptions, gateway);
   }
 
   ContainerNetwork withOptions(Map<String, String> options) {
-    return new ContainerNetwork(network, predefined, address, resolver, nameservers, options, gateway);
+    return new ContainerNetwork(
+        network, predefined, address, resolver, nameservers, options, gateway);
   }
 
   ContainerNetwork asGateway() {
-    return new ContainerNetwork(network, predefined, address, resolver, nameservers, driverOptions, true);
+    return new ContainerNetwork(
+        network, predefined, address, resolver, nameservers, driverOptions, true);
   }
 
   /** Whether this is the host's own network, to which a container cannot be connected. */

@@ -68,7 +68,8 @@ final class ContainerRequest {
     }
     Optional<ContainerNetwork> main = places.stream().findFirst();
     main.ifPresent(place -> host.put("NetworkMode", place.network()));
-    main.filter(place -> !place.predefined() || !(place.isHost() || place.driverOptions().isEmpty()))
+    main.filter(
+            place -> !place.predefined() || !(place.isHost() || place.driverOptions().isEmpty()))
         .ifPresent(
             place ->
                 body.putObject("NetworkingConfig")

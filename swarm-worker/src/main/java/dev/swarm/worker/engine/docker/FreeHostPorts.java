@@ -41,7 +41,8 @@ final class FreeHostPorts {
     try {
       for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         int number = ephemeral(port.getProtocol());
-        if (task.getEndpoint().getPortsList().stream().noneMatch(own -> own.getPublishedPort() == number)
+        if (task.getEndpoint().getPortsList().stream()
+                .noneMatch(own -> own.getPublishedPort() == number)
             && recent.add(number)) {
           if (recent.size() > REMEMBERED_MAX) {
             recent.removeFirst();

@@ -1,11 +1,10 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.network.InterfaceName;
-import java.util.TreeMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.network.InterfaceName;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.network.plugin.EngineNetwork;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -271,7 +271,8 @@ final class NodeNetworks {
 
   private ObjectNode overlayConfig(Network network) {
     ObjectNode body = EngineApi.JSON.createObjectNode().put("EnableIPv6", false);
-    ArrayNode subnets = body.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER).putArray("Config");
+    ArrayNode subnets =
+        body.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER).putArray("Config");
     network.getIpam().getConfigsList().stream()
         .filter(config -> config.getFamily() != IPAMConfig.AddressFamily.IPV6)
         .forEach(config -> subnets.add(LocalNetworkConfig.subnet(config)));

@@ -1,9 +1,9 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.net.Subnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.spec.HostAddresses;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.PortConfig.PublishMode;
 import docker.swarmkit.v1.Task;
@@ -37,7 +37,8 @@ final class Ports {
       ObjectNode binding = bindings.withArray("/" + key(port).replace("/", "~1")).addObject();
       ContainerRequest.text(binding, "HostIp", port.getHostIp());
       binding.put(
-          "HostPort", port.getPublishedPort() == 0 ? "" : Integer.toString(port.getPublishedPort()));
+          "HostPort",
+          port.getPublishedPort() == 0 ? "" : Integer.toString(port.getPublishedPort()));
     }
   }
 
@@ -79,7 +80,8 @@ final class Ports {
               : Subnet.address(address).equals(Subnet.address(port.getHostIp()));
       if (sameAddress
           && accounted.stream()
-              .noneMatch(other -> other.getPublishedPort() == number && key(other).equals(key(port)))) {
+              .noneMatch(
+                  other -> other.getPublishedPort() == number && key(other).equals(key(port)))) {
         return number;
       }
     }

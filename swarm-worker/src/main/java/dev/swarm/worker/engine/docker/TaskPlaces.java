@@ -1,13 +1,13 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.network.InterfaceName;
-import java.util.Map;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.network.InterfaceName;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.network.Places;
 import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Task;
 import java.util.List;
+import java.util.Map;
 
 /** Attachments of a task to this engine's networks. */
 final class TaskPlaces {

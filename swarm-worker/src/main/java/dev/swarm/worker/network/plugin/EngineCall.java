@@ -1,14 +1,14 @@
 package dev.swarm.worker.network.plugin;
 
-import java.util.Optional;
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.network.Ipv4;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.spec.HostAddresses;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**

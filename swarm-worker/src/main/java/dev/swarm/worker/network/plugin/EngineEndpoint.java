@@ -1,11 +1,10 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.network.InterfaceName;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
@@ -13,6 +12,7 @@ import dev.swarm.worker.network.Outlet;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +43,11 @@ public record EngineEndpoint(
 
   /** An endpoint with the default interface name. */
   public EngineEndpoint(
-      String network, Ipv4 address, String suffix, List<PublishedPort> ports, List<String> nameservers) {
+      String network,
+      Ipv4 address,
+      String suffix,
+      List<PublishedPort> ports,
+      List<String> nameservers) {
     this(network, address, suffix, ports, nameservers, InterfaceName.DEFAULT_PREFIX);
   }
 
@@ -103,15 +107,16 @@ public record EngineEndpoint(
             .put("network", network)
             .put("address", address.toString())
             .put("suffix", suffix)
-.put("interfacePrefix", interfacePrefix);
+            .put("interfacePrefix", interfacePrefix);
     ArrayNode list = json.putArray("ports");
     for (PublishedPort port : ports) {
       // Older versions fail on the field's absence, instead of opening the port on every address.
       String number = port.hostAddress().isPresent() ? "publishedOnAddress" : "published";
-      ObjectNode written = list.addObject()
-          .put("transport", port.transport().name())
-          .put(number, port.published())
-          .put("target", port.target());
+      ObjectNode written =
+          list.addObject()
+              .put("transport", port.transport().name())
+              .put(number, port.published())
+              .put("target", port.target());
       port.hostAddress().ifPresent(host -> written.put("hostAddress", host.toString()));
     }
     nameservers.forEach(json.putArray("nameservers")::add);
@@ -127,7 +132,8 @@ public record EngineEndpoint(
           new PublishedPort(
               Transport.valueOf(port.required("transport").textValue()),
               port.required(host.isPresent() ? "publishedOnAddress" : "published").intValue(),
-              port.required("target").intValue(), host));
+              port.required("target").intValue(),
+              host));
     }
     List<String> nameservers = new ArrayList<>();
     json.path("nameservers").forEach(server -> nameservers.add(server.textValue()));

@@ -1,10 +1,10 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.network.InterfaceName;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.kernel.KernelNames;
+import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -72,10 +72,10 @@ final class NetworkDriver {
     }
     EngineEndpoint endpoint =
         EngineEndpoint.of(
-            id,
-            network.network(),
-            address.address(),
-            EngineEndpoint.nameservers(call.fields().path("Options")))
+                id,
+                network.network(),
+                address.address(),
+                EngineEndpoint.nameservers(call.fields().path("Options")))
             .withInterfacePrefix(interfacePrefix(call.fields().path("Options")));
     endpoints.put(id, endpoint).filter(before -> !before.equals(endpoint)).ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();

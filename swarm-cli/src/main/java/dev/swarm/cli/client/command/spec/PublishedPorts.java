@@ -1,18 +1,21 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.spec.HostAddresses;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.Unexpected;
 import dev.swarm.cli.client.command.flag.Words;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.spec.HostAddresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Parses {@code --publish}: {@code 127.0.0.1:8080:80/tcp}, ranges, or {@code target=80,mode=host,…}. */
+/**
+ * Parses {@code --publish}: {@code 127.0.0.1:8080:80/tcp}, ranges, or {@code
+ * target=80,mode=host,…}.
+ */
 public final class PublishedPorts {
   /** The Engine API field for a port's host address, an extension. */
   public static final String HOST_IP = "HostIP";
@@ -155,7 +158,8 @@ public final class PublishedPorts {
     return (int) port;
   }
 
-  private static ObjectNode node(String protocol, int target, int published, String mode, String address) {
+  private static ObjectNode node(
+      String protocol, int target, int published, String mode, String address) {
     ObjectNode port = Json.object().put("Protocol", protocol).put("TargetPort", target);
     if (published > 0) {
       port.put("PublishedPort", published);

@@ -51,7 +51,8 @@ public final class ServiceFlags {
             value("name", "string", "Service name").notEmpty(),
             list("network", "network", "Network to attach the service to"),
             list("placement-pref", "pref", "Placement preference (\"spread=node.labels.zone\")"),
-            list("publish", "port", "Publish a port on the nodes (\"[127.0.0.1:]8080:80/tcp\")").or('p'),
+            list("publish", "port", "Publish a port on the nodes (\"[127.0.0.1:]8080:80/tcp\")")
+                .or('p'),
             value(
                     "runtime",
                     "string",

@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.spec;
 
-import dev.swarm.core.spec.HostAddresses;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Durations;
@@ -9,6 +8,7 @@ import dev.swarm.cli.client.command.flag.Numbers;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.flag.Words;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
 import java.io.IOException;
 import java.util.ArrayList;

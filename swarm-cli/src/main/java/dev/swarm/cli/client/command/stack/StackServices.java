@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.spec.PublishedPorts;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.spec.PublishedPorts;
 import dev.swarm.cli.client.command.spec.References;
 import dev.swarm.cli.client.command.spec.Tree;
 import dev.swarm.cli.client.command.stack.Value.Mapping;

@@ -36,7 +36,10 @@ class PublishedPortsTest {
     PublishedPorts.markAllAddresses(added, current);
     assertEquals("", added.getFirst().path("HostIP").asText());
 
-    current.putObject("EndpointSpec").putArray("Ports").addAll(PublishedPorts.parse("127.0.0.1:81:80"));
+    current
+        .putObject("EndpointSpec")
+        .putArray("Ports")
+        .addAll(PublishedPorts.parse("127.0.0.1:81:80"));
     PublishedPorts.markAllAddresses(added, current);
     assertEquals("0.0.0.0", added.getFirst().path("HostIP").asText());
   }
