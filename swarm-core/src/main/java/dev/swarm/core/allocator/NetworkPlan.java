@@ -2,6 +2,7 @@ package dev.swarm.core.allocator;
 
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Driver;
@@ -57,12 +58,26 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return nodeLocal(spec.build());
   }
 
+  /** Plans a network whose automatic subnet avoids the networks of the nodes' hosts. */
   public static NetworkPlan of(NetworkSpec spec, Snapshot snapshot) {
+    return of(
+        spec,
+        snapshot,
+        snapshot.nodes().stream().flatMap(node -> NodeHosts.networksOf(node).stream()).toList());
+  }
+
+  /**
+   * Plans a network whose automatic subnet avoids {@code hostNetworks}. If they cover all free
+   * subnets of the address pool, it avoids at least the hosts' own addresses.
+   *
+   * @param hostNetworks in CIDR notation with the host's address, such as {@code 10.0.0.7/24}
+   */
+  public static NetworkPlan of(NetworkSpec spec, Snapshot snapshot, List<String> hostNetworks) {
     String driver = spec.getDriverConfig().getName();
     if (!driver.isEmpty() && !driver.equals(OVERLAY)) {
       return new NetworkPlan(nodeLocal(spec), Optional.empty());
     }
-    return new Maker(spec, snapshot).make();
+    return new Maker(spec, snapshot).make(hostNetworks);
   }
 
   /** The subnets of a network that has been given them. */
@@ -107,7 +122,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
               });
     }
 
-    NetworkPlan make() {
+    NetworkPlan make(List<String> hostNetworks) {
       List<IPAMConfig> configs = new ArrayList<>();
       for (IPAMConfig config : spec.getIpam().getConfigsList()) {
         Optional<Subnet> subnet = Subnet.parse(config.getSubnet());
@@ -120,7 +135,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
         configs.add(withGateway(subnet.get(), config));
       }
       if (configs.isEmpty()) {
-        Optional<Subnet> free = freeSubnet();
+        Optional<Subnet> free =
+            freeSubnet(hostNetworks.stream().flatMap(text -> Subnet.parse(text).stream()))
+                .or(() -> freeSubnet(hostNetworks.stream().flatMap(Maker::hostAddress)))
+                .or(() -> freeSubnet(Stream.empty()));
         if (free.isEmpty()) {
           return refuse(
               "could not find an available, non-overlapping address pool for the network");
@@ -133,6 +151,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
         return refuse("a requested VXLAN ID is in use or out of range");
       }
       return new NetworkPlan(allocated(configs, vxlanIds.get()), Optional.empty());
+    }
+
+    private static Stream<Subnet> hostAddress(String network) {
+      return Subnet.single(network.split("/", 2)[0]).stream();
     }
 
     private docker.swarmkit.v1.Network allocated(List<IPAMConfig> configs, String vxlanIds) {
@@ -177,7 +199,8 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
      * A subnet of the cluster's pools that overlaps no network's: the next behind the one given
      * last.
      */
-    private Optional<Subnet> freeSubnet() {
+    private Optional<Subnet> freeSubnet(Stream<Subnet> avoided) {
+      List<Subnet> used = Stream.concat(subnetsHeld.stream(), avoided).toList();
       List<Subnet> pools =
           snapshot
               .cluster()
@@ -199,7 +222,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       for (int i = 0; i <= pools.size() && !pools.isEmpty(); i++) {
         Subnet pool = pools.get((begin + i) % pools.size());
         Optional<Subnet> found =
-            freeIn(pool, bits, i == 0 ? behind.max(pool.first()) : pool.first());
+            freeIn(pool, bits, i == 0 ? behind.max(pool.first()) : pool.first(), used);
         if (found.isPresent()) {
           return found;
         }
@@ -216,13 +239,14 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       return 0;
     }
 
-    private Optional<Subnet> freeIn(Subnet pool, int bits, BigInteger from) {
+    private static Optional<Subnet> freeIn(
+        Subnet pool, int bits, BigInteger from, List<Subnet> used) {
       BigInteger size = BigInteger.ONE.shiftLeft(pool.width() - bits);
       BigInteger at = nextMultiple(from, size);
       // Every step leaves one network behind for good, so there are not many.
       while (at.add(size).subtract(BigInteger.ONE).compareTo(pool.last()) <= 0) {
         Subnet candidate = Subnet.parse(pool.text(at) + "/" + bits).orElseThrow();
-        Optional<Subnet> inTheWay = subnetsHeld.stream().filter(candidate::overlaps).findFirst();
+        Optional<Subnet> inTheWay = used.stream().filter(candidate::overlaps).findFirst();
         if (inTheWay.isEmpty()) {
           return Optional.of(candidate);
         }

@@ -1,13 +1,19 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.IPAMConfig;
 import java.math.BigInteger;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -17,28 +23,86 @@ import java.util.stream.Stream;
  * @param addressesTaken by tasks, services and nodes
  * @param addresses how many there are to give; as much as fits for a large one
  * @param removed whether it is no more, and only some nodes have not let go of it yet
+ * @param overlap a network of a node's host that one of its subnets overlaps
  */
 public record NetworkHealth(
-    String name, int nodes, long addressesTaken, long addresses, boolean removed) {
+    String name,
+    int nodes,
+    long addressesTaken,
+    long addresses,
+    boolean removed,
+    Optional<Overlap> overlap) {
   /** The address of the subnet, its gateway and its broadcast address are nobody's. */
   private static final BigInteger RESERVED = BigInteger.valueOf(3);
 
+  /** A network without an overlap. */
+  public NetworkHealth(
+      String name, int nodes, long addressesTaken, long addresses, boolean removed) {
+    this(name, nodes, addressesTaken, addresses, removed, Optional.empty());
+  }
+
+  /**
+   * An overlay subnet that overlaps a host's network.
+   *
+   * @param node the name of the first node that uses {@code hostNetwork}
+   * @param ingress whether the subnet belongs to the ingress network
+   */
+  public record Overlap(String subnet, String hostNetwork, String node, boolean ingress) {}
+
+  private record HostNetwork(Subnet subnet, String node) {}
+
   /** All of them, by name. */
   public static List<NetworkHealth> of(Snapshot state) {
+    Collection<HostNetwork> hosts = hostNetworks(state);
     Stream<NetworkHealth> there =
         state.networks().stream()
             .filter(Network::spansNodes)
-            .map(network -> of(state, network, false));
-    Stream<NetworkHealth> going = state.removedNetworks().map(network -> of(state, network, true));
+            .map(network -> of(state, network, false, overlap(network, hosts)));
+    Stream<NetworkHealth> going =
+        state.removedNetworks().map(network -> of(state, network, true, Optional.empty()));
     return Stream.concat(there, going)
         .sorted(Comparator.comparing(NetworkHealth::name).thenComparing(NetworkHealth::removed))
         .toList();
   }
 
-  private static NetworkHealth of(Snapshot state, Network network, boolean removed) {
+  private static NetworkHealth of(
+      Snapshot state, Network network, boolean removed, Optional<Overlap> overlap) {
     Addresses used = state.addressesOf(network.id());
     return new NetworkHealth(
-        network.name(), used.present().size(), used.taken().size(), room(network), removed);
+        network.name(),
+        used.present().size(),
+        used.taken().size(),
+        room(network),
+        removed,
+        overlap);
+  }
+
+  /** Lists each network once, however many nodes use it. */
+  private static Collection<HostNetwork> hostNetworks(Snapshot state) {
+    Map<String, HostNetwork> hosts = new LinkedHashMap<>();
+    for (Node node : state.nodes().stream().sorted(Comparator.comparing(Node::name)).toList()) {
+      NodeHosts.networksOf(node).stream()
+          .flatMap(text -> Subnet.parse(text).stream())
+          .forEach(host -> hosts.putIfAbsent(host.prefix(), new HostNetwork(host, node.name())));
+    }
+    return hosts.values();
+  }
+
+  private static Optional<Overlap> overlap(Network network, Collection<HostNetwork> hosts) {
+    return network.object().getIpam().getConfigsList().stream()
+        .flatMap(config -> Subnet.parse(config.getSubnet()).stream())
+        .flatMap(
+            own ->
+                hosts.stream()
+                    .filter(host -> host.subnet().overlaps(own))
+                    .map(
+                        host ->
+                            new Overlap(
+                                own.prefix(),
+                                host.subnet().prefix(),
+                                host.node(),
+                                network.isIngress())))
+        .findFirst();
   }
 
   private static long room(Network network) {

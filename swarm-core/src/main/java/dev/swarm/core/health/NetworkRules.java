@@ -18,5 +18,26 @@ final class NetworkRules {
           "network %s has %d of %d addresses left: move its services to a network with a larger --subnet"
               .formatted(network.name(), Math.max(0, free), network.addresses()));
     }
+    network.overlap().ifPresent(overlap -> problems.add(describe(network.name(), overlap)));
+  }
+
+  private static String describe(String name, NetworkHealth.Overlap overlap) {
+    String cause =
+        "subnet %s of network %s overlaps %s, which node %s uses, so "
+            .formatted(overlap.subnet(), name, overlap.hostNetwork(), overlap.node());
+    if (!overlap.ingress()) {
+      return cause
+          + "its tasks cannot reach hosts in that subnet: create a network with an unused --subnet,"
+          + " move the services with 'swarm service update --network-add NEW --network-rm "
+          + name
+          + "', and remove the old network";
+    }
+    return cause
+        + "published ports can fail for clients and nodes in that subnet: remove all published"
+        + " ports with 'swarm service update --publish-rm', run 'swarm network rm "
+        + name
+        + "' and 'swarm network create --ingress --subnet UNUSED_SUBNET "
+        + name
+        + "', then publish the ports again";
   }
 }

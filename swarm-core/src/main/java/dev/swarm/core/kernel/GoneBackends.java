@@ -13,7 +13,9 @@ import java.util.TreeSet;
  * Finds backends that no longer exist, whose flows must be forgotten. A socket that sends datagrams
  * to a virtual address keeps the backend that it was given, and gets another one only when that is
  * forgotten. So does a connection that was never answered, and for two minutes every later one from
- * the same port.
+ * the same port. Established TCP connections are forgotten only when the task becomes a tombstone,
+ * so that they survive a short partition. Their next packet then reaches another backend or the
+ * node itself, which resets the connection.
  */
 public final class GoneBackends {
   private GoneBackends() {}
@@ -31,6 +33,13 @@ public final class GoneBackends {
                 for (Ipv4 address : gone(old, state)) {
                   commands.add(new KernelCommand.ForgetFlows(facts.namespaceOf(id), address));
                 }
+                for (Ipv4 address : newTombstones(old, state)) {
+                  for (String end : List.of("--reply-src ", "--orig-src ")) {
+                    commands.add(
+                        new KernelCommand.DeleteFlows(
+                            facts.namespaceOf(id), "-p tcp " + end + address));
+                  }
+                }
               }
             });
     return commands;
@@ -46,10 +55,19 @@ public final class GoneBackends {
     return gone;
   }
 
+  private static List<Ipv4> newTombstones(NetworkState before, NetworkState after) {
+    return after.endpoints().stream()
+        .filter(now -> now.isTombstone() && !now.equals(before.endpoints().get(now.task())))
+        .map(NetworkEndpoint::address)
+        .sorted()
+        .toList();
+  }
+
   /** One that drains lives, one that is not healthy does not. */
   private static boolean lives(NetworkState state, NetworkEndpoint before) {
     NetworkEndpoint now = state.endpoints().get(before.task());
     return now != null
+        && !now.isTombstone()
         && now.address().equals(before.address())
         && (now.healthy() || now.draining() || !before.healthy());
   }

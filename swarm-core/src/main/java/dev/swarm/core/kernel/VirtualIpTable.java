@@ -1,5 +1,7 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.kernel.Namespace.Neighbour;
+import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkService;
@@ -14,6 +16,11 @@ import java.util.TreeMap;
  * each service, changed in place: whoever connects meanwhile meets the old tasks or the new.
  */
 final class VirtualIpTable {
+  /** A port on which nothing listens in a network's namespace. */
+  private static final int CLOSED_PORT = 1;
+
+  private static final Hook INPUT = new Hook("filter", "input", 0);
+
   private VirtualIpTable() {}
 
   /**
@@ -34,8 +41,10 @@ final class VirtualIpTable {
     }
     table.map("vips", "type ipv4_addr : verdict", virtualIps);
     table.set("self", "ipv4_addr . ipv4_addr", own(members));
-    table.chain("pre", NftTableBuilder.DESTINATION, List.of("ip daddr vmap @vips"));
+    table.set("ended", "ipv4_addr", tombstones(members, into));
+    table.chain("pre", NftTableBuilder.DESTINATION, destinations(members));
     table.chain("post", NftTableBuilder.SOURCE, sources(members, repliesSeen));
+    table.chain("no_backend", INPUT, withoutBackend(members));
     ResolverPort.add(members, table);
     into.tables.put(KernelNames.TABLE, table.build());
   }
@@ -48,6 +57,44 @@ final class VirtualIpTable {
       }
     }
     return targets.isEmpty() ? List.of() : List.of("dnat to " + NftTableBuilder.oneOf(targets));
+  }
+
+  /**
+   * Rejects datagrams for a VIP without backends before conntrack confirms their flow. Otherwise
+   * the sender would keep an untranslated entry alive, and never reach a later backend.
+   */
+  private static List<String> withoutBackend(NetworkMembers members) {
+    String vip = members.own().map(own -> "ip daddr != " + own + " ").orElse("");
+    return List.of(vip + "meta pkttype host meta l4proto udp reject");
+  }
+
+  /**
+   * TCP segments for an ended task go to a closed port, so that the kernel answers with a reset.
+   */
+  private static List<String> destinations(NetworkMembers members) {
+    List<String> rules = new ArrayList<>(List.of("ip daddr vmap @vips"));
+    members
+        .own()
+        .ifPresent(
+            own ->
+                rules.add("ip daddr @ended meta l4proto tcp dnat to " + own + ":" + CLOSED_PORT));
+    return rules;
+  }
+
+  /**
+   * Returns the addresses of ended tasks, and keeps answering ARP requests for them: otherwise a
+   * container with an expired ARP entry would never send the segment that gets the reset.
+   */
+  private static SortedMap<String, String> tombstones(
+      NetworkMembers members, Namespace.Builder into) {
+    SortedMap<String, String> addresses = new TreeMap<>();
+    for (NetworkEndpoint endpoint : members.endpoints()) {
+      if (endpoint.isTombstone() && !into.bridge.containsKey(endpoint.mac())) {
+        addresses.put(endpoint.address().toString(), "");
+        into.neighbours.put(new Neighbour(KernelNames.TUNNEL, endpoint.address()), endpoint.mac());
+      }
+    }
+    return addresses;
   }
 
   /** Those here who may be their own partner. */

@@ -54,6 +54,17 @@ public record NetworkEndpoint(
         task, address, given, node, service, names, aliases, draining, false);
   }
 
+  /** Returns the marker that keeps this endpoint's address after its task has ended. */
+  public NetworkEndpoint tombstone() {
+    return new NetworkEndpoint(
+        task, address, given, NodeId.NONE, ServiceId.NONE, List.of(), List.of(), false, false);
+  }
+
+  /** Whether this is a {@link #tombstone}. Only a worker creates these, for its own kernel. */
+  public boolean isTombstone() {
+    return node.isNone();
+  }
+
   /** Whether new flows and lookups may be given it. */
   public boolean serves() {
     return healthy && !draining;

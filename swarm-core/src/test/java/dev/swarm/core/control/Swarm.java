@@ -154,7 +154,7 @@ public final class Swarm {
             Meta.NONE,
             NodeSpec.newBuilder().setDesiredRole(role).build(),
             description.build(),
-            new Node.Status(state, "", "10.0.0.1", now),
+            new Node.Status(state, "", "192.0.2.1", now),
             Certificate.getDefaultInstance(),
             role);
     apply(new Change.PutNode(node));

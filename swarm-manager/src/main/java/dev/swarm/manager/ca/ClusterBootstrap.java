@@ -141,7 +141,7 @@ public record ClusterBootstrap(
           cluster,
           firstManager(nodeId, availability, request, chain),
           NodeIdentity.of(root, chain, keys.getPrivate()),
-          networks(cluster, ids));
+          networks(cluster, List.of(), ids));
     } catch (CredentialException e) {
       throw new IllegalStateException(
           "internal error: the certificate just issued for the first manager is not valid", e);
@@ -158,11 +158,14 @@ public record ClusterBootstrap(
   /**
    * The one for published ports, and those that every engine has, so that services can name them.
    */
-  private static List<Network> networks(Cluster cluster, IdSource ids) {
+  private static List<Network> networks(Cluster cluster, List<String> hostNetworks, IdSource ids) {
     Snapshot alone =
         Snapshot.EMPTY.apply(1, Instant.EPOCH, List.of(new Change.PutCluster(cluster))).snapshot();
     return List.of(
-        new Network(ids.next(), Meta.NONE, NetworkPlan.of(NetworkPlan.ingress(), alone).object()),
+        new Network(
+            ids.next(),
+            Meta.NONE,
+            NetworkPlan.of(NetworkPlan.ingress(), alone, hostNetworks).object()),
         new Network(ids.next(), Meta.NONE, NetworkPlan.predefined("bridge")),
         new Network(ids.next(), Meta.NONE, NetworkPlan.predefined("host")));
   }
@@ -185,7 +188,17 @@ public record ClusterBootstrap(
                 .setSubnetSize(addressPool.isEmpty() ? 0 : subnetBits)
                 .setVXLANUDPPort(vxlanPort)
                 .build());
-    return new ClusterBootstrap(made, node, identity, networks(made, ids));
+    return new ClusterBootstrap(made, node, identity, networks(made, List.of(), ids));
+  }
+
+  /**
+   * Returns the same cluster with an ingress subnet outside the first manager's own networks. Call
+   * this after {@link #withNetworks}.
+   *
+   * @param hostNetworks in CIDR notation, such as {@code 10.0.0.7/24}
+   */
+  public ClusterBootstrap avoiding(List<String> hostNetworks, IdSource ids) {
+    return new ClusterBootstrap(cluster, node, identity, networks(cluster, hostNetworks, ids));
   }
 
   /** What is to be committed first. */

@@ -135,6 +135,10 @@ public final class NetworkFollower {
     return new NetworkView(whole.index(), next);
   }
 
+  DataPlane plane() {
+    return plane;
+  }
+
   /** What the networks are, as far as is known. */
   NetworkView told() {
     return told;

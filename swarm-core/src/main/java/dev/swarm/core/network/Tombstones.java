@@ -1,0 +1,186 @@
+package dev.swarm.core.network;
+
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.store.Table;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Adds a {@linkplain NetworkEndpoint#tombstone tombstone} to a node's networks for each task that
+ * has ended, so that the kernel resets TCP connections to that task.
+ *
+ * <p>An endpoint also disappears while its node is Down, and may return after a partition. A
+ * missing endpoint therefore counts as ended only if it was shutting down, if another task has
+ * taken its slot, or if it is still missing at the second call of {@link #age}. A tombstone lasts
+ * until its address is used again. Not thread-safe.
+ */
+public final class Tombstones {
+  /** The most tombstones of one network; the oldest are dropped. */
+  static final int PER_NETWORK_MAX = 256;
+
+  private final Map<String, History> networks = new HashMap<>();
+
+  /**
+   * @param saved the last result of {@link #addTo} before a restart, or an empty view
+   */
+  public Tombstones(NetworkView saved) {
+    saved.networks().forEach((id, state) -> networks.put(id, new History(state)));
+  }
+
+  /** Returns the view without tombstones. */
+  public static NetworkView removedFrom(NetworkView view) {
+    SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
+    next.replaceAll((_, state) -> removedFrom(state));
+    return next.equals(view.networks()) ? view : new NetworkView(view.index(), next);
+  }
+
+  private static NetworkState removedFrom(NetworkState state) {
+    if (state.endpoints().stream().noneMatch(NetworkEndpoint::isTombstone)) {
+      return state;
+    }
+    Table.Builder<TaskId, NetworkEndpoint> endpoints = state.endpoints().edit();
+    state.endpoints().stream()
+        .filter(NetworkEndpoint::isTombstone)
+        .forEach(endpoint -> endpoints.remove(endpoint.task()));
+    return new NetworkState(state.shape(), endpoints.build(), state.services(), state.nodes());
+  }
+
+  /**
+   * Records the next view and returns it with tombstones. Unchanged networks keep their identity.
+   */
+  public NetworkView addTo(NetworkView view) {
+    networks.keySet().retainAll(view.networks().keySet());
+    SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
+    next.replaceAll(
+        (id, state) -> networks.computeIfAbsent(id, _ -> new History(state)).next(state));
+    return new NetworkView(view.index(), next);
+  }
+
+  /**
+   * Advances time by one period.
+   *
+   * @return whether {@link #addTo} now adds further tombstones
+   */
+  public boolean age() {
+    boolean changed = false;
+    for (History history : networks.values()) {
+      changed |= history.age();
+    }
+    return changed;
+  }
+
+  private record Slot(ServiceId service, String name) {
+    /** A task's first name has the form {@code service.slot.id}. */
+    static Optional<Slot> of(NetworkEndpoint endpoint) {
+      String name = endpoint.names().isEmpty() ? "" : endpoint.names().getFirst();
+      int dot = name.lastIndexOf('.');
+      return endpoint.service().isNone() || dot < 0
+          ? Optional.empty()
+          : Optional.of(new Slot(endpoint.service(), name.substring(0, dot)));
+    }
+  }
+
+  private static final class History {
+    private final SequencedMap<TaskId, NetworkEndpoint> ended = new LinkedHashMap<>();
+    private final SortedMap<TaskId, NetworkEndpoint> missing = new TreeMap<>();
+    private final Set<TaskId> missingLong = new HashSet<>();
+    private NetworkState input;
+    private NetworkState output;
+
+    History(NetworkState saved) {
+      saved.endpoints().stream().filter(NetworkEndpoint::isTombstone).forEach(this::end);
+      input = removedFrom(saved);
+      output = saved;
+    }
+
+    NetworkState next(NetworkState state) {
+      if (state == input) {
+        return output;
+      }
+      input.endpoints().stream()
+          .filter(endpoint -> !state.endpoints().contains(endpoint.task()))
+          .forEach(endpoint -> missing.put(endpoint.task(), endpoint));
+      input = state;
+      if (!missing.isEmpty() || !ended.isEmpty()) {
+        forgetReused();
+        endReplaced();
+      }
+      return rebuild();
+    }
+
+    private void forgetReused() {
+      Set<Ipv4> used = new HashSet<>();
+      input.endpoints().values().forEach(endpoint -> used.add(endpoint.address()));
+      input.services().values().forEach(service -> service.virtualIp().ifPresent(used::add));
+      input.nodes().values().forEach(node -> node.address().ifPresent(used::add));
+      forget(missing, used);
+      forget(ended, used);
+      missingLong.retainAll(missing.keySet());
+    }
+
+    private void forget(Map<TaskId, NetworkEndpoint> absent, Set<Ipv4> used) {
+      absent
+          .values()
+          .removeIf(old -> used.contains(old.address()) || input.endpoints().contains(old.task()));
+    }
+
+    private void endReplaced() {
+      if (missing.isEmpty()) {
+        return;
+      }
+      Set<ServiceId> services = new HashSet<>();
+      missing.values().forEach(endpoint -> services.add(endpoint.service()));
+      Set<Slot> filled = new HashSet<>();
+      input.endpoints().stream()
+          .filter(endpoint -> !endpoint.draining() && services.contains(endpoint.service()))
+          .forEach(endpoint -> Slot.of(endpoint).ifPresent(filled::add));
+      missing.values().stream()
+          .filter(old -> old.draining() || Slot.of(old).filter(filled::contains).isPresent())
+          .toList()
+          .forEach(this::end);
+    }
+
+    boolean age() {
+      var overdue =
+          missing.values().stream().filter(old -> missingLong.contains(old.task())).toList();
+      overdue.forEach(this::end);
+      missingLong.addAll(missing.keySet());
+      if (!overdue.isEmpty()) {
+        rebuild();
+      }
+      return !overdue.isEmpty();
+    }
+
+    private void end(NetworkEndpoint endpoint) {
+      missing.remove(endpoint.task());
+      missingLong.remove(endpoint.task());
+      ended.put(endpoint.task(), endpoint.tombstone());
+    }
+
+    /** Drops only tombstones that were returned before, so each resets its connections once. */
+    private NetworkState rebuild() {
+      while (ended.size() > PER_NETWORK_MAX && wasReturned(ended.firstEntry().getValue())) {
+        ended.pollFirstEntry();
+      }
+      Table.Builder<TaskId, NetworkEndpoint> endpoints = input.endpoints().edit();
+      ended.forEach(endpoints::put);
+      output =
+          ended.isEmpty()
+              ? input
+              : new NetworkState(input.shape(), endpoints.build(), input.services(), input.nodes());
+      return output;
+    }
+
+    private boolean wasReturned(NetworkEndpoint tombstone) {
+      return tombstone.equals(output.endpoints().get(tombstone.task()));
+    }
+  }
+}

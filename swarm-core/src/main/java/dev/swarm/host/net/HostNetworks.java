@@ -1,0 +1,112 @@
+package dev.swarm.host.net;
+
+import dev.swarm.core.net.Subnet;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The IPv4 networks that this host uses: those of its interfaces and of its routes. */
+public final class HostNetworks {
+  /** The most networks that are listed. */
+  public static final int COUNT_MAX = 32;
+
+  /** Shorter prefixes are default routes, such as the 0.0.0.0/1 of a VPN, or summaries. */
+  private static final int ROUTE_BITS_MIN = 9;
+
+  private static final Path ROUTES = Path.of("/proc/net/route");
+
+  /** Interfaces of the container engine and of Swarm, which come and go with containers. */
+  private static final Pattern IGNORED =
+      Pattern.compile("lo|docker0|docker_gwbridge|br-[0-9a-f]{12}|swing0|podman\\d+");
+
+  private static final Subnet LINK_LOCAL = Subnet.parse("169.254.0.0/16").orElseThrow();
+
+  private HostNetworks() {}
+
+  /**
+   * Returns the networks in CIDR notation. Those of interfaces come first and keep the interface's
+   * address, as in {@code 10.0.0.7/24}. A source that cannot be read is skipped.
+   */
+  public static List<String> current() {
+    List<String> routes;
+    try {
+      routes = Files.readAllLines(ROUTES);
+    } catch (IOException notLinux) {
+      routes = List.of();
+    }
+    return of(interfaceAddresses(), routes);
+  }
+
+  /**
+   * @param routeTable the lines of {@code /proc/net/route}
+   */
+  static List<String> of(List<String> addresses, List<String> routeTable) {
+    List<Subnet> networks = new ArrayList<>();
+    addresses.stream().sorted().flatMap(text -> Subnet.parse(text).stream()).forEach(networks::add);
+    List<Subnet> routes =
+        routeTable.stream()
+            .flatMap(HostNetworks::destination)
+            .sorted(Comparator.comparingInt(Subnet::bits).thenComparing(Subnet::first))
+            .toList();
+    for (Subnet route : routes) {
+      if (networks.size() < COUNT_MAX && networks.stream().noneMatch(n -> n.contains(route))) {
+        networks.add(route);
+      }
+    }
+    return networks.stream()
+        .filter(network -> !LINK_LOCAL.contains(network))
+        .limit(COUNT_MAX)
+        .map(Subnet::text)
+        .toList();
+  }
+
+  private static List<String> interfaceAddresses() {
+    List<String> addresses = new ArrayList<>();
+    try {
+      for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
+        for (InterfaceAddress address : device.getInterfaceAddresses()) {
+          if (address.getAddress() instanceof Inet4Address ip
+              && !IGNORED.matcher(device.getName()).matches()) {
+            addresses.add(ip.getHostAddress() + "/" + address.getNetworkPrefixLength());
+          }
+        }
+      }
+    } catch (IOException noInterfaces) {
+      return List.of();
+    }
+    return addresses;
+  }
+
+  /** The columns are the interface, the destination, five others and the mask. */
+  private static Stream<Subnet> destination(String route) {
+    String[] columns = route.strip().split("\\s+", -1);
+    if (columns.length < 8
+        || IGNORED.matcher(columns[0]).matches()
+        || !(columns[1] + columns[7]).matches("[0-9A-F]{16}")) {
+      return Stream.empty();
+    }
+    int raw = Integer.parseUnsignedInt(columns[1], 16);
+    int address = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? raw : Integer.reverseBytes(raw);
+    int bits = Integer.bitCount(Integer.parseUnsignedInt(columns[7], 16));
+    String text =
+        (address >>> 24)
+            + "."
+            + (address >> 16 & 255)
+            + "."
+            + (address >> 8 & 255)
+            + "."
+            + (address & 255)
+            + "/"
+            + bits;
+    return bits < ROUTE_BITS_MIN ? Stream.empty() : Subnet.parse(text).stream();
+  }
+}

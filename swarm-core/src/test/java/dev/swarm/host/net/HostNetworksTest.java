@@ -1,0 +1,53 @@
+package dev.swarm.host.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class HostNetworksTest {
+  private static String route(String device, String destination, String mask) {
+    return "%s\t%s\t00000000\t0001\t0\t0\t0\t%s\t0\t0\t0"
+        .formatted(device, hex(destination), hex(mask));
+  }
+
+  private static String hex(String address) {
+    byte[] bytes = InetAddress.ofLiteral(address).getAddress();
+    return "%08X".formatted(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt());
+  }
+
+  @Test
+  void listsInterfacesAndRoutesButNotDefaultRoutesOrContainerBridges() {
+    List<String> table =
+        List.of(
+            "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT",
+            route("eth0", "0.0.0.0", "0.0.0.0"),
+            route("tun0", "128.0.0.0", "128.0.0.0"),
+            route("eth0", "192.168.1.0", "255.255.255.0"),
+            route("eth1", "10.0.0.0", "255.255.0.0"),
+            route("eth0", "169.254.169.254", "255.255.255.255"),
+            route("docker0", "172.17.0.0", "255.255.0.0"),
+            route("br-0123456789ab", "172.18.0.0", "255.255.0.0"));
+
+    assertEquals(
+        List.of("10.0.0.2/32", "192.168.1.7/24", "10.0.0.0/16"),
+        HostNetworks.of(List.of("192.168.1.7/24", "10.0.0.2/32"), table));
+  }
+
+  @Test
+  void aLargeRouteTableIsTruncatedAfterTheInterfaces() {
+    List<String> table =
+        IntStream.range(0, 200)
+            .mapToObj(i -> route("eth0", "10.9." + i + ".0", "255.255.255.0"))
+            .toList();
+
+    List<String> networks = HostNetworks.of(List.of("192.168.1.7/24"), table);
+
+    assertEquals(HostNetworks.COUNT_MAX, networks.size());
+    assertEquals("192.168.1.7/24", networks.getFirst());
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.host.net;
+
+import org.jspecify.annotations.NullMarked;
