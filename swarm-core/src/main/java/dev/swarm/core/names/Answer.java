@@ -24,9 +24,6 @@ public sealed interface Answer {
   /** The name is ours and has no such records, or nobody behind it serves now. */
   record NoRecords() implements Answer {}
 
-  /** There is no such name, and nobody else knows it either. */
-  record NoSuchName() implements Answer {}
-
   /** Whoever asks is no container of this node. */
   record Stranger() implements Answer {}
 

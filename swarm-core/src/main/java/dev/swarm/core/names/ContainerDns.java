@@ -14,9 +14,11 @@ import java.util.List;
  */
 public record ContainerDns(List<String> servers, List<String> options) {
   private static final int SERVERS_MAX = 3; // resolvers ask no more
-  private static final String DOTS = "ndots:";
-  // A lookup outlives 4 seconds without our daemon, and is answered within 2 once it is back.
-  private static final List<String> PATIENCE = List.of("timeout:2", "attempts:3");
+  private static final String DOTS = "ndots";
+  // A third attempt lets a lookup outlast a daemon restart. The timeout keeps its default of 5 s,
+  // because musl applies it to all attempts together.
+  private static final String ATTEMPTS = "attempts:";
+  private static final int ATTEMPTS_DEFAULT = 3;
 
   public ContainerDns {
     servers = List.copyOf(servers);
@@ -31,11 +33,8 @@ public record ContainerDns(List<String> servers, List<String> options) {
   public static ContainerDns of(List<Ipv4> node, List<String> options) {
     List<String> all = new ArrayList<>(options);
     all.removeIf(option -> option.startsWith(DOTS));
-    for (String option : PATIENCE) {
-      String kind = option.substring(0, option.indexOf(':') + 1);
-      if (all.stream().noneMatch(own -> own.startsWith(kind))) {
-        all.add(option);
-      }
+    if (all.stream().noneMatch(option -> option.startsWith(ATTEMPTS))) {
+      all.add(ATTEMPTS + ATTEMPTS_DEFAULT);
     }
     return new ContainerDns(
         node.stream().distinct().limit(SERVERS_MAX).map(Ipv4::toString).toList(), all);

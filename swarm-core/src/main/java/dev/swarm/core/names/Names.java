@@ -76,27 +76,23 @@ public final class Names {
     its.removeIf(names -> !names.has(who.get()));
     its.sort(ORDER);
     List<NetworkNames> named = its.stream().filter(names -> !names.shape().ingress()).toList();
-    return question
-        .pointed()
-        .flatMap(address -> pointer(named, address))
-        .or(() -> named(named, question, turn))
-        .orElseGet(
-            () ->
-                new Answer.Elsewhere(
-                    network, asking, its.stream().map(NetworkNames::shape).toList()));
+    Optional<Answer> local =
+        switch (question.kind()) {
+          case ADDRESS, EMPTY -> named(named, question, turn);
+          case POINTER -> question.pointed().flatMap(address -> pointer(named, address));
+          case OTHER -> Optional.empty();
+        };
+    return local.orElseGet(
+        () ->
+            new Answer.Elsewhere(network, asking, its.stream().map(NetworkNames::shape).toList()));
   }
 
-  /** Absent if the address is on none of the networks. */
+  /** Absent if no container or service on the networks has the address. */
   private static Optional<Answer> pointer(List<NetworkNames> networks, Ipv4 address) {
     return networks.stream()
-        .filter(names -> names.covers(address))
+        .flatMap(names -> names.nameOf(address).stream())
         .findFirst()
-        .map(
-            names ->
-                names
-                    .nameOf(address)
-                    .<Answer>map(Answer.Pointer::new)
-                    .orElseGet(Answer.NoSuchName::new));
+        .map(Answer.Pointer::new);
   }
 
   /** Absent if no network knows the name. */

@@ -168,8 +168,4 @@ final class NetworkNames {
   Optional<String> nameOf(Ipv4 address) {
     return pointers.find(address).map(name -> name + "." + shape().name());
   }
-
-  boolean covers(Ipv4 address) {
-    return shape().subnets().stream().anyMatch(subnet -> subnet.contains(address));
-  }
 }

@@ -17,11 +17,13 @@ public record Question(String name, Kind kind) {
 
   /** Which records are asked for, as far as it matters to us. */
   public enum Kind {
-    /** IPv4 addresses, or whatever there is. */
+    /** A: IPv4 addresses. */
     ADDRESS,
     /** The name of an address. */
     POINTER,
-    /** Anything that our names do not have, IPv6 addresses among it. */
+    /** AAAA and MX: a name in the swarm has none, so that clients fall back to its A records. */
+    EMPTY,
+    /** Any other type, such as TXT or SRV. As in Docker, these queries are always forwarded. */
     OTHER
   }
 

@@ -13,7 +13,7 @@ class ContainerDnsTest {
   @Test
   void thereAreAlwaysOptionsSoThatTheHostsAreNotTaken() {
     assertEquals(
-        new ContainerDns(List.of("10.0.1.2", "10.0.2.2"), List.of("timeout:2", "attempts:3")),
+        new ContainerDns(List.of("10.0.1.2", "10.0.2.2"), List.of("attempts:3")),
         ContainerDns.of(NODE, List.of()));
     assertEquals(
         List.of("timeout:9", "rotate", "attempts:3"),
@@ -22,7 +22,6 @@ class ContainerDnsTest {
 
   @Test
   void enginesNeverSeeDotsWithWhichTheyWouldHideTheNamesOfServices() {
-    assertEquals(
-        List.of("timeout:2", "attempts:3"), ContainerDns.of(NODE, List.of("ndots:2")).options());
+    assertEquals(List.of("attempts:3"), ContainerDns.of(NODE, List.of("ndots:2")).options());
   }
 }

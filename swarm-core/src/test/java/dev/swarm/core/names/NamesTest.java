@@ -148,16 +148,23 @@ class NamesTest {
   }
 
   @Test
-  void aNameThatIsOursIsNeverAskedElsewhere() {
+  void addressQueriesForAKnownNameAreNeverForwarded() {
     twoServices();
     endpoint(1, "shop_store.1.c", 7, HERE, STORE, false, "store");
     endpoint(1, "shop_store.2.d", 8, THERE, STORE, false, "store");
 
     assertEquals(new Answer.NoRecords(), ask(1, 5, "store"));
-    assertEquals(new Answer.NoRecords(), ask(1, 5, "web", Kind.OTHER));
-    assertEquals(new Answer.NoRecords(), ask(1, 5, "web", Kind.POINTER));
+    assertEquals(new Answer.NoRecords(), ask(1, 5, "web", Kind.EMPTY));
     assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "example.org"));
     assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "web.elsewhere"));
+  }
+
+  @Test
+  void otherRecordTypesAreForwardedEvenForAnAlias() {
+    twoServices();
+
+    assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "www", Kind.OTHER));
+    assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "www", Kind.POINTER));
   }
 
   @Test
@@ -168,7 +175,7 @@ class NamesTest {
         new Answer.Pointer("web.2.b.back"), ask(1, 5, "6.1.0.10.in-addr.arpa", Kind.POINTER));
     assertEquals(
         new Answer.Pointer("web.back"), ask(1, 5, "100.1.0.10.IN-ADDR.ARPA", Kind.POINTER));
-    assertEquals(new Answer.NoSuchName(), ask(1, 5, "9.1.0.10.in-addr.arpa", Kind.POINTER));
+    assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "9.1.0.10.in-addr.arpa", Kind.POINTER));
     assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "8.8.8.8.in-addr.arpa", Kind.POINTER));
     assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "1.0.10.in-addr.arpa", Kind.POINTER));
   }

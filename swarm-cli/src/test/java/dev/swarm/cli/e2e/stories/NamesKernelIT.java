@@ -193,7 +193,9 @@ final class NamesKernelIT {
         NOERROR 10.30.2.7
         NOERROR
         NOERROR two.back.
-        NXDOMAIN\
+        NOERROR
+        SERVFAIL
+        SERVFAIL\
         """;
     String[] questions = {
       "A WEB",
@@ -203,6 +205,9 @@ final class NamesKernelIT {
       "A three",
       "AAAA web",
       "PTR 6.1.30.10.in-addr.arpa",
+      "MX web",
+      // These are forwarded, and the upstream server is down.
+      "TXT web",
       "PTR 9.1.30.10.in-addr.arpa"
     };
 

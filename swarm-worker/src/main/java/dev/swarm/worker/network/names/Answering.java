@@ -74,15 +74,15 @@ final class Answering {
   }
 
   private Outcome answer(String network, Ipv4 asking, Query query, Transport transport) {
-    Optional<Question> question = query.question();
-    if (question.isEmpty() || query.isTransfer()) {
+    Question question = query.question();
+    if (query.isTransfer()) {
       return new Outcome.Reply(failure(query, Rcode.NOTIMP));
     }
     Answer answer;
     try {
-      answer = lookup.answer(network, asking, question.get(), random.nextInt());
+      answer = lookup.answer(network, asking, question, random.nextInt());
     } catch (RuntimeException fault) {
-      LOG.error("cannot answer DNS query {}", question.get(), fault);
+      LOG.error("cannot answer DNS query {}", question, fault);
       return new Outcome.Reply(failure(query, Rcode.SERVFAIL));
     }
     if (answer instanceof Answer.Elsewhere elsewhere) {

@@ -2,16 +2,39 @@ package dev.swarm.worker.network.names;
 
 import dev.swarm.core.network.Ipv4;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 
-/** Name servers that containers were configured with. To be asked by many threads. */
+/**
+ * The DNS servers that containers were configured with. A container is identified by a network's ID
+ * in the cluster and its address on that network. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface ConfiguredServers {
-  /**
-   * A container's own; none if its node's are to be asked.
-   *
-   * @param network by its id in the cluster
-   * @param container its address on that network
-   */
+  /** Returns the container's own servers, or none if the defaults apply. */
   List<InetSocketAddress> of(String network, Ipv4 container);
+
+  /** Returns the engine's path of the container's network namespace, if it is known. */
+  default Optional<Path> namespace(String network, Ipv4 container) {
+    return Optional.empty();
+  }
+
+  /** Combines a lookup of server addresses with a lookup of namespaces. */
+  static ConfiguredServers from(
+      BiFunction<String, Ipv4, List<String>> servers,
+      BiFunction<String, Ipv4, Optional<Path>> namespaces) {
+    return new ConfiguredServers() {
+      @Override
+      public List<InetSocketAddress> of(String network, Ipv4 container) {
+        return DnsSettings.of(servers.apply(network, container), List.of()).servers();
+      }
+
+      @Override
+      public Optional<Path> namespace(String network, Ipv4 container) {
+        return namespaces.apply(network, container);
+      }
+    };
+  }
 }

@@ -10,20 +10,29 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Rcode;
 
 /**
- * Passes questions on to other servers, as they came: by the same transport, with all their
- * options. Each has a port and an id of its own by chance, and only an answer to that very question
- * counts. Blocks its caller: for virtual threads.
+ * Forwards queries to upstream servers with their transport and options unchanged. Each query gets
+ * a random port and ID, and only a matching response counts. Blocks the caller.
+ *
+ * <p>Docker gives each server 4 s in turn, but the engine gives this resolver only 4 s in total.
+ * The waits therefore overlap: the next server is queried when half of the remaining time has
+ * passed, and its response is used only if all earlier servers fail or time out. As in Docker, a
+ * slow server with private zones takes precedence over a fast fallback.
  */
 final class Forwarder {
-  /** Engines wait 4 s for us before they ask somebody else. */
+  /** The time for all servers together, which must be less than the engine's timeout of 4 s. */
   static final Duration PATIENCE = Duration.ofMillis(3_600);
 
   private static final int STRAYS_MAX = 16;
@@ -57,27 +66,79 @@ final class Forwarder {
     this.patience = patience;
   }
 
-  /** The first answer that is one, else the last server's refusal, else a failure of our own. */
+  /** Returns the first server's usable response, else the last failure response, else SERVFAIL. */
   byte[] ask(Query query, List<Server> servers, Transport transport) {
-    byte[] failure = Replies.failure(query.header(), Optional.of(query.asked()), Rcode.SERVFAIL);
-    int millis = Math.toIntExact(patience.toMillis() / Math.max(1, servers.size()));
-    for (Server server : servers) {
-      try {
-        byte[] answer = exchange(query, server, transport, millis);
-        if (isAnswer(answer)) {
-          return answer;
+    long deadline = System.nanoTime() + patience.toNanos();
+    byte[] result = Replies.failure(query.header(), Optional.of(query.asked()), Rcode.SERVFAIL);
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    List<Attempt> attempts = new ArrayList<>();
+    try {
+      for (Server server : servers) {
+        Attempt attempt = start(query, server, transport, deadline, answered);
+        attempts.add(attempt);
+        await(CompletableFuture.anyOf(attempt.response(), answered), millisUntil(deadline) / 2);
+        if (answered.isDone()) {
+          break;
         }
-        failure = answer;
-      } catch (IOException e) {
-        // Its silence or refusal is the next one's turn.
       }
+      for (Attempt attempt : attempts) {
+        await(attempt.response(), millisUntil(deadline));
+        result = attempt.response().getNow(Optional.empty()).orElse(result);
+        if (isAnswer(result)) {
+          break;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      // An interrupt closes the attempt's socket.
+      attempts.forEach(attempt -> attempt.thread().interrupt());
     }
-    return failure;
+    return result;
   }
 
+  /** A query to one server. The response is empty after a timeout or a network error. */
+  private record Attempt(Thread thread, CompletableFuture<Optional<byte[]>> response) {}
+
+  private Attempt start(
+      Query query,
+      Server server,
+      Transport transport,
+      long deadline,
+      CompletableFuture<Void> answered) {
+    CompletableFuture<Optional<byte[]>> response = new CompletableFuture<>();
+    Runnable exchange =
+        () -> {
+          try {
+            byte[] reply = exchange(query, server, transport, millisUntil(deadline));
+            if (isAnswer(reply)) {
+              answered.complete(null);
+            }
+            response.complete(Optional.of(reply));
+          } catch (IOException e) {
+            response.complete(Optional.empty());
+          }
+        };
+    return new Attempt(Thread.startVirtualThread(exchange), response);
+  }
+
+  private static void await(CompletableFuture<?> done, int millis) throws InterruptedException {
+    try {
+      var _ = done.get(millis, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller checks whether there is a response.
+    }
+  }
+
+  /** At least 1, because a socket timeout of 0 is infinite. */
+  private static int millisUntil(long deadline) {
+    return Math.clamp((deadline - System.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
+  }
+
+  /** Other errors go to the client, which may retry differently, for example without EDNS. */
   private static boolean isAnswer(byte[] reply) {
     int code = reply[3] & 0xf;
-    return code == Rcode.NOERROR || code == Rcode.NXDOMAIN;
+    return code != Rcode.SERVFAIL && code != Rcode.REFUSED;
   }
 
   private byte[] exchange(Query query, Server server, Transport transport, int millis)
@@ -133,7 +194,12 @@ final class Forwarder {
 
   /** Whether it is an answer with our id to our question, whose letters may differ in case. */
   private static boolean answers(byte[] reply, byte[] question, Query query) {
-    int end = Header.LENGTH + query.asked().getName().length() + 2 * Short.BYTES;
+    // A server that cannot parse a query, such as one with EDNS, may return only a header.
+    boolean unparsed =
+        reply.length == Header.LENGTH
+            && (reply[3] & 0xf) != Rcode.NOERROR
+            && (reply[3] & 0xf) != Rcode.NXDOMAIN;
+    int end = Header.LENGTH + (unparsed ? 0 : query.asked().getName().length() + 2 * Short.BYTES);
     if (reply.length < end || question.length < end) {
       return false;
     }

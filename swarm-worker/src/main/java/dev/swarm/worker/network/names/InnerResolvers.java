@@ -44,6 +44,8 @@ public final class InnerResolvers implements Latecomers {
   private static final String OURS = "127.0.0.12";
   private static final List<Server> ENGINES_RESOLVER =
       List.of(new Server(new InetSocketAddress(ENGINE, Listener.PORT), Optional.empty()));
+  // The engine gives each of three upstream servers 4 s.
+  private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(13);
   private static final Duration RENEWED_EVERY = Duration.ofSeconds(5);
   private static final String TURN =
       """
@@ -148,7 +150,7 @@ public final class InnerResolvers implements Latecomers {
           new Answering(
               this::answer,
               _ -> ENGINES_RESOLVER,
-              new Forwarder(this, random, Forwarder.PATIENCE),
+              new Forwarder(this, random, ENGINE_TIMEOUT),
               random);
       listener =
           NamespaceSockets.in(

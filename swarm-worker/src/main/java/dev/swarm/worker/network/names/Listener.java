@@ -27,7 +27,7 @@ import java.util.concurrent.Semaphore;
  */
 final class Listener implements AutoCloseable {
   static final int PORT = 53;
-  private static final int ASKING_MAX = 256;
+  private static final int ASKING_MAX = 1024; // as in Docker
   private static final int CONNECTIONS_MAX = 64;
   private static final Duration IDLE = Duration.ofSeconds(10);
 

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Opens sockets in other network namespaces. A socket belongs for ever to the namespace that its
  * thread was in when it was made; anyone may use it afterwards.
  */
-final class NamespaceSockets {
+public final class NamespaceSockets {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceSockets.class);
   private static final int OPENING_SECONDS = 2;
   private static final int READ_ONLY = 0;
@@ -66,7 +66,7 @@ final class NamespaceSockets {
   private NamespaceSockets() {}
 
   /** Makes sockets. */
-  interface Opening<T> {
+  public interface Opening<T> {
     T open() throws IOException;
   }
 
@@ -74,7 +74,7 @@ final class NamespaceSockets {
    * Runs {@code opening} in a namespace. Only for a platform thread that does little else: it is in
    * another network meanwhile.
    */
-  static <T> T in(Path namespace, Opening<T> opening) throws IOException {
+  public static <T> T in(Path namespace, Opening<T> opening) throws IOException {
     if (Thread.currentThread().isVirtual()) {
       throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
@@ -122,6 +122,7 @@ final class NamespaceSockets {
       var _ = opened.thenAccept(NamespaceSockets::drop); // it may come yet
       throw new IOException("cannot open a socket in network namespace " + namespace, e);
     } catch (InterruptedException e) {
+      var _ = opened.thenAccept(NamespaceSockets::drop);
       Thread.currentThread().interrupt();
       throw new IOException(e);
     }
@@ -135,6 +136,16 @@ final class NamespaceSockets {
           "cannot close a DNS socket that finished opening after the daemon stopped waiting for the"
               + " socket",
           e);
+    }
+  }
+
+  /** Whether a namespace is mounted at {@code path} in the daemon's mount namespace. */
+  static boolean isNamespace(Path path) {
+    try {
+      return Files.getAttribute(path, "unix:dev")
+          .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
+    } catch (IOException e) {
+      return false;
     }
   }
 

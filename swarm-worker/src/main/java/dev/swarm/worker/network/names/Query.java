@@ -88,18 +88,17 @@ record Query(byte[] bytes, Record asked, int bytesMax, boolean extended) {
     }
   }
 
-  /** Absent if it is none of the class that all networks are of today. */
-  Optional<Question> question() {
-    if (asked.getDClass() != DClass.IN && asked.getDClass() != DClass.ANY) {
-      return Optional.empty();
-    }
+  Question question() {
+    boolean internet = asked.getDClass() == DClass.IN || asked.getDClass() == DClass.ANY;
     Kind kind =
         switch (asked.getType()) {
-          case Type.A, Type.ANY -> Kind.ADDRESS;
+          case Type.A -> Kind.ADDRESS;
           case Type.PTR -> Kind.POINTER;
+          case Type.AAAA, Type.MX -> Kind.EMPTY;
           default -> Kind.OTHER;
         };
-    return Optional.of(new Question(asked.getName().toString(/* omitFinalDot= */ true), kind));
+    return new Question(
+        asked.getName().toString(/* omitFinalDot= */ true), internet ? kind : Kind.OTHER);
   }
 
   /** Whether the answer would be many messages. */

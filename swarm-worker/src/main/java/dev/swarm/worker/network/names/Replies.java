@@ -41,7 +41,6 @@ final class Replies {
       case Answer.Addresses(List<Ipv4> addresses) -> add(reply, query, addresses, bytesMax);
       case Answer.Pointer(String name) -> add(reply, query, name);
       case Answer.NoRecords _ -> {}
-      case Answer.NoSuchName _ -> reply.getHeader().setRcode(Rcode.NXDOMAIN);
       case Answer.Stranger _, Answer.Elsewhere _ -> reply.getHeader().setRcode(Rcode.REFUSED);
     }
     return reply.toWire();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Answers the DNS questions of this node's containers, on port 53 of the node's own address of each
  * network, over UDP and TCP. Names of the swarm it knows by itself; for others it asks the servers
- * that the container was configured with, else the node's.
+ * that {@link Servers} selects.
  *
  * <p>Its sockets live in the networks' namespaces. Once a second it looks whether those are still
  * the same, and opens the sockets again where one was made anew.
@@ -91,11 +91,15 @@ public final class Resolver implements AutoCloseable {
     this.answering =
         new Answering(
             () -> names,
-            new Servers(configured, new HostServers(resolvConf)),
+            new Servers(configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn),
             new Forwarder(new Doors(), random, Forwarder.PATIENCE),
             random);
     paths = new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
+  }
+
+  private boolean listensOn(Ipv4 address) {
+    return wanted.values().stream().anyMatch(listener -> listener.address().equals(address));
   }
 
   private void check() {
@@ -250,6 +254,9 @@ public final class Resolver implements AutoCloseable {
 
     private <T extends AutoCloseable> T from(Server server, NamespaceSockets.Opening<T> opening)
         throws IOException {
+      if (server.container().isPresent()) {
+        return NamespaceSockets.by(loop, server.container().get(), opening);
+      }
       if (server.network().isEmpty()) {
         return opening.open();
       }

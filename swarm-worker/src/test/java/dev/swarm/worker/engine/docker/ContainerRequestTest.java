@@ -356,7 +356,7 @@ final class ContainerRequestTest {
             .toList();
     JsonNode body = ContainerRequest.of(task(spec).build(), List.of(), places);
     assertEquals(List.of("10.0.1.2", "10.0.2.2", "10.0.3.2"), texts(body.at("/HostConfig/Dns")));
-    assertEquals(List.of("timeout:2", "attempts:3"), texts(body.at("/HostConfig/DnsOptions")));
+    assertEquals(List.of("attempts:3"), texts(body.at("/HostConfig/DnsOptions")));
     assertEquals(
         "9.9.9.9",
         body.at("/NetworkingConfig/EndpointsConfig/net1/DriverOpts/dev.swarm.nameservers")

@@ -11,17 +11,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.xbill.DNS.Header;
@@ -46,7 +43,7 @@ class ForwarderTest {
       };
   private static final byte[] QUERY = Messages.extended("Example.org", Type.A, 4096);
 
-  private final Forwarder forwarder = new Forwarder(DOOR, new Random(5), Duration.ofSeconds(2));
+  private Forwarder forwarder = new Forwarder(DOOR, new Random(5), Duration.ofSeconds(4));
 
   private Message ask(Transport transport, Upstream... servers) {
     return ask(transport, Stream.of(servers).map(Upstream::address).toList());
@@ -143,34 +140,38 @@ class ForwarderTest {
     }
   }
 
-  @Test
-  void theNodesServersAreReadAsEverybodyReadsThem() {
-    assertEquals(
-        List.of("127.0.0.53", "10.0.0.2", "fe80:0:0:0:0:0:0:1"),
-        HostServers.parse(
-                List.of(
-                    "# nameserver 1.1.1.1",
-                    "search example.org",
-                    "nameserver 127.0.0.53",
-                    "nameserver",
-                    "nameserver not.an.address",
-                    "  nameserver\t10.0.0.2 # mine",
-                    "nameserver fe80::1",
-                    "nameserver 10.0.0.3"))
-            .stream()
-            .map(server -> server.getAddress().getHostAddress())
-            .toList());
-    assertTrue(new HostServers(Path.of("/no/such/file")).get().isEmpty());
+  @ParameterizedTest
+  @EnumSource(Transport.class)
+  void slowFirstServerWinsOverFastSecondServer(Transport transport) throws Exception {
+    CompletableFuture<Void> secondWasQueried = new CompletableFuture<>();
+    try (Upstream slow =
+            new Upstream(
+                query -> {
+                  secondWasQueried.join();
+                  return Optional.of(Messages.answer(query, "192.0.2.1"));
+                });
+        Upstream fast =
+            new Upstream(
+                query -> {
+                  secondWasQueried.complete(null);
+                  return Optional.of(Messages.answer(query, "192.0.2.2"));
+                })) {
+      assertEquals("192.0.2.1", given(ask(transport, slow, fast)));
+    }
   }
 
   @Test
-  void aLatin1CommentInResolvConfDoesNotHideTheServers(@TempDir Path directory) throws IOException {
-    Path file =
-        Files.writeString(
-            directory.resolve("resolv.conf"),
-            "# B\u00fcro\nnameserver 127.0.0.53\n",
-            StandardCharsets.ISO_8859_1);
-
-    assertEquals(1, new HostServers(file).get().size());
+  void formatErrorWithoutAQuestionIsReturnedAndEndsTheSearch() throws Exception {
+    forwarder = new Forwarder(DOOR, new Random(5), Duration.ofMinutes(1));
+    try (Upstream old =
+            new Upstream(
+                query ->
+                    Optional.of(
+                        Replies.failure(
+                            Messages.read(query).header(), Optional.empty(), Rcode.FORMERR)));
+        Upstream next = new Upstream(query -> Optional.of(Messages.answer(query, "192.0.2.2")))) {
+      assertEquals(Rcode.FORMERR, ask(Transport.UDP, old, next).getRcode());
+      assertTrue(next.heard().isEmpty());
+    }
   }
 }

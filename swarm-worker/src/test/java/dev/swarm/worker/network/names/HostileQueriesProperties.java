@@ -16,6 +16,7 @@ import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.network.names.Answering.Outcome;
 import dev.swarm.worker.network.names.Forwarder.Transport;
 import java.nio.file.Path;
@@ -88,12 +89,15 @@ class HostileQueriesProperties {
         true);
   }
 
+  private static final Path NOTHING = Path.of("/dev/null");
+
   private static Answering answering(NetworkView view) {
     Names names = Names.none(SELF).after(view);
     Random random = new Random(7);
     return new Answering(
         () -> names,
-        new Servers((_, _) -> List.of(), new HostServers(Path.of("/dev/null"))),
+        new Servers(
+            (_, _) -> List.of(), new DnsDefaults(NOTHING, NOTHING, new VirtualTime()), _ -> false),
         new Forwarder(ForwarderTest.DOOR, random, Duration.ZERO),
         random);
   }

@@ -1,0 +1,90 @@
+package dev.swarm.worker.network.names;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.SystemClock;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The DNS settings of a container that has none of its own: the engine's, or else the host's.
+ * Thread-safe.
+ */
+public final class DnsDefaults {
+  private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
+
+  /** The engine reads its DNS settings only when it starts, so they are cached per process. */
+  private record Engine(EngineProcess process, DnsSettings settings) {}
+
+  private final Path proc;
+  private final ResolvConf host;
+  private final Clock clock;
+  private volatile Optional<Engine> engine = Optional.empty();
+  private long nextSearchNanos;
+
+  DnsDefaults(Path proc, Path resolvConf, Clock clock) {
+    this.proc = proc;
+    this.host = new ResolvConf(resolvConf);
+    this.clock = clock;
+    nextSearchNanos = clock.nanoTime();
+  }
+
+  /** The defaults of this host's Docker Engine and /etc/resolv.conf. */
+  public static DnsDefaults ofThisHost() {
+    return withResolvConf(Path.of("/etc/resolv.conf"));
+  }
+
+  static DnsDefaults withResolvConf(Path resolvConf) {
+    return new DnsDefaults(Path.of("/proc"), resolvConf, new SystemClock());
+  }
+
+  /** Returns the resolv.conf options that Docker gives a container whose own are {@code own}. */
+  public List<String> options(List<String> own) {
+    if (!own.isEmpty()) {
+      return own;
+    }
+    List<String> configured = engineSettings().options();
+    return configured.isEmpty() ? host.get().options() : configured;
+  }
+
+  List<InetSocketAddress> engineServers() {
+    return engineSettings().servers();
+  }
+
+  List<InetSocketAddress> hostServers() {
+    return host.get().servers();
+  }
+
+  /** Returns the path by which the daemon reaches a file of the engine. */
+  Optional<Path> engineFile(Path path) {
+    return engine().map(found -> found.process().file(path.toString()));
+  }
+
+  private DnsSettings engineSettings() {
+    return engine().map(Engine::settings).orElse(DnsSettings.NONE);
+  }
+
+  private Optional<Engine> engine() {
+    return engine.filter(known -> known.process().isRunning()).or(this::search);
+  }
+
+  /** While the engine restarts, the settings of its previous process stay in effect. */
+  private synchronized Optional<Engine> search() {
+    if (clock.nanoTime() - nextSearchNanos >= 0) {
+      nextSearchNanos = clock.nanoTime() + SEARCH_INTERVAL.toNanos();
+      engine = EngineProcess.find(proc).flatMap(DnsDefaults::read).or(() -> engine);
+    }
+    return engine;
+  }
+
+  private static Optional<Engine> read(EngineProcess process) {
+    try {
+      return Optional.of(new Engine(process, process.dnsSettings()));
+    } catch (IOException exited) {
+      return Optional.empty();
+    }
+  }
+}

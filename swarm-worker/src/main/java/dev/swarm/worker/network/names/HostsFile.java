@@ -1,0 +1,76 @@
+package dev.swarm.worker.network.names;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.port.Reason;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Edits a container's /etc/hosts. The engine lists the container's host name once for each network.
+ * Docker omits the ingress network, because programs announce that name's address to their peers,
+ * but the engine does not know which of the daemon's networks is the ingress network.
+ */
+public final class HostsFile {
+  /** The driver option that names the hosts file from which to omit an endpoint's address. */
+  public static final String OPTION = "dev.swarm.omit-from-hosts";
+
+  private static final Logger LOG = LoggerFactory.getLogger(HostsFile.class);
+  private static final int BYTES_MAX = 1 << 20;
+  private static final Pattern PATH = Pattern.compile("/[^\\x00]*/containers/[0-9a-f]{64}/hosts");
+
+  private HostsFile() {}
+
+  /** Returns the path of a container's hosts file, given the engine's data directory. */
+  public static String path(String engineRoot, String containerId) {
+    return engineRoot + "/containers/" + containerId + "/hosts";
+  }
+
+  /**
+   * Removes the engine's entry for {@code address}. The engine must not be writing the file, which
+   * is the case while it waits for the network plugin. A failure is only logged.
+   *
+   * @param path ignored unless it is the path of a container's hosts file
+   */
+  public static void omit(String path, Ipv4 address) {
+    if (!PATH.matcher(path).matches()) {
+      return;
+    }
+    try {
+      Path file = Path.of(path);
+      if (Files.size(file) > BYTES_MAX) {
+        return; // The container has filled its file.
+      }
+      List<String> lines = new ArrayList<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
+      // Engines 28.0 to 29.0 write an IPv4-mapped address.
+      if (lines.removeIf(
+          line -> line.startsWith(address + "\t") || line.startsWith("::ffff:" + address + "\t"))) {
+        overwrite(file, String.join("\n", lines) + "\n");
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot remove the ingress address {} from {}: {}", address, path, Reason.of(e));
+    }
+  }
+
+  /** The file is bind-mounted, so it must keep its inode. */
+  private static void overwrite(Path file, String text) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      while (bytes.hasRemaining()) {
+        var _ = channel.write(bytes);
+      }
+      channel.truncate(bytes.limit());
+    }
+  }
+}
