@@ -85,7 +85,7 @@ public final class Draft {
       List<Change> more, EntryCodec.Encoded encoded, BiConsumer<Snapshot, Delta> effects) {
     if (bytes + encoded.bytes() > ROOM) {
       throw new IllegalArgumentException(
-          "the Raft log entry has no room for " + encoded.bytes() + " bytes");
+          "the Raft log entry would exceed its size limit with " + encoded.bytes() + " bytes");
     }
     Snapshot.Step step = rules.apply(snapshot, index(), now, more);
     effects.accept(step.snapshot(), step.delta());

@@ -98,11 +98,11 @@ public final class CertificateRequest {
     CertificateChain chain = CertificateChain.parse(chainPem);
     if (!chain.leaf().getPublicKey().equals(publicKey)) {
       throw new CredentialException(
-          "the issued certificate is for another key than the one in the signing request");
+          "the issued certificate does not match the key in the signing request");
     }
     if (!PeerIdentity.of(chain.leaf()).equals(subject)) {
       throw new CredentialException(
-          "the issued certificate is for another node, role or cluster than requested");
+          "the issued certificate does not name the requested node, role and cluster");
     }
     chain.requireValid(root, now);
     return chain.pem();

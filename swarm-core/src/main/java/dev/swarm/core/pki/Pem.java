@@ -58,7 +58,7 @@ final class Pem {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : parse(text, bytesMax, what)) {
       if (!block.type().equals(CERTIFICATE)) {
-        throw new CredentialException(what + " holds a PEM block that is not a certificate");
+        throw new CredentialException(what + " contains a PEM block that is not a certificate");
       }
       certificates.add(certificate(block.der(), what));
     }
@@ -71,7 +71,7 @@ final class Pem {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(der));
     } catch (CertificateException e) {
-      throw new CredentialException(what + " holds a malformed certificate", e);
+      throw new CredentialException(what + " contains a malformed certificate", e);
     }
   }
 

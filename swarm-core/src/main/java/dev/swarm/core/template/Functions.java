@@ -185,7 +185,7 @@ final class Functions {
 
   private static Object index(List<Object> arguments) {
     if (arguments.isEmpty()) {
-      throw new IllegalArgumentException("index needs a map or a list");
+      throw new IllegalArgumentException("the template function index needs a map or a list");
     }
     Object value = arguments.getFirst();
     for (Object key : arguments.subList(1, arguments.size())) {

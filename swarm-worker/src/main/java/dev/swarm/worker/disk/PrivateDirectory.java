@@ -73,7 +73,8 @@ public final class PrivateDirectory {
   private static Path above(Path directory) throws IOException {
     Path above = directory.toAbsolutePath().getParent();
     if (above == null) {
-      throw new IOException(directory + " cannot be used as a private directory of this daemon");
+      throw new IOException(
+          directory + " cannot be used as a directory that only the swarm daemon can access");
     }
     return above;
   }

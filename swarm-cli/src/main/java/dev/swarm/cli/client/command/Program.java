@@ -22,7 +22,7 @@ import java.util.Optional;
 /** Finds the command that the arguments name, runs it and turns errors into one message. */
 public final class Program {
   private static final String COMPLETE = "__complete";
-  private static final Flag HOST = Flag.value("host", "string", "Daemon to talk to").or('H');
+  private static final Flag HOST = Flag.value("host", "string", "Daemon to connect to").or('H');
 
   private final Context.Surroundings surroundings;
   private String host;

@@ -218,7 +218,7 @@ public final class Bootstrap implements Closeable {
           .filter(each -> each.getValue().getMachine().equals(machine))
           .map(each -> each.getKey().host())
           .findFirst()
-          .orElse("the elected peer (unreachable, or its data was lost)");
+          .orElse("the elected peer (which is unreachable or has lost its data)");
     }
   }
 

@@ -77,7 +77,7 @@ final class EngineStory {
         "An external client calls port "
             + PORT
             + " on each node. The routing mesh forwards the call to any",
-        "page task, which sees the client's real address and resolves the store by DNS name.");
+        "page task, which sees the client's real address and resolves the backend by DNS name.");
     visitEach(nodes);
     loseWorker();
   }
@@ -85,8 +85,8 @@ final class EngineStory {
   private void deploy() throws DemoFailure, IOException, InterruptedException {
     Path file = Files.writeString(directory.resolve("stack.yml"), STACK);
     narrator.tell(
-        "A stack of two services: a web page, published on port " + PORT + ", and a store that",
-        "the page calls. The Compose file is " + file + ".");
+        "A stack of two services: a web page, published on port " + PORT + ", and its backend",
+        "service, named store. The Compose file is " + file + ".");
     DemoNode manager = nodes.getFirst();
     commands.run(manager, "stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
     commands.run(manager, "stack", "ps", "shop");

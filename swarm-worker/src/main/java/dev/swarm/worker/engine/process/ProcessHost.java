@@ -137,7 +137,8 @@ record ProcessHost(
   void requireUser(TaskDirectory directory) {
     if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {
       throw new EngineException(
-          "cannot determine which user runs the task: the task's directory on this node is lost");
+          "cannot determine which user runs the task: the task's directory on this node is"
+              + " missing");
     }
   }
 }

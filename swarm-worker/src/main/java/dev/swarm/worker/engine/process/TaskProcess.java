@@ -145,7 +145,7 @@ final class TaskProcess {
     }
     // Whoever killed the supervisor, or switched the host off.
     directory.writeExit(KILLED);
-    return "the task's process disappeared without recording an exit code";
+    return "the task's process exited, but no exit code was recorded";
   }
 
   private void finish() throws IOException {

@@ -108,7 +108,7 @@ final class ProcessRightsTest {
       ExecutionException refused =
           assertThrows(ExecutionException.class, () -> Tasks.get(engine.start(task)));
       String said = String.valueOf(refused.getMessage());
-      assertTrue(said.contains("the task's directory on this node is lost"), said);
+      assertTrue(said.contains("the task's directory on this node is missing"), said);
       Tasks.get(engine.remove("a"));
     }
     assertEquals(List.of(), Tasks.get(engine.list()));
