@@ -46,7 +46,8 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
         wake.accept(new AttachmentsKey(task.node()));
       }
     }
-    if (delta.networks().stream().anyMatch(AttachmentController::concernsAllNodes)) {
+    if (delta.networks().stream().anyMatch(AttachmentController::concernsAllNodes)
+        || EncryptionSupport.isExtendedBy(delta)) {
       now.nodes().stream()
           .sorted(Comparator.comparing(Node::id))
           .forEach(node -> onNode(node, wake));

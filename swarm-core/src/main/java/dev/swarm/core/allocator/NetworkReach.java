@@ -26,9 +26,6 @@ public enum NetworkReach {
   BY_GOSSIP(
       "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
           + " without network gossip cannot reach"),
-  /** Stock engines, for ours would send in clear text what somebody wants enciphered. */
-  ENCRYPTED(
-      "the task's networks are encrypted, which is not supported yet on %d 'swarm daemon' node%s"),
   /** None: the networks, or the tasks on one, are on nodes of both kinds. */
   TORN(
       "the task's networks are in use on Docker Engine nodes and on 'swarm daemon' nodes without"
@@ -45,9 +42,6 @@ public enum NetworkReach {
    * is down or drained those do not keep a network there.
    */
   static NetworkReach of(Snapshot snapshot, List<Network> networks) {
-    if (networks.stream().anyMatch(Network::isEncrypted)) {
-      return ENCRYPTED;
-    }
     boolean told = false;
     boolean gossip = false;
     for (Network network : networks) {
@@ -99,7 +93,6 @@ public enum NetworkReach {
       case OPEN -> node.carriesOverlays();
       case AS_TOLD -> node.carriesOverlaysAsTold();
       case BY_GOSSIP -> node.carriesOverlays() && !isAlone(node);
-      case ENCRYPTED -> node.carriesOverlaysByGossip();
       case TORN -> false;
     };
   }

@@ -60,7 +60,7 @@ public final class NodeAttachments {
         || node.lacksItsEngine()) { // which may be why it says nothing of networks
       return Plan.NOTHING;
     }
-    Set<String> wanted = node.carriesOverlays() ? wanted(snapshot, id) : Set.of();
+    Set<String> wanted = node.carriesOverlays() ? wanted(snapshot, node) : Set.of();
     List<Attachment> next = new ArrayList<>();
     Set<String> open = new TreeSet<>(wanted);
     for (Attachment held : node.networks()) {
@@ -88,11 +88,14 @@ public final class NodeAttachments {
     return plan.build();
   }
 
-  private static Set<String> wanted(Snapshot snapshot, NodeId id) {
+  private static Set<String> wanted(Snapshot snapshot, Node node) {
     Set<String> wanted = new TreeSet<>();
-    TaskNetworks.ingress(snapshot).map(Network::id).ifPresent(wanted::add);
+    TaskNetworks.ingress(snapshot)
+        .filter(ingress -> !ingress.isEncrypted() || EncryptionSupport.of(snapshot).includes(node))
+        .map(Network::id)
+        .ifPresent(wanted::add);
     snapshot
-        .tasksOn(id)
+        .tasksOn(node.id())
         .tasks()
         .keys()
         .forEach(

@@ -22,12 +22,19 @@ public final class TaskNetworks {
   /** Of tasks that are on no network. */
   public static final TaskNetworks NONE =
       new TaskNetworks(
-          List.of(), Optional.empty(), Optional.empty(), Optional.empty(), Set.of(), Set.of());
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Set.of(),
+          Set.of());
 
   private final List<Network> named;
   private final Optional<Network> ingress;
   private final Optional<AddressBook> book;
   private final Optional<NetworkReach> reach;
+  private final Optional<EncryptionSupport> encryption;
   private final List<String> driversNeeded;
   private final Set<NodeId> heldBack;
   private final Set<NodeId> heldByName;
@@ -48,12 +55,14 @@ public final class TaskNetworks {
       Optional<Network> ingress,
       Optional<AddressBook> book,
       Optional<NetworkReach> reach,
+      Optional<EncryptionSupport> encryption,
       Set<NodeId> heldBack,
       Set<NodeId> heldByName) {
     this.named = named;
     this.ingress = ingress;
     this.book = book;
     this.reach = reach;
+    this.encryption = encryption;
     this.heldBack = heldBack;
     this.heldByName = heldByName;
     driversNeeded =
@@ -75,15 +84,15 @@ public final class TaskNetworks {
     List<Network> named = named(snapshot, wanted);
     List<Network> spanning = named.stream().filter(Network::spansNodes).toList();
     Optional<Network> ingress = mesh ? ingress(snapshot) : Optional.empty();
+    boolean encrypted =
+        ingress.filter(Network::isEncrypted).isPresent()
+            || spanning.stream().anyMatch(Network::isEncrypted);
     return new TaskNetworks(
         named,
         ingress,
         Optional.of(book),
-        ingress.filter(Network::isEncrypted).isPresent()
-            ? Optional.of(NetworkReach.ENCRYPTED)
-            : spanning.isEmpty()
-                ? Optional.empty()
-                : Optional.of(NetworkReach.of(snapshot, spanning)),
+        spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
+        encrypted ? Optional.of(EncryptionSupport.of(snapshot)) : Optional.empty(),
         holding(snapshot, spanning, TaskNetworks::clash),
         holding(snapshot, spanning, (gone, network) -> gone.name().equals(network.name())));
   }
@@ -178,6 +187,16 @@ public final class TaskNetworks {
   /** Where its tasks can go, if one of the networks spans nodes. */
   public Optional<NetworkReach> reach() {
     return reach;
+  }
+
+  /** The nodes that can run its tasks; empty if none of the networks is encrypted. */
+  public Optional<EncryptionSupport> encryption() {
+    return encryption;
+  }
+
+  /** Whether {@code node} can provide the encryption that the networks need, if any. */
+  public boolean canBeEncryptedOn(Node node) {
+    return encryption.isEmpty() || encryption.get().includes(node);
   }
 
   /** Whether a task on {@code node} reaches the others on its networks. */

@@ -112,7 +112,8 @@ public record NodeFacts(
    */
   public int mtuOf(NetworkShape shape) {
     int overhead = dataPath instanceof Ipv4 ? VXLAN_IPV4_OVERHEAD : VXLAN_IPV6_OVERHEAD;
-    return Math.max(IPV4_MTU_MIN, shape.mtu().orElse(mtu) - overhead);
+    int plain = shape.mtu().orElse(mtu) - overhead;
+    return Math.max(IPV4_MTU_MIN, shape.encrypted() ? Ipsec.mtu(plain) : plain);
   }
 
   /** The longest packet that fits between nodes. */

@@ -43,6 +43,9 @@ public record Node(
   /** What such a node says besides if it takes part in the stock engines' gossip, too. */
   public static final String GOSSIP = "swarm-gossip";
 
+  /** The network plugin that a native node advertises if it can encrypt overlay traffic. */
+  public static final String OVERLAY_ENCRYPTION = "swarm-ipsec";
+
   /** The type of the plugins by which a node of this project says what it can run. */
   public static final String RUNTIME_PLUGIN = "Runtime";
 

@@ -46,7 +46,8 @@ final class NetworkRecords {
             vxlans.get(0),
             mtu(network),
             network.isIngress(),
-            network.object().getSpec().getInternal()));
+            network.object().getSpec().getInternal(),
+            network.isEncrypted()));
   }
 
   private static OptionalInt mtu(Network network) {

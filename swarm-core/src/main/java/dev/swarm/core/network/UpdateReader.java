@@ -113,7 +113,8 @@ public final class UpdateReader {
         description.getVxlan(),
         description.getMtu() == 0 ? OptionalInt.empty() : OptionalInt.of(description.getMtu()),
         description.getIngress(),
-        description.getInternal());
+        description.getInternal(),
+        description.getEncrypted());
   }
 
   private static NetworkEndpoint endpoint(EndpointRecord record) {

@@ -112,7 +112,8 @@ public final class UpdateWriter {
             .setVxlan(shape.vxlan())
             .setMtu(shape.mtu().orElse(0))
             .setIngress(shape.ingress())
-            .setInternal(shape.internal());
+            .setInternal(shape.internal())
+            .setEncrypted(shape.encrypted());
     for (Ipv4Prefix subnet : shape.subnets()) {
       description.addSubnets(
           Prefix.newBuilder().setAddress(subnet.address().bits()).setLength(subnet.length()));

@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -45,7 +46,7 @@ public final class PlacementChanges {
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
-    if (FreedAddresses.anyIn(delta)) {
+    if (FreedAddresses.anyIn(delta) || EncryptionSupport.isExtendedBy(delta)) {
       inOrder().forEach(wake);
     }
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.allocator.BootstrapKeyController.ClusterKey;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -205,21 +206,68 @@ class AllocatorTest {
         waiting(both).getFirst().status().err());
   }
 
+  private Network encrypted(NetworkSpec plain) {
+    NetworkSpec.Builder spec = plain.toBuilder();
+    spec.getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
+    return stage.network(spec.build()).orElseThrow();
+  }
+
+  private NodeId encrypting(String name) {
+    NodeId node = stage.withNetworkPlugin(stage.ours(stage.node(name)), Node.GOSSIP);
+    return stage.withNetworkPlugin(node, Node.OVERLAY_ENCRYPTION);
+  }
+
   @Test
-  void anEncryptedNetworkIsNeverOnNodesThatWouldSendClearText() {
-    stage.ours(stage.node("ours"));
-    NetworkSpec.Builder secret = named("secret", "").toBuilder();
-    secret.getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
-    ServiceId web = stage.service(on(stage.network(secret.build()).orElseThrow(), 2));
+  void tasksOfAnEncryptedNetworkRunOnlyOnNodesThatCanEncrypt() {
+    stage.historyLimit(5);
+    stage.ours(stage.node("incapable"));
+    ServiceId web = stage.service(on(encrypted(named("secret", "")), 2));
     stage.settle();
     assertEquals(
-        "no suitable node (the task's networks are encrypted, which is not supported yet on 1"
-            + " 'swarm daemon' node)",
+        "no suitable node (the task's networks are encrypted, which 1 node cannot do: run 'swarm"
+            + " doctor' there)",
         waiting(web).getFirst().status().err());
 
-    NodeId stock = stage.stock(stage.node("stock"));
+    NodeId capable = encrypting("capable");
     stage.settle();
-    assertEquals(Set.of(stock), nodes(web));
+    assertEquals(Set.of(capable), nodes(web));
+
+    NodeId stock = stage.stock(stage.node("stock"));
+    stage.update(web, Specs.replicas(stage.service(web).spec(), 4));
+    stage.settle();
+    assertEquals(Set.of(capable, stock), nodes(web));
+  }
+
+  @Test
+  void nativeNodesEncryptOnlyAfterAllManagersAreUpgraded() {
+    stage.cluster(FeatureLevel.INVITATIONS, 5);
+    NodeId capable = encrypting("capable");
+    NodeId idle = encrypting("idle");
+    stage.availability(idle, Availability.PAUSE);
+    Network ingress = encrypted(NetworkPlan.ingress());
+    ServiceId web = stage.service(on(encrypted(named("secret", "")), 2));
+    stage.settle();
+    String reason = waiting(web).getFirst().status().err();
+    assertTrue(reason.contains("until all managers are upgraded to feature level 6"), reason);
+    assertEquals(Set.of(), networksOf(idle));
+
+    stage.cluster(FeatureLevel.known(), 5);
+    stage.settle();
+    assertEquals(Set.of(capable), nodes(web));
+    assertEquals(Set.of(ingress.id()), networksOf(idle));
+  }
+
+  @Test
+  void aNodeThatCannotEncryptIsNotAttachedToAnEncryptedIngressNetwork() {
+    stage.historyLimit(5);
+    NodeId incapable = stage.ours(stage.node("incapable"));
+    NodeId capable = encrypting("capable");
+    Network ingress = encrypted(NetworkPlan.ingress());
+    ServiceId web = stage.service(Specs.meshPort(Specs.replicated("web", 2), 8080));
+    stage.settle();
+    assertEquals(Set.of(capable), nodes(web));
+    assertEquals(Set.of(ingress.id()), networksOf(capable));
+    assertEquals(Set.of(), networksOf(incapable));
   }
 
   @Test

@@ -36,13 +36,17 @@ public final class Places {
         .findFirst();
   }
 
-  /** The name of one that only stock engines can be on, if the task is to be on such a network. */
+  /** The name of one of the task's encrypted networks, if it has any. */
   static Optional<String> encrypted(Task task) {
     return of(task).stream()
         .map(NetworkAttachment::getNetwork)
-        .filter(at -> new dev.swarm.core.model.Network(at.getId(), Meta.NONE, at).isEncrypted())
+        .filter(Places::isEncrypted)
         .map(network -> network.getSpec().getAnnotations().getName())
         .findFirst();
+  }
+
+  private static boolean isEncrypted(Network network) {
+    return new dev.swarm.core.model.Network(network.getId(), Meta.NONE, network).isEncrypted();
   }
 
   /** The name of a network on which {@code view} does not have the task yet, if there is one. */
@@ -56,6 +60,7 @@ public final class Places {
   private static boolean isIn(NetworkView view, Task task, NetworkAttachment attachment) {
     NetworkState state = view.networks().get(attachment.getNetwork().getId());
     return state != null
+        && (state.shape().encrypted() || !isEncrypted(attachment.getNetwork()))
         && state
             .endpoints()
             .find(new TaskId(task.getId()))

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.network;
 
 import dev.swarm.core.allocator.AddressBook;
+import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.allocator.NodeAttachments;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.Checks;
@@ -70,6 +71,10 @@ public final class AttachmentControl {
               if (!TaskNetworks.reach(draft, network, asking.get())) {
                 return Verdict.reject(Refuse.precondition(outOfReach(network, asking.get())));
               }
+              EncryptionSupport encryption = EncryptionSupport.of(draft);
+              if (network.isEncrypted() && !encryption.includes(asking.get())) {
+                return Verdict.reject(Refuse.precondition(cannotEncrypt(network, encryption)));
+              }
               return attach(
                   asking.get(), request, network, draft, new TaskId(context.ids().next()));
             });
@@ -81,13 +86,19 @@ public final class AttachmentControl {
         : "address %s is not in any subnet of network %s".formatted(address, network.name());
   }
 
+  private static String cannotEncrypt(Network network, EncryptionSupport encryption) {
+    return "cannot attach to network %s: the network is encrypted, which this node cannot do%s"
+        .formatted(
+            network.name(),
+            switch (encryption) {
+              case CAPABLE_NODES -> "; run 'swarm doctor' for the reason";
+              case DOCKER_ONLY -> " until all managers are upgraded to feature level 6";
+            });
+  }
+
   private static String outOfReach(Network network, Node node) {
     if (!node.carriesOverlays()) {
       return "cannot attach to network %s: overlay networking is not available on this node"
-          .formatted(network.name());
-    }
-    if (network.isEncrypted()) {
-      return "network %s is encrypted, which nodes that run 'swarm daemon' do not support yet"
           .formatted(network.name());
     }
     return ("cannot attach to network %s: Docker Engine nodes can share a network with 'swarm"

@@ -124,6 +124,20 @@ class AttachmentControlTest {
   }
 
   @Test
+  void aNodeThatCannotEncryptCannotAttachToAnEncryptedNetwork() {
+    swarm.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
+    CreateNetworkRequest.Builder create = CreateNetworkRequest.newBuilder();
+    create.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("vault");
+    create.getSpecBuilder().getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
+    swarm.accept(NetworkControl.create(create.build()));
+    assertEquals(
+        "cannot attach to network vault: the network is encrypted, which this node cannot do; run"
+            + " 'swarm doctor' for the reason",
+        swarm.reject(AttachmentControl.attach(other, request("vault"))).message());
+    attach(request("vault"));
+  }
+
+  @Test
   void servicesListsDoNotShowThem() {
     network("open", true);
     attach(request("open"));

@@ -1,0 +1,104 @@
+package dev.swarm.core.kernel;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The nftables rules of encrypted networks. They are split between the host and each network's
+ * namespace so that losing either table lets no clear text pass in either direction.
+ *
+ * <p>Outgoing frames get their mark in the network's namespace. The VXLAN device looks up its route
+ * with that mark, which selects the xfrm policy, and the kernel then clears the mark. A datagram
+ * from a host process or a container has no mark during its route lookup, so it is never encrypted.
+ *
+ * <p>The host tags each datagram that arrived through ESP, and the network's namespace accepts only
+ * tagged frames. The tag is the packet's priority, which survives decapsulation, unlike the mark.
+ */
+public final class IpsecRules {
+  /** The name of the tables. */
+  public static final String TABLE = "swarm-ipsec";
+
+  /** The family of the host's table. */
+  public static final String HOST_FAMILY = "inet";
+
+  private static final String DECRYPTED = "5357:4d";
+
+  private IpsecRules() {}
+
+  /**
+   * A table.
+   *
+   * @param script input for {@code nft -f} that creates the table or replaces its rules atomically
+   */
+  public record Table(String family, String script) {}
+
+  /** The host's table, for the encrypted networks with these VXLAN IDs (at least one). */
+  public static Table host(int port, Collection<Integer> vxlanIds) {
+    String ids = vxlanIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    String vxlan = "udp dport " + port + " @th,96,24 { " + ids + " } ";
+    return table(
+        HOST_FAMILY,
+        // NAT between the nodes invalidates the UDP checksum inside ESP, which ESP's own integrity
+        // check makes redundant. Zero means "no checksum", and is set before conntrack verifies it.
+        chain(
+            "prerouting",
+            -300,
+            List.of("meta nfproto ipv4 " + vxlan + "meta ipsec exists @th,48,16 set 0")),
+        chain(
+            "input",
+            -300,
+            List.of(
+                vxlan + "meta ipsec missing counter drop",
+                vxlan + "meta priority set " + DECRYPTED)),
+        // Only a socket option (SO_MARK) brings the mark this far. Real datagrams get it back here,
+        // so that they stay encrypted if a NAT rule causes another route lookup.
+        chain(
+            "output",
+            -300,
+            List.of(
+                "udp dport " + port + " meta mark " + Ipsec.MARK + " counter drop",
+                vxlan + "rt ipsec exists meta mark set " + Ipsec.MARK)),
+        // After source NAT, which is the last step that can change the route.
+        chain("postrouting", 300, List.of(vxlan + "rt ipsec missing counter drop")));
+  }
+
+  /** The table in an encrypted network's namespace. */
+  public static Table overlay() {
+    String tunnel = "\"" + KernelNames.TUNNEL + "\" ";
+    return table(
+        "bridge",
+        chain(
+            "prerouting",
+            -300,
+            List.of("iifname " + tunnel + "meta priority != " + DECRYPTED + " counter drop")),
+        chain("postrouting", 300, List.of("oifname " + tunnel + "meta mark set " + Ipsec.MARK)));
+  }
+
+  private static Table table(String family, String... chains) {
+    String table = "table " + family + " " + TABLE;
+    return new Table(
+        family,
+        "add "
+            + table
+            + "\nflush "
+            + table
+            + "\n"
+            + table
+            + " {\n"
+            + String.join("", chains)
+            + "}\n");
+  }
+
+  private static String chain(String hook, int priority, List<String> rules) {
+    return "chain "
+        + hook
+        + " {\ntype filter hook "
+        + hook
+        + " priority "
+        + priority
+        + "; policy accept;\n"
+        + String.join("\n", rules)
+        + "\n}\n";
+  }
+}

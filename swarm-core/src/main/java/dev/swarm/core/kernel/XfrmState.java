@@ -1,0 +1,34 @@
+package dev.swarm.core.kernel;
+
+import dev.swarm.core.network.IpAddress;
+import java.util.Set;
+
+/**
+ * The objects of encrypted networks in the kernel's IPsec databases, without their keys.
+ *
+ * @param associations this daemon's security associations
+ * @param unusable associations that can occupy an SPI that this daemon needs: those that Docker
+ *     Engine left behind, and the kernel's placeholders for missing associations
+ * @param policies one for each peer
+ * @param blocked the prefixes of the policies that drop traffic to peers without their own policy
+ */
+public record XfrmState(
+    Set<Association> associations,
+    Set<Association> unusable,
+    Set<Policy> policies,
+    Set<String> blocked) {
+  public static final XfrmState EMPTY = new XfrmState(Set.of(), Set.of(), Set.of(), Set.of());
+
+  public XfrmState {
+    associations = Set.copyOf(associations);
+    unusable = Set.copyOf(unusable);
+    policies = Set.copyOf(policies);
+    blocked = Set.copyOf(blocked);
+  }
+
+  /** A security association. The kernel identifies it by its destination and SPI. */
+  public record Association(IpAddress source, IpAddress destination, int spi) {}
+
+  /** Encrypts marked datagrams to a UDP port with an association. */
+  public record Policy(Association association, int port) {}
+}

@@ -1,0 +1,79 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.IpsecRules;
+import dev.swarm.core.kernel.KernelState;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Installs the nftables tables of encrypted networks. An audit compares each table's listing with
+ * the listing from its installation, so the output format of {@code nft} does not matter.
+ */
+final class IpsecTables {
+  private record Installed(IpsecRules.Table table, String listing) {}
+
+  private final KernelPrograms programs;
+  private final Map<String, Installed> byNamespace = new HashMap<>();
+
+  IpsecTables(KernelPrograms programs) {
+    this.programs = programs;
+  }
+
+  void putOnHost(IpsecRules.Table table, boolean audit) throws KernelException {
+    put(KernelState.HOST, table, audit);
+  }
+
+  /** The table of any other network has been deleted with its namespace. */
+  void putInNamespaces(Set<String> namespaces, boolean audit) throws KernelException {
+    byNamespace
+        .keySet()
+        .removeIf(name -> !name.equals(KernelState.HOST) && !namespaces.contains(name));
+    for (String namespace : namespaces) {
+      put(namespace, IpsecRules.overlay(), audit);
+    }
+  }
+
+  /** Returns whether the host's table is gone. */
+  boolean removeFromHost() throws KernelException {
+    byNamespace.remove(KernelState.HOST);
+    if (!list(KernelState.HOST, IpsecRules.HOST_FAMILY).succeeded()) {
+      return true;
+    }
+    String script = "delete table " + IpsecRules.HOST_FAMILY + " " + IpsecRules.TABLE + "\n";
+    return run(KernelState.HOST, script).succeeded();
+  }
+
+  private void put(String namespace, IpsecRules.Table table, boolean audit) throws KernelException {
+    Installed known = byNamespace.get(namespace);
+    if (known != null
+        && known.table().equals(table)
+        && (!audit || list(namespace, table.family()).out().equals(known.listing()))) {
+      return;
+    }
+    byNamespace.remove(namespace);
+    require(run(namespace, table.script()));
+    byNamespace.put(
+        namespace, new Installed(table, require(list(namespace, table.family())).out()));
+  }
+
+  private Ran run(String namespace, String script) throws KernelException {
+    return programs.run(Inside.of(namespace, "nft", "-f", "-"), script);
+  }
+
+  private Ran list(String namespace, String family) throws KernelException {
+    return programs.run(
+        Inside.of(namespace, "nft", "--stateless", "list", "table", family, IpsecRules.TABLE), "");
+  }
+
+  private static Ran require(Ran ran) throws KernelException {
+    if (!ran.succeeded()) {
+      throw new KernelException(
+          "cannot install the nftables rules for encrypted networks: nft failed with code "
+              + ran.code()
+              + ": "
+              + ran.message());
+    }
+    return ran;
+  }
+}

@@ -1,0 +1,141 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.DesiredIpsec;
+import dev.swarm.core.kernel.Ipsec;
+import dev.swarm.core.kernel.IpsecKeys;
+import dev.swarm.core.kernel.NodeFacts;
+import dev.swarm.core.kernel.XfrmCommands;
+import dev.swarm.core.kernel.XfrmListing;
+import dev.swarm.core.kernel.XfrmState;
+import dev.swarm.core.network.NetworkView;
+import docker.swarmkit.v1.EncryptionKey;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains the kernel's IPsec configuration for encrypted networks. Keys are held only in memory
+ * and in the kernel. {@link #beforeChange} and {@link #afterChange} must be called from one thread;
+ * the other methods are thread-safe.
+ */
+public final class OverlayEncryption {
+  private static final Logger LOG = LoggerFactory.getLogger(OverlayEncryption.class);
+
+  private final KernelPrograms programs;
+  private final IpsecTables tables;
+  private volatile Optional<IpsecKeys> keys = Optional.empty();
+  private volatile String problem = "";
+  private @Nullable String unsupported;
+
+  /** The configuration that was last applied in full, or null if the kernel must be read. */
+  private @Nullable DesiredIpsec applied;
+
+  private XfrmState installed = XfrmState.EMPTY;
+
+  /** Whether the kernel is known to have nothing of encrypted networks, so audits can skip it. */
+  private boolean clean;
+
+  OverlayEncryption(KernelPrograms programs) {
+    this.programs = programs;
+    tables = new IpsecTables(programs);
+  }
+
+  /** Why this node cannot use encrypted networks, or an empty string. The first call blocks. */
+  public synchronized String unsupported() {
+    if (unsupported == null) {
+      unsupported = probe();
+    }
+    return unsupported;
+  }
+
+  private String probe() {
+    for (Ipsec.Probe probe : Ipsec.probes()) {
+      try {
+        if (!programs.run(probe.command(), probe.input()).succeeded()) {
+          return probe.failure() + ", then restart the swarm daemon";
+        }
+      } catch (KernelException e) {
+        return "cannot test the kernel's IPsec support: " + e.getMessage();
+      }
+    }
+    return "";
+  }
+
+  /** Sets the network bootstrap keys for the next change. An empty list discards the keys. */
+  public void keys(List<EncryptionKey> bootstrapKeys) {
+    keys = IpsecKeys.of(bootstrapKeys);
+  }
+
+  /** Why traffic on encrypted networks is being dropped, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  /**
+   * Prepares encryption before the networks' devices are created.
+   *
+   * @param audit whether to read the kernel and repair external changes
+   * @throws KernelException if clear text cannot be blocked; the devices must not be created then
+   */
+  void beforeChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
+    DesiredIpsec desired = DesiredIpsec.of(view, facts, keys);
+    if (!desired.isEmpty()) {
+      clean = false;
+      tables.putOnHost(desired.hostTable().orElseThrow(), audit);
+      updateXfrm(desired, audit);
+    }
+  }
+
+  /** Starts encryption in new namespaces, or cleans up after the last encrypted network. */
+  void afterChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
+    DesiredIpsec desired = DesiredIpsec.of(view, facts, keys);
+    tables.putInNamespaces(desired.namespaces(), audit);
+    if (desired.isEmpty() && !clean) {
+      updateXfrm(desired, true);
+      clean = tables.removeFromHost() && problem.isEmpty();
+    }
+  }
+
+  /** A failure does not block other changes: traffic is dropped until the next attempt succeeds. */
+  private void updateXfrm(DesiredIpsec desired, boolean audit) {
+    if (!audit && desired.equals(applied)) {
+      return;
+    }
+    try {
+      DesiredIpsec.Change change = desired.from(audit || applied == null ? read() : installed);
+      if (!change.commands().isEmpty()) {
+        Ran ran = programs.run(List.of("ip", "-batch", "-"), change.commands());
+        if (!ran.succeeded()) {
+          throw new KernelException(XfrmCommands.redact(ran.message()).replace('\n', ' '));
+        }
+      }
+      installed = change.result();
+      applied = desired;
+      report(
+          desired.unreachablePeers(installed) == 0
+              ? ""
+              : "traffic on encrypted networks is dropped until a manager sends the keys");
+    } catch (KernelException e) {
+      applied = null;
+      report("cannot configure IPsec for encrypted networks: " + e.getMessage());
+    }
+  }
+
+  /** A kernel without xfrm support has no objects to list. */
+  private XfrmState read() throws KernelException {
+    Ran ran = programs.run(List.of("ip", "-oneline", "-batch", "-"), XfrmListing.COMMANDS);
+    if (!ran.succeeded() && unsupported().isEmpty()) {
+      throw new KernelException("'ip xfrm' failed with code " + ran.code() + ": " + ran.message());
+    }
+    return XfrmListing.parse(ran.out());
+  }
+
+  private void report(String current) {
+    if (!current.isEmpty() && !current.equals(problem)) {
+      LOG.warn("{}", current);
+    }
+    problem = current;
+  }
+}
