@@ -58,7 +58,7 @@ final class NodeRules {
           "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes: run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
               .formatted(who, condition.detail(), called, called);
       case NETWORK_FAILED ->
-          "%s cannot apply its overlay network configuration (%s): fix the cause, which its daemon log shows in full, or drain the node; the node retries every second"
+          "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
               .formatted(who, condition.detail());
       case LOW_DISK ->
           "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"

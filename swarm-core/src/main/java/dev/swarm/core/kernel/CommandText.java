@@ -122,7 +122,12 @@ final class CommandText {
                   + " nolearning proxy");
       case Link.Veth veth ->
           lines.add(
-              start + inNamespace + " type veth peer name " + veth.peer() + " mtu " + link.mtu());
+              start
+                  + inNamespace
+                  + " type veth peer name "
+                  + veth.peer()
+                  + " mtu "
+                  + veth.peerMtu().orElse(link.mtu()));
       case Link.Uplink uplink ->
           lines.add(
               start

@@ -5,8 +5,10 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,6 +51,15 @@ public final class DesiredKernel {
     remembered = made;
     HostNamespace.of(view, facts).ifPresent(host -> namespaces.put(KernelState.HOST, host));
     return new KernelState(namespaces);
+  }
+
+  /** The commands that restore the nftables tables of the host's namespace, and nothing else. */
+  public static List<KernelCommand> hostRuleRepairs(
+      Namespace actual, NetworkView view, NodeFacts facts) {
+    List<KernelCommand> commands = new ArrayList<>();
+    Namespace desired = HostNamespace.of(view, facts).orElse(Namespace.EMPTY);
+    NftDifference.between(KernelState.HOST, actual.tables(), desired.tables(), commands::add);
+    return commands;
   }
 
   /** The network that published ports come in by, if the node is on it. */

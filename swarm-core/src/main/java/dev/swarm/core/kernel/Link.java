@@ -3,6 +3,7 @@ package dev.swarm.core.kernel;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.MacAddress;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A network device.
@@ -32,8 +33,13 @@ public record Link(
    *
    * @param peer the name that the other end has until it is moved; not seen from here, so empty in
    *     what was observed
+   * @param peerMtu the MTU that the other end is created with; empty for the MTU of this end
    */
-  public record Veth(String peer) implements Kind {
+  public record Veth(String peer, OptionalInt peerMtu) implements Kind {
+    public Veth(String peer) {
+      this(peer, OptionalInt.empty());
+    }
+
     @Override
     public boolean equals(Object other) {
       return other instanceof Veth;

@@ -9,6 +9,7 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.NetworkState;
+import java.util.OptionalInt;
 
 /**
  * A network's namespace on a node: a bridge with the node's address, whose ports are the
@@ -35,6 +36,7 @@ final class OverlayNamespace {
     made.addresses(shape);
     made.others();
     made.ports(shape);
+    made.oversizedPackets(shape);
     if (shape.ingress()) {
       IngressNamespace.add(made.members, facts, made.into);
     } else {
@@ -45,6 +47,19 @@ final class OverlayNamespace {
 
   private int mtu(NetworkShape shape) {
     return facts.mtuOf(shape);
+  }
+
+  /** A port must accept the packets of a container that an earlier release started. */
+  private int portMtu(NetworkShape shape) {
+    return shape.mtu().orElse(mtu(shape));
+  }
+
+  private void oversizedPackets(NetworkShape shape) {
+    if (portMtu(shape) > mtu(shape) && members.own().isPresent()) {
+      into.tables.put(
+          KernelNames.BRIDGE_TABLE,
+          OversizedPackets.table(mtu(shape), portMtu(shape), MacAddress.of(members.own().get())));
+    }
   }
 
   private void links(NetworkShape shape) {
@@ -110,7 +125,10 @@ final class OverlayNamespace {
               MacAddress mac = MacAddress.of(address);
               into.links.put(
                   name,
-                  Link.of(new Link.Veth(KernelNames.PEER_PREFIX + suffix), mtu(shape))
+                  Link.of(
+                          new Link.Veth(
+                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(mtu(shape))),
+                          portMtu(shape))
                       .withMaster(KernelNames.BRIDGE)
                       .withPort(Link.Port.CONTAINER));
               into.neighbours.remove(new Neighbour(KernelNames.TUNNEL, address));

@@ -11,8 +11,8 @@ import java.util.Optional;
  * A problem that a node reports about itself.
  *
  * <p>A condition travels as a plugin entry in the node's description, so managers of any version
- * store it and no scheduling decision depends on it. Every change of the description makes the node
- * register again, so the detail must not contain values that change often.
+ * store it. Every change of the description makes the node register again, so the detail must not
+ * contain values that change often.
  *
  * @param detail the affected object or the cause; cut to one line of at most 300 characters
  */
@@ -26,13 +26,26 @@ public record NodeCondition(Kind kind, String detail) {
   public enum Kind {
     /** An overlay exists in the engine as an old-style bridge. The detail is the network's name. */
     LEGACY_NETWORK,
-    /** The node cannot apply its network state to the kernel. The detail is the error. */
+    /**
+     * The node cannot apply its network state to the kernel, so it gets no new overlay tasks. The
+     * detail is the error.
+     */
     NETWORK_FAILED,
     /** The engine is low on disk space. The detail is the directory on the affected filesystem. */
     LOW_DISK;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+    /** Whether a description contains a condition of this kind. The scheduler calls this often. */
+    public boolean isReportedBy(EngineDescription engine) {
+      for (PluginDescription plugin : engine.getPluginsList()) {
+        if (pluginType.equals(plugin.getType())) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   public NodeCondition {

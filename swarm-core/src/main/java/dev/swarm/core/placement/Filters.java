@@ -28,7 +28,8 @@ public final class Filters {
           new PlatformFilter(),
           new HostAddressFilter(),
           new NetworkReachFilter(),
-          new NetworkHeldFilter());
+          new NetworkHeldFilter(),
+          new OverlayFailureFilter());
 
   private static final List<Filter.Selecting> SELECTING =
       OF_NODE.stream()

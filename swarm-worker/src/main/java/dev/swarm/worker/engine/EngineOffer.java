@@ -30,6 +30,7 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
     EngineDescription.Builder extended = engine.toBuilder();
     conditions.stream()
         .distinct()
+        .filter(condition -> !engine.getPluginsList().contains(condition.toPlugin()))
         .sorted(Comparator.comparing(NodeCondition::kind).thenComparing(NodeCondition::detail))
         .limit(NodeCondition.COUNT_MAX)
         .forEach(condition -> extended.addPlugins(condition.toPlugin()));

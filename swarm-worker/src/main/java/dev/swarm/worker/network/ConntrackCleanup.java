@@ -90,9 +90,7 @@ final class ConntrackCleanup {
       }
     }
     if (!failures.isEmpty()) {
-      Ran first = failures.getFirst();
-      throw new KernelException(
-          "conntrack failed with code " + first.code() + ": " + first.message());
+      throw new KernelException("conntrack " + failures.getFirst().failure());
     }
     if (rejected) {
       supportsLoadFile = false;

@@ -1,6 +1,8 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.network.NetworkView;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -21,6 +23,26 @@ public interface DataPlane {
   default boolean tellsStock() {
     return false;
   }
+
+  /**
+   * Returns the probe for paths to other nodes; empty if this data plane carries no real packets.
+   */
+  default Optional<PathProbe> probe() {
+    return Optional.empty();
+  }
+
+  /** Returns the IPv4 networks of this host in CIDR notation, which automatic subnets avoid. */
+  default List<String> hostNetworks() {
+    return List.of();
+  }
+
+  /** Why this node cannot run new overlay tasks; empty if it can. */
+  default String unavailable() {
+    return "";
+  }
+
+  /** Sets the listener that is called, on any thread, when {@link #unavailable} changes. */
+  default void whenAvailabilityChanges(Runnable changed) {}
 
   /** What keeps it from being so, for people; empty if nothing is known to. */
   default String problem() {

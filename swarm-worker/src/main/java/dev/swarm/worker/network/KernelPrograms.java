@@ -38,6 +38,11 @@ public final class KernelPrograms {
     this.pipes = pipes;
   }
 
+  /** Whether the programs run in the namespaces of this process. */
+  boolean runsLocally() {
+    return host.isEmpty();
+  }
+
   /** Does something with them at the same time as others. */
   <T> CompletableFuture<T> aside(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, pipes);
@@ -47,7 +52,7 @@ public final class KernelPrograms {
   public void nft(Path namespace, String script) throws KernelException {
     Ran ran = run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
     if (!ran.succeeded()) {
-      throw new KernelException("nft failed with code " + ran.code() + ": " + ran.message());
+      throw new KernelException("nft " + ran.failure());
     }
   }
 

@@ -98,8 +98,7 @@ public final class KernelReader {
         programs.run(
             List.of("ip", "-j", "-d", "address", "show", "dev", KernelNames.HOST_UPLINK), "");
     settings(KernelState.HOST, Settings.read(true), into);
-    hostTable("ip", into);
-    hostTable("ip6", into);
+    hostTables(into);
     if (!ran.succeeded() && ran.message().contains(NO_DEVICE)) {
       return Devices.NONE;
     }
@@ -118,6 +117,12 @@ public final class KernelReader {
         into.settings.put(line.substring(0, equals), line.substring(equals + 3).strip());
       }
     }
+  }
+
+  /** Reads the swarm's nftables tables in the host's namespace. */
+  void hostTables(Namespace.Builder into) throws KernelException {
+    hostTable("ip", into);
+    hostTable("ip6", into);
   }
 
   /** Lists only the named table: nft can crash on tables that another version of nft wrote. */
@@ -140,7 +145,7 @@ public final class KernelReader {
 
   private static Ran must(Ran ran, String what) throws KernelException {
     if (!ran.succeeded()) {
-      throw new KernelException(what + " failed with code " + ran.code() + ": " + ran.message());
+      throw new KernelException(what + " " + ran.failure());
     }
     return ran;
   }

@@ -51,10 +51,8 @@ public final class KernelWriter {
           ? ""
           : batch.tool().name().toLowerCase(Locale.ROOT)
               + (batch.namespace().isEmpty() ? "" : " in " + batch.namespace())
-              + " failed with code "
-              + ran.code()
-              + ": "
-              + ran.message();
+              + " "
+              + ran.failure();
     } catch (KernelException e) {
       return String.valueOf(e.getMessage());
     }

@@ -9,7 +9,9 @@ import dev.swarm.core.kernel.KernelCommand;
 import dev.swarm.core.kernel.KernelDifference;
 import dev.swarm.core.kernel.KernelNames;
 import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.NodeFacts;
+import dev.swarm.core.kernel.UntranslatedFlows;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
@@ -35,10 +37,13 @@ public final class NetworkKeeper implements AutoCloseable {
   static final Duration AUDIT_EVERY = Duration.ofSeconds(10);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  private static final Duration WATCH_EVERY = Duration.ofMillis(500);
+
   private record Wish(NetworkView view, NodeFacts facts, CompletableFuture<NetworkView> inPlace) {}
 
   private final EventLoop loop;
   private final Kernel kernel;
+  private final KernelAvailability availability;
   private final DesiredKernel desired = new DesiredKernel();
 
   private final List<Wish> open = new ArrayList<>();
@@ -48,6 +53,7 @@ public final class NetworkKeeper implements AutoCloseable {
   private boolean known;
   private boolean pending;
   private boolean closed;
+  private boolean publishes;
   private volatile String lastFailure = "";
   private Cancellable next = () -> {};
 
@@ -55,6 +61,19 @@ public final class NetworkKeeper implements AutoCloseable {
   public interface Kernel {
     /** What it holds for the node whose namespaces' names begin with {@code prefix}. */
     KernelState read(String prefix) throws KernelException;
+
+    /**
+     * The swarm's nftables tables in the host's namespace, if any program changed that namespace's
+     * ruleset since the last call. Must be cheap if nothing changed.
+     */
+    default Optional<Namespace> hostRulesIfChanged() throws KernelException {
+      return Optional.empty();
+    }
+
+    /** Why nftables does not work; empty if it works. Changes nothing. */
+    default String probe() {
+      return "";
+    }
 
     /** Makes every change it can, and fails if one of them failed. */
     void apply(List<Batch> batches) throws KernelException;
@@ -72,6 +91,11 @@ public final class NetworkKeeper implements AutoCloseable {
   public NetworkKeeper(EventLoop loop, Kernel kernel) {
     this.loop = loop;
     this.kernel = kernel;
+    availability = new KernelAvailability(loop, kernel::probe);
+  }
+
+  KernelAvailability availability() {
+    return availability;
   }
 
   /**
@@ -84,6 +108,9 @@ public final class NetworkKeeper implements AutoCloseable {
     loop.execute(
         () -> {
           Wish next = new Wish(view, facts, inPlace);
+          if (wish.isEmpty()) {
+            loop.schedule(WATCH_EVERY, this::watchHostRules);
+          }
           wish = Optional.of(next);
           open.add(next);
           if (!pending) {
@@ -118,14 +145,47 @@ public final class NetworkKeeper implements AutoCloseable {
     try {
       bring(now, look);
       lastFailure = "";
+      availability.succeeded();
       if (look) {
         again(AUDIT_EVERY);
       }
     } catch (KernelException e) {
       known = false;
       complain(e);
+      availability.failed(lastFailure);
       again(RETRY_AFTER);
     }
+  }
+
+  /** A firewall reload or "nft flush ruleset" closes all published ports, so it cannot wait. */
+  private void watchHostRules() {
+    if (closed) {
+      return;
+    }
+    loop.schedule(WATCH_EVERY, this::watchHostRules);
+    if (!known || inPlace.orElseThrow().view().networks().isEmpty()) {
+      return;
+    }
+    try {
+      Optional<Namespace> actual = kernel.hostRulesIfChanged();
+      if (actual.isPresent()) {
+        restoreHostRules(actual.get(), inPlace.orElseThrow());
+      }
+    } catch (KernelException e) {
+      LOG.debug("cannot check the host's nftables rules: {}", e.getMessage());
+      audit();
+    }
+  }
+
+  private void restoreHostRules(Namespace actual, Wish applied) throws KernelException {
+    List<KernelCommand> repairs =
+        DesiredKernel.hostRuleRepairs(actual, applied.view(), applied.facts());
+    if (!repairs.isEmpty()) {
+      LOG.warn("the swarm's nftables rules on this host were modified externally; restoring them");
+      kernel.apply(Batches.of(repairs));
+      audit();
+    }
+    kernel.settled(publishes);
   }
 
   private void again(Duration after) {
@@ -158,11 +218,13 @@ public final class NetworkKeeper implements AutoCloseable {
           commands.get(0));
     }
     commands.addAll(GoneBackends.between(parts.before(), parts.after(), now.facts()));
+    commands.addAll(UntranslatedFlows.after(commands, now.view(), now.facts()));
     if (!commands.isEmpty()) {
       kernel.apply(Batches.of(commands));
     }
     if (look || !commands.isEmpty()) {
-      kernel.settled(want.of(KernelState.HOST).links().containsKey(KernelNames.HOST_UPLINK));
+      publishes = want.of(KernelState.HOST).links().containsKey(KernelNames.HOST_UPLINK);
+      kernel.settled(publishes);
     }
     inPlace = Optional.of(now);
     known = true;

@@ -10,6 +10,7 @@ import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.host.net.HostNetworks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     this.loop = loop;
     settings = kernel.settings();
     keeper = new NetworkKeeper(loop, kernel);
+    keeper.availability().probeUntilAvailable();
     now = this.file.latest();
   }
 
@@ -182,7 +184,23 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public String problem() {
-    return keeper.problem();
+    String unavailable = unavailable();
+    return unavailable.isEmpty() ? keeper.problem() : unavailable;
+  }
+
+  @Override
+  public List<String> hostNetworks() {
+    return HostNetworks.current();
+  }
+
+  @Override
+  public String unavailable() {
+    return keeper.availability().reason();
+  }
+
+  @Override
+  public void whenAvailabilityChanges(Runnable changed) {
+    keeper.availability().onChange(changed);
   }
 
   private CompletionStage<Void> follow() {

@@ -2,18 +2,30 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.Settings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** This machine's kernel, by iproute2, nftables and conntrack. */
 public final class SystemKernel implements NetworkKeeper.Kernel {
+  private static final String PROBE =
+      """
+      add table ip swarm_probe
+      add chain ip swarm_probe nat { type nat hook prerouting priority -100; }
+      add table bridge swarm_probe
+      add chain bridge swarm_probe filter { type filter hook prerouting priority -300; }
+      """;
+
   private final KernelPrograms programs;
   private final KernelReader reader;
   private final KernelWriter writer;
   private final Forwarding forwarding;
+  private OptionalInt nftGeneration = OptionalInt.empty();
   private boolean looked;
   private boolean forwards;
 
@@ -28,6 +40,34 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   public KernelState read(String prefix) throws KernelException {
     looked = true;
     return reader.read(prefix);
+  }
+
+  @Override
+  public Optional<Namespace> hostRulesIfChanged() throws KernelException {
+    OptionalInt generation = programs.runsLocally() ? NftGeneration.current() : OptionalInt.empty();
+    if (generation.isEmpty() || generation.equals(nftGeneration)) {
+      return Optional.empty();
+    }
+    nftGeneration = generation;
+    looked = true;
+    Namespace.Builder host = new Namespace.Builder();
+    reader.hostTables(host);
+    return Optional.of(host.build());
+  }
+
+  /** Lets the kernel validate rules without committing them, then lists the swarm's tables. */
+  @Override
+  public String probe() {
+    try {
+      Ran ran = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
+      if (!ran.succeeded()) {
+        return "nft " + ran.failure();
+      }
+      reader.hostTables(new Namespace.Builder());
+      return "";
+    } catch (KernelException e) {
+      return String.valueOf(e.getMessage());
+    }
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.swarm.worker.network.names;
 
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.worker.network.names.Forwarder.Transport;
@@ -46,7 +46,7 @@ final class PathCheck {
   private long looks;
 
   /** How many answers in a row did not come. */
-  private record Way(Ipv4 to, long lookedAt, int small, int large) {}
+  private record Way(IpAddress to, long lookedAt, int small, int large) {}
 
   /** What is looked at: a network as this node has it. */
   record Around(NetworkState network, NodeFacts facts) {
@@ -59,7 +59,7 @@ final class PathCheck {
     }
 
     private int packetBytes() {
-      return network.shape().mtu().orElse(facts.innerMtu());
+      return facts.mtuOf(network.shape());
     }
   }
 
@@ -86,7 +86,12 @@ final class PathCheck {
         .forEach(node -> ways.put(node.id(), ask(node, around)));
     List<String> blocked = new ArrayList<>();
     for (Way way : ways.values()) {
-      if (way.small() >= MISSES) {
+      if (!way.to().sameFamily(around.facts().dataPath())) {
+        blocked.add(
+            ("overlay network traffic cannot get from %s to %s: all nodes must use the same IP"
+                    + " version for --data-path-addr, which defaults to --advertise-addr")
+                .formatted(around.facts().dataPath(), way.to()));
+      } else if (way.small() >= MISSES) {
         blocked.add(
             ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP"
                     + " port %d between them")
@@ -100,7 +105,7 @@ final class PathCheck {
                     around.packetBytes(),
                     around.facts().dataPath(),
                     way.to(),
-                    around.facts().mtu()));
+                    around.network().shape().mtu().orElse(around.facts().mtu())));
       }
     }
     blocked.sort(Comparator.naturalOrder());
@@ -118,16 +123,16 @@ final class PathCheck {
   }
 
   private Way ask(NetworkNode node, Around around) {
-    Way before = ways.getOrDefault(node.id(), new Way(node.dataPath(), 0, 0, 0));
+    Way before = ways.getOrDefault(node.id(), new Way(node.tunnelEndpoint(), 0, 0, 0));
     Server server =
         new Server(
             new InetSocketAddress(node.address().orElseThrow().toString(), port),
             Optional.of(around.network().shape().id()));
     if (!arrives(server, 0)) {
-      return new Way(node.dataPath(), looks, before.small() + 1, before.large());
+      return new Way(node.tunnelEndpoint(), looks, before.small() + 1, before.large());
     }
     boolean large = arrives(server, around.packetBytes() - IP_AND_UDP_BYTES);
-    return new Way(node.dataPath(), looks, 0, large ? 0 : before.large() + 1);
+    return new Way(node.tunnelEndpoint(), looks, 0, large ? 0 : before.large() + 1);
   }
 
   private boolean arrives(Server server, int bytes) {

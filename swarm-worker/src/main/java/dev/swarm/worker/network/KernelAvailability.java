@@ -1,0 +1,87 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.port.EventLoop;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this node can take overlay tasks. It cannot if nftables does not work, or if
+ * applying the network configuration keeps failing for another reason.
+ */
+final class KernelAvailability {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelAvailability.class);
+  private static final Duration PROBE_AGAIN_AFTER = Duration.ofSeconds(2);
+
+  /** A single failure can be a timeout on an overloaded host. */
+  private static final int FAILURES_BEFORE_PROBE = 2;
+
+  /** Attempts are a second apart. A VXLAN ID can stay in use for a few seconds after a removal. */
+  private static final int FAILURES_MAX = 10;
+
+  private final EventLoop loop;
+  private final Supplier<String> probe;
+  private int failures;
+  private volatile String reason = "";
+  private volatile Runnable listener = () -> {};
+
+  /**
+   * @param probe returns why nftables does not work; empty if it works
+   */
+  KernelAvailability(EventLoop loop, Supplier<String> probe) {
+    this.loop = loop;
+    this.probe = probe;
+  }
+
+  /** Probes in the calling thread, then on the loop until the probe passes. */
+  void probeUntilAvailable() {
+    String problem = probe.get();
+    if (!problem.isEmpty()) {
+      unavailable(problem);
+      loop.schedule(PROBE_AGAIN_AFTER, this::probeUntilAvailable);
+    } else if (failures == 0) {
+      succeeded();
+    }
+  }
+
+  /** Records a failed attempt to apply the configuration. Call on the loop. */
+  void failed(String error) {
+    failures++;
+    if (reason.isEmpty() && failures >= FAILURES_BEFORE_PROBE) {
+      String problem = probe.get();
+      if (!problem.isEmpty() || failures >= FAILURES_MAX) {
+        unavailable(problem.isEmpty() ? error : problem);
+      }
+    }
+  }
+
+  /** Records that the configuration was applied. Call on the loop. */
+  void succeeded() {
+    failures = 0;
+    if (!reason.isEmpty()) {
+      LOG.info("overlay networking works again; this node accepts overlay tasks");
+      reason = "";
+      listener.run();
+    }
+  }
+
+  /** Keeps the first reason, because each change makes the node register again. */
+  private void unavailable(String why) {
+    if (reason.isEmpty()) {
+      LOG.warn("this node accepts no overlay tasks until this error is fixed: {}", why);
+      reason = why;
+      listener.run();
+    }
+  }
+
+  /** Why the node cannot take overlay tasks; empty if it can. Thread-safe. */
+  String reason() {
+    return reason;
+  }
+
+  /** Replaces the listener for changes of {@link #reason}. Thread-safe. */
+  void onChange(Runnable changed) {
+    listener = changed;
+  }
+}
