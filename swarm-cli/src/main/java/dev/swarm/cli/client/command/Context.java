@@ -72,6 +72,9 @@ public final class Context {
     for (JsonNode warning : answer.path("Warnings")) {
       warn(warning.asText());
     }
+    if (!answer.path("Warning").asText().isEmpty()) {
+      warn(answer.path("Warning").asText());
+    }
   }
 
   void warn(String warning) {

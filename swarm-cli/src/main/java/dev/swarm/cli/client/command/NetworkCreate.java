@@ -27,10 +27,7 @@ final class NetworkCreate {
         context
             .api()
             .post(Target.of("networks", "create"), NetworkSpecs.create(flags, operands.getFirst()));
-    String warning = answer.path("Warning").asText();
-    if (!warning.isEmpty()) {
-      context.err().print(warning + "\n");
-    }
+    context.warn(answer);
     context.line(answer.path("Id").asText());
     return 0;
   }

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.control.References;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
@@ -123,6 +124,17 @@ final class HostAddressRules {
                         + " the cluster has level %d; upgrade all managers")
                     .formatted(FeatureLevel.HOST_ADDRESSES, snapshot.featureLevel())))
         : Checks.OK;
+  }
+
+  /** A task on the host network binds its ports itself, so nothing could restrict them. */
+  static Optional<Rejection> notOnHostNetwork(ServiceSpec spec, Snapshot snapshot) {
+    return Checks.refuseIf(
+        HostAddresses.anyIn(HostAddresses.ports(spec))
+            && References.networks(spec)
+                .flatMap(target -> Networks.find(target, snapshot).stream())
+                .anyMatch(network -> network.isPredefined() && network.name().equals("host")),
+        "cannot publish a port on one host address for a service on the host network: configure"
+            + " the application to listen on that address");
   }
 
   /**

@@ -233,6 +233,7 @@ public final class ServiceControl {
     return new Placed(
         ports.orElse(List.of()),
         HostAddressRules.supported(wanted, draft)
+            .or(() -> HostAddressRules.notOnHostNetwork(spec, draft))
             .or(() -> taken.conflict(spec.getEndpoint()))
             .or(
                 () ->

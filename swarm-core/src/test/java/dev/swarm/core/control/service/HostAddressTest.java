@@ -1,5 +1,8 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -127,6 +130,16 @@ class HostAddressTest {
     assertRefused("published twice", ports(port("192.0.2.1", 80, 81), port(LOOPBACK, 80, 80)));
     swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 80, 80))));
     assertRefused("already in use", ports(port("192.0.2.1", 80, 80)));
+  }
+
+  @Test
+  void aServiceOnTheHostNetworkCannotHaveAnAddress() {
+    swarm.apply(
+        new Change.PutNetwork(new Network("hostid", Meta.NONE, NetworkPlan.predefined("host"))));
+    assertRefused(
+        "on the host network",
+        ports(hostPort(LOOPBACK))
+            .andThen(spec -> spec.getTaskBuilder().addNetworksBuilder().setTarget("hostid")));
   }
 
   @Test

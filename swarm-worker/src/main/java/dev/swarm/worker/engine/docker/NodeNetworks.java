@@ -134,6 +134,15 @@ final class NodeNetworks {
     for (NetworkAttachment attachment : task.getNetworksList()) {
       Network network = attachment.getNetwork();
       String name = network.getSpec().getAnnotations().getName();
+      if (network.getSpec().getIpv6Enabled()
+          && Ports.isOnIngress(task)
+          && TaskPlaces.withOwnGateway(task).contains(network)
+          && engineVersion() < GATEWAY_PRIORITY_SINCE) {
+        warnings.add(
+            ("published ports do not reach this task: before version %d, Docker Engine takes the"
+                    + " default route from network %s because it has IPv6")
+                .formatted(GATEWAY_PRIORITY_SINCE, name));
+      }
       Map<String, Integer> since = new TreeMap<>(Map.of(InterfaceName.SYSCTLS_OPTION, 27));
       if (!Places.spansNodes(network)) {
         since.put(InterfaceName.OPTION, 28);

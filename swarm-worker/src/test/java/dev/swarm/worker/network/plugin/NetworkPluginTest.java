@@ -1,5 +1,7 @@
 package dev.swarm.worker.network.plugin;
 
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -115,6 +117,34 @@ class NetworkPluginTest {
     assertEquals(
         Map.of("SrcName", "swcendpoint0", "DstPrefix", "eth"),
         JSON.convertValue(call("NetworkDriver.Join", IDS).path("InterfaceName"), Map.class));
+  }
+
+  @Test
+  void aHostAddressAndAnInterfaceNameSurviveARestart() throws IOException {
+    MemoryDisk endpoints = new MemoryDisk();
+    MemoryDisk networks = new MemoryDisk();
+    plugin = new NetworkPlugin(endpoints);
+    plugin.keepNetworks(networks);
+    plugin.connect(panel, panel);
+    granted("NetworkDriver.CreateNetwork", NETWORK);
+    granted(
+        "NetworkDriver.CreateEndpoint",
+        ENDPOINT.replace("}}", "}, \"Options\": {\"com.docker.network.endpoint.ifname\": \"data0\"}}"));
+    granted(
+        "NetworkDriver.ProgramExternalConnectivity",
+        """
+        {"NetworkID": "network01", "EndpointID": "endpoint01", "Options":
+         {"com.docker.network.portmap": [{"Proto": 6, "Port": 80, "HostPort": 81, "HostIP": "127.0.0.1"}]}}
+        """);
+
+    plugin = new NetworkPlugin(endpoints);
+    plugin.keepNetworks(networks);
+    plugin.connect(panel, panel);
+
+    assertEquals(
+        List.of(new PublishedPort(PublishedPort.Transport.TCP, 81, 80, Ipv4.parse("127.0.0.1"))),
+        plugin.outlets().getFirst().ports());
+    assertEquals("data", call("NetworkDriver.Join", IDS).at("/InterfaceName/DstPrefix").asText());
   }
 
   @Test

@@ -36,7 +36,7 @@ public final class NetworkSpecs {
         Flag.list("label", "list", "Network labels (\"key=value\")"),
         Flag.toggle("internal", "Block external access from the network"),
         Flag.toggle("ipv4", "Assign IPv4 addresses (default true)"),
-        Flag.toggle("ipv6", "Assign IPv6 addresses"),
+        Flag.toggle("ipv6", "Assign IPv6 addresses (not on overlay networks)"),
         Flag.toggle("attachable", "Allow standalone containers to attach"),
         Flag.toggle("ingress", "Create the ingress network for the routing mesh"),
         Flag.value("scope", "string", "Scope of the network (\"swarm\", \"local\")"),
@@ -61,7 +61,7 @@ public final class NetworkSpecs {
   public static ObjectNode create(Flags flags, String name) {
     ObjectNode spec = Json.object().put("Name", name).put("CheckDuplicate", true);
     String driver = flags.text("driver");
-    spec.put("Driver", driver.isEmpty() ? "overlay" : driver);
+    spec.put("Driver", driver.isEmpty() ? defaultDriver(flags) : driver);
     Tree.setText(spec, "Scope", flags.text("scope"));
     if (flags.has("ipv4")) {
       spec.put("EnableIPv4", flags.on("ipv4"));
@@ -82,6 +82,11 @@ public final class NetworkSpecs {
     ObjectNode labels = spec.putObject("Labels");
     Words.map(flags.values("label", Syntax::label)).forEach(labels::put);
     return spec;
+  }
+
+  /** A configuration network is local to its node, so it cannot be an overlay network. */
+  private static String defaultDriver(Flags flags) {
+    return flags.on("config-only") ? "bridge" : "overlay";
   }
 
   private static Map<String, String> pairs(Flags flags, String name) {

@@ -35,6 +35,9 @@ final class NetworkIds {
   /** Rewrites an inspected or listed container in place. */
   void translate(JsonNode container) {
     for (JsonNode endpoint : container.at("/NetworkSettings/Networks")) {
+      if (endpoint instanceof ObjectNode object) {
+        EndpointAliases.show(object);
+      }
       String id = swarmIds.get(endpoint.path("NetworkID").asText());
       if (id != null && endpoint instanceof ObjectNode object) {
         object.put("NetworkID", id);

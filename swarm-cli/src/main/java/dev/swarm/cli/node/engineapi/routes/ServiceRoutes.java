@@ -1,5 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.core.control.service.HostAddressWarning;
+import dev.swarm.core.control.service.AttachmentWarnings;
+import docker.swarmkit.v1.Network;
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -124,7 +128,7 @@ final class ServiceRoutes {
       spec.getAnnotationsBuilder().setName(ServiceNames.draw(ids.next()));
     }
     exchange.header(REGISTRY_AUTH).ifPresent(auth -> authenticate(spec, auth));
-    resolveNetworks(spec);
+    Map<String, Network> networks = resolveNetworks(spec);
     Service created =
         swarm
             .control()
@@ -132,7 +136,7 @@ final class ServiceRoutes {
             .getService();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getId());
-    exchange.reply(201, withWarnings(out, created));
+    exchange.reply(201, withWarnings(out, created, networks));
   }
 
   void update(Exchange exchange) throws IOException {
@@ -148,7 +152,7 @@ final class ServiceRoutes {
         .header(REGISTRY_AUTH)
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
-    resolveNetworks(spec);
+    Map<String, Network> networks = resolveNetworks(spec);
     Service updated =
         swarm
             .control()
@@ -160,13 +164,17 @@ final class ServiceRoutes {
                     .setRollback(rollback)
                     .build())
             .getService();
-    exchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated));
+    exchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated, networks));
   }
 
-  private ObjectNode withWarnings(ObjectNode reply, Service service) {
+  private ObjectNode withWarnings(ObjectNode reply, Service service, Map<String, Network> networks) {
+    List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
+    LocalVolumeWarning.of(service.getSpec(), this::nodes).ifPresent(warnings::add);
+    HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
     reply.putNull("Warnings");
-    LocalVolumeWarning.of(service.getSpec(), this::nodes)
-        .ifPresent(warning -> reply.putArray("Warnings").add(warning));
+    if (!warnings.isEmpty()) {
+      warnings.forEach(reply.putArray("Warnings")::add);
+    }
     return reply;
   }
 
@@ -235,16 +243,20 @@ final class ServiceRoutes {
     }
   }
 
-  /** Users name networks, the swarm refers to them by id. */
-  private void resolveNetworks(ServiceSpec.Builder spec) {
+  /** Users name networks, the swarm refers to them by id. Returns the networks by id. */
+  private Map<String, Network> resolveNetworks(ServiceSpec.Builder spec) {
+    Map<String, Network> networks = new HashMap<>();
     for (NetworkAttachmentConfig.Builder network : spec.getTaskBuilder().getNetworksBuilderList()) {
-      network.setTarget(networkId(network.getTarget()));
+      Network found = network(network.getTarget());
+      network.setTarget(found.getId());
+      networks.put(found.getId(), found);
     }
+    return networks;
   }
 
-  private String networkId(String name) {
+  private Network network(String name) {
     try {
-      return swarm.network(name).getId();
+      return swarm.network(name);
     } catch (ApiRejection e) {
       if (e.status() == 404
           && engine.flatMap(inner -> new LocalNetworks(inner).find(name)).isPresent()) {

@@ -1,0 +1,106 @@
+package dev.swarm.core.control.network;
+
+import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.net.Subnet;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.NetworkSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Names the settings of a valid network spec that have no effect with its driver. */
+public final class NetworkWarnings {
+  private static final String PREFIX = "com.docker.network.";
+
+  /** Options that the engine applies for every node-local driver. */
+  private static final Set<String> ENGINE_OPTIONS =
+      Set.of(PREFIX + "advertise_addr_nmsgs", PREFIX + "advertise_addr_ms");
+
+  private static final Set<String> BRIDGE_OPTIONS =
+      Set.of(
+          Network.MTU_OPTION,
+          PREFIX + "container_iface_prefix",
+          PREFIX + "host_ipv4",
+          PREFIX + "host_ipv6");
+
+  private NetworkWarnings() {}
+
+  public static List<String> of(NetworkSpec spec) {
+    String named = spec.getDriverConfig().getName();
+    String driver = named.isEmpty() ? NetworkPlan.OVERLAY : named;
+    boolean overlay = driver.equals(NetworkPlan.OVERLAY);
+    if (!overlay && !spec.getNetwork().isEmpty()) {
+      return hasOwnConfig(spec)
+          ? List.of(
+              "--subnet, --ipv6, --opt and --ipam-opt have no effect together with --config-from:"
+                  + " set them on the configuration network "
+                  + spec.getNetwork())
+          : List.of();
+    }
+    List<String> warnings = new ArrayList<>(overlay ? overlay(spec) : List.of());
+    for (String option : new TreeSet<>(spec.getDriverConfig().getOptionsMap().keySet())) {
+      if (!isApplied(driver, option)) {
+        warnings.add("--opt %s has no effect with the %s driver".formatted(option, driver));
+      }
+    }
+    for (String option : new TreeSet<>(spec.getIpam().getDriver().getOptionsMap().keySet())) {
+      if (!option.equals(PREFIX + "ipam.serial")) {
+        warnings.add("--ipam-opt %s has no effect with the default IPAM driver".formatted(option));
+      }
+    }
+    return warnings;
+  }
+
+  private static boolean hasOwnConfig(NetworkSpec spec) {
+    return spec.getIpv6Enabled()
+        || spec.getIpam().getConfigsCount() > 0
+        || spec.getIpam().getDriver().getOptionsCount() > 0
+        || spec.getDriverConfig().getOptionsCount() > 0;
+  }
+
+  private static List<String> overlay(NetworkSpec spec) {
+    List<String> warnings = new ArrayList<>();
+    List<IPAMConfig> subnets = spec.getIpam().getConfigsList();
+    long ipv4 =
+        subnets.stream()
+            .filter(config -> Subnet.parse(config.getSubnet()).filter(Subnet::isIpv4).isPresent())
+            .count();
+    if (spec.getIpv6Enabled() || ipv4 < subnets.size()) {
+      warnings.add(
+          "IPv6 has no effect on an overlay network: containers on native nodes get only IPv4"
+              + " addresses");
+    }
+    if (ipv4 == 0 && !subnets.isEmpty()) {
+      warnings.add("tasks cannot start on this network: create it with an IPv4 --subnet");
+    }
+    if (!spec.getNetwork().isEmpty()) {
+      warnings.add(
+          "--config-from has no effect on an overlay network: use --subnet and --opt instead");
+    }
+    if (spec.getIngress() && spec.getInternal()) {
+      warnings.add(
+          "--internal does not isolate the ingress network: tasks on native nodes use it as their"
+              + " default route");
+    }
+    return warnings;
+  }
+
+  private static boolean isApplied(String driver, String option) {
+    return switch (driver) {
+      case NetworkPlan.OVERLAY ->
+          Set.of(Network.MTU_OPTION, Network.VXLAN_IDS, "encrypted").contains(option);
+      case "bridge" ->
+          option.startsWith(PREFIX + "bridge.")
+              || BRIDGE_OPTIONS.contains(option)
+              || ENGINE_OPTIONS.contains(option);
+      case "macvlan" ->
+          Set.of("parent", "macvlan_mode").contains(option) || ENGINE_OPTIONS.contains(option);
+      case "ipvlan" ->
+          Set.of("parent", "ipvlan_mode", "ipvlan_flag").contains(option)
+              || ENGINE_OPTIONS.contains(option);
+      default -> true;
+    };
+  }
+}

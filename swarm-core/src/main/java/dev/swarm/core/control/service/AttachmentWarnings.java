@@ -1,0 +1,116 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Networks;
+import dev.swarm.core.network.InterfaceName;
+import docker.swarmkit.v1.Network;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** Names the values of {@code --network} and {@code --publish} that have no effect on a service. */
+public final class AttachmentWarnings {
+  private static final String HOST = "host";
+  private static final String OVERLAY = "overlay";
+  private static final String STACK_LABEL = "com.docker.stack.namespace";
+
+  private AttachmentWarnings() {}
+
+  /**
+   * @param networks the service's networks, by the targets in its spec
+   */
+  public static List<String> of(ServiceSpec spec, Map<String, Network> networks) {
+    List<String> warnings = new ArrayList<>();
+    List<Network> attached = new ArrayList<>();
+    for (NetworkAttachmentConfig attachment : spec.getTask().getNetworksList()) {
+      Network network = networks.get(attachment.getTarget());
+      if (network == null) {
+        continue;
+      }
+      if (driver(network).equals(HOST)
+          && (!attached.isEmpty() || Networks.publishesToIngress(spec))) {
+        warnings.add(
+            "the host network has no effect together with another network or an ingress port:"
+                + " use it alone, and publish ports with mode=host");
+      }
+      attached.add(network);
+      options(attachment, network, warnings);
+      if (!driver(network).equals(OVERLAY)
+          && attachment.getAliasesList().stream().anyMatch(alias -> !isOwnName(alias, spec))) {
+        warnings.add(
+            "aliases have no effect on network %s: only overlay networks have service discovery"
+                .formatted(name(network)));
+      }
+    }
+    if (!Networks.publishesToIngress(spec) && !attached.isEmpty()) {
+      hostPorts(spec.getEndpoint().getPortsList(), attached, warnings);
+    }
+    return warnings;
+  }
+
+  /** A stack adds the service's short name as an alias on every network. */
+  private static boolean isOwnName(String alias, ServiceSpec spec) {
+    String stack = spec.getAnnotations().getLabelsOrDefault(STACK_LABEL, "");
+    return spec.getAnnotations().getName().equals(stack + "_" + alias);
+  }
+
+  private static void options(
+      NetworkAttachmentConfig attachment, Network network, List<String> warnings) {
+    Map<String, String> options = attachment.getDriverAttachmentOptsMap();
+    for (String option : new TreeSet<>(options.keySet())) {
+      String ignored = "driver-opt %s has no effect on network %s".formatted(option, name(network));
+      if (driver(network).equals(HOST)
+          || !List.of(InterfaceName.OPTION, InterfaceName.SYSCTLS_OPTION).contains(option)) {
+        warnings.add(ignored);
+      } else if (option.equals(InterfaceName.OPTION)
+          && driver(network).equals(OVERLAY)
+          && InterfaceName.prefix(
+                  attachment.getDriverAttachmentOptsOrThrow(option),
+                  options.containsKey(InterfaceName.SYSCTLS_OPTION))
+              .isEmpty()) {
+        warnings.add(ignored + ": " + InterfaceName.RULE);
+      }
+    }
+  }
+
+  /** The engine forwards host-mode ports only through the network that has the default route. */
+  private static void hostPorts(
+      List<PortConfig> ports, List<Network> networks, List<String> warnings) {
+    if (driver(networks.getFirst()).equals(HOST)) {
+      if (ports.stream().anyMatch(port -> port.getPublishedPort() != port.getTargetPort())) {
+        warnings.add(
+            "published ports have no effect on the host network: tasks listen directly on their"
+                + " target ports");
+      }
+      return;
+    }
+    List<String> external =
+        networks.stream()
+            .filter(network -> !network.getSpec().getInternal())
+            .map(AttachmentWarnings::driver)
+            .toList();
+    if (ports.isEmpty()) {
+      return;
+    }
+    if (external.isEmpty()) {
+      warnings.add(
+          "host-mode ports have no effect because all networks of the service are internal: add"
+              + " another network, or use mode=ingress");
+    } else if (!external.contains("bridge") && !external.stream().allMatch(OVERLAY::equals)) {
+      warnings.add(
+          "host-mode ports have no effect while a macvlan or ipvlan network has the default route:"
+              + " connect to the task's own address, or use mode=ingress");
+    }
+  }
+
+  private static String driver(Network network) {
+    return network.getDriverState().getName();
+  }
+
+  private static String name(Network network) {
+    return network.getSpec().getAnnotations().getName();
+  }
+}

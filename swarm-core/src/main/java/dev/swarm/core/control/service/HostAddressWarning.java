@@ -1,0 +1,42 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.HostAddresses;
+import docker.swarmkit.v1.Service;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Warns if some nodes cannot publish a service's ports on their host addresses. */
+public final class HostAddressWarning {
+  private static final int NAMED_MAX = 5;
+
+  private HostAddressWarning() {}
+
+  /**
+   * @param nodes the cluster's nodes; only called if the service has a host address
+   */
+  public static Optional<String> of(Service service, Supplier<List<Node>> nodes) {
+    if (!HostAddresses.anyIn(service.getEndpoint().getPortsList())) {
+      return Optional.empty();
+    }
+    List<String> unable =
+        nodes.get().stream()
+            .filter(node -> node.description().getFeatureLevel() < FeatureLevel.HOST_ADDRESSES)
+            .map(Node::name)
+            .sorted()
+            .toList();
+    if (unable.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("service %s publishes a port on one host address, which Docker Engine nodes and older Swarm"
+                + " versions do not support. These nodes keep the port closed and run none of the"
+                + " service's tasks: %s%s")
+            .formatted(
+                service.getSpec().getAnnotations().getName(),
+                String.join(", ", unable.subList(0, Math.min(NAMED_MAX, unable.size()))),
+                unable.size() > NAMED_MAX ? " and " + (unable.size() - NAMED_MAX) + " more" : ""));
+  }
+}

@@ -1,0 +1,205 @@
+package dev.swarm.worker.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.InterfaceName;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.docker.FakeDocker.Reply;
+import dev.swarm.worker.engine.docker.FakeDocker.Request;
+import docker.swarmkit.v1.NetworkAttachment;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The requests that carry a task's network options and ports to the engine. */
+class NetworkOptionsTest {
+  private static final String CONFIG_ONLY =
+      """
+      [{"Name": "lan-config", "ConfigOnly": true, "Driver": "null", "Labels": {"rack": "7"},
+        "IPAM": {"Config": [{"Subnet": "192.0.2.0/24"}]}, "Options": {"parent": "eth0"}}]
+      """;
+
+  private final Task.Builder task = Task.newBuilder().setId("t1").setNodeId("n1");
+  @TempDir Path directory;
+  private FakeDocker docker;
+  private EngineApi api;
+  private NodeNetworks networks;
+  private volatile String version = "28.5.2";
+
+  @BeforeEach
+  void start() throws IOException {
+    docker = new FakeDocker(directory);
+    docker.answer = request -> Optional.of(Reply.ok(answer(request)));
+    api = new EngineApi(docker.address());
+    networks = new NodeNetworks(api, () -> "n1", _ -> Ipv4.parse("10.0.0.2"));
+    task.getSpecBuilder().getContainerBuilder().setImage("busybox");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    api.close();
+    docker.close();
+  }
+
+  private String answer(Request request) {
+    if (request.is("GET", "/info")) {
+      return "{\"ServerVersion\":\"" + version + "\"}";
+    }
+    if (request.is("GET", "/networks")) {
+      return request.target().contains("filters") ? "[]" : CONFIG_ONLY;
+    }
+    return "{\"Id\":\"c1\"}";
+  }
+
+  private NetworkAttachment.Builder attach(String name, String driver) {
+    NetworkAttachment.Builder attachment = task.addNetworksBuilder();
+    var network = attachment.getNetworkBuilder().setId(name + "id");
+    network.getDriverStateBuilder().setName(driver);
+    network.getSpecBuilder().setIngress(name.equals("ingress")).getAnnotationsBuilder().setName(name);
+    return driver.equals("overlay") ? attachment.addAddresses("10.0.0.5/24") : attachment;
+  }
+
+  private PortConfig.Builder hostPort(int published, int target) {
+    return task.getEndpointBuilder()
+        .addPortsBuilder()
+        .setPublishMode(PortConfig.PublishMode.HOST)
+        .setPublishedPort(published)
+        .setTargetPort(target);
+  }
+
+  /** Creates the task's container and returns the request for it. */
+  private JsonNode create() {
+    Task built = task.build();
+    var _ = networks.joining(built, places -> new TaskContainers(api).create(built, List.of(), places));
+    return posted("/containers/create").getLast();
+  }
+
+  private List<JsonNode> posted(String path) {
+    return docker.requests.stream().filter(each -> each.is("POST", path)).map(Request::body).toList();
+  }
+
+  /** The endpoint on a network, whether it was part of the container or connected later. */
+  private JsonNode endpoint(String network) {
+    List<JsonNode> connected = posted("/networks/" + network + "/connect");
+    return connected.isEmpty()
+        ? posted("/containers/create").getLast().at("/NetworkingConfig/EndpointsConfig/" + network)
+        : connected.getLast().path("EndpointConfig");
+  }
+
+  @Test
+  void aConfigurationNetworkIsCopiedSoThatTheNetworkCanHaveLabels() {
+    attach("lan", "macvlan").getNetworkBuilder().getSpecBuilder().setNetwork("lan-config");
+    create();
+
+    JsonNode network = posted("/networks/create").getFirst();
+    assertFalse(network.has("ConfigFrom") || network.has("ConfigOnly"), network::toString);
+    assertEquals("macvlan", network.path("Driver").asText());
+    assertEquals("eth0", network.at("/Options/parent").asText());
+    assertEquals("192.0.2.0/24", network.at("/IPAM/Config/0/Subnet").asText());
+    assertEquals("7", network.at("/Labels/rack").asText());
+    assertEquals("lanid", network.at("/Labels/dev.swarm.network.id").asText());
+  }
+
+  @Test
+  void aMissingConfigurationNetworkIsNamed() {
+    attach("lan", "macvlan").getNetworkBuilder().getSpecBuilder().setNetwork("other");
+    String error = String.valueOf(assertThrows(EngineException.class, this::create).getMessage());
+    assertTrue(error.contains("configuration network \"other\" does not exist"), error);
+  }
+
+  @Test
+  void auxiliaryAddressesOfANodeLocalNetworkAreReserved() {
+    var ipam = attach("back", "bridge").getNetworkBuilder().getSpecBuilder().getIpamBuilder();
+    ipam.addConfigsBuilder().setSubnet("192.0.2.0/24").putReserved("router", "192.0.2.2");
+    create();
+    assertEquals(
+        "192.0.2.2",
+        posted("/networks/create").getFirst().at("/IPAM/Config/0/AuxiliaryAddresses/router").asText());
+  }
+
+  @Test
+  void ingressHasGatewayPriorityOverANodeLocalNetwork() {
+    attach("ingress", "overlay");
+    attach("back", "bridge");
+    create();
+    assertEquals(1, endpoint("ingress").path("GwPriority").asInt());
+    assertEquals(0, endpoint("back").path("GwPriority").asInt());
+  }
+
+  @Test
+  void onAnOldEngineIngressHasTheFirstName() {
+    version = "20.10.24";
+    attach("ingress", "overlay");
+    attach("back", "bridge");
+    create();
+    assertEquals("10.0.0.5", endpoint(".ingress").at("/IPAMConfig/IPv4Address").asText());
+  }
+
+  @Test
+  void driverOptionsReachTheEngineAndAnOldEngineGivesAWarning() {
+    attach("front", "overlay").putDriverAttachmentOpts(InterfaceName.OPTION, "front0");
+    attach("back", "bridge").putDriverAttachmentOpts(InterfaceName.OPTION, "back0");
+    create();
+    assertEquals("front0", endpoint("front").at("/DriverOpts/" + InterfaceName.OPTION).asText());
+    assertEquals("back0", endpoint("back").at("/DriverOpts/" + InterfaceName.OPTION).asText());
+    assertEquals(List.of(), networks.warnings(task.build()));
+
+    version = "20.10.24";
+    assertEquals(
+        List.of(
+            "the option com.docker.network.endpoint.ifname has no effect on network back: it"
+                + " requires Docker Engine 28"),
+        networks.warnings(task.build()));
+  }
+
+  @Test
+  void aHostAddressIsBound() {
+    hostPort(81, 80).setHostIp("127.0.0.1");
+    assertEquals("127.0.0.1", create().at("/HostConfig/PortBindings/80~1tcp/0/HostIp").asText());
+  }
+
+  @Test
+  void hostPortsWithoutANumberGetFreeOnesOnTheIngressNetwork() {
+    attach("ingress", "overlay");
+    hostPort(81, 81);
+    hostPort(0, 81);
+    hostPort(0, 81);
+    JsonNode created = create();
+    JsonNode bindings = created.at("/HostConfig/PortBindings/81~1tcp");
+    List<Integer> bound = bindings.valueStream().map(each -> each.path("HostPort").asInt()).toList();
+
+    assertFalse(bound.contains(0), bound::toString);
+    assertNotEquals(bound.get(1), bound.get(2));
+    assertEquals(bound, reported(created));
+  }
+
+  @Test
+  void theEnginesChoiceIsReportedNextToAFixedPortWithTheSameTarget() {
+    hostPort(81, 81);
+    hostPort(0, 81);
+    ObjectNode inspected = EngineApi.JSON.createObjectNode();
+    var bindings = inspected.withObject("/NetworkSettings/Ports").putArray("81/tcp");
+    bindings.addObject().put("HostIp", "0.0.0.0").put("HostPort", "81");
+    bindings.addObject().put("HostIp", "::").put("HostPort", "40001");
+    bindings.addObject().put("HostIp", "0.0.0.0").put("HostPort", "40000");
+    assertEquals(List.of(81, 40000), reported(inspected));
+  }
+
+  private List<Integer> reported(JsonNode inspected) {
+    return Ports.published(task.build(), inspected).stream().map(PortConfig::getPublishedPort).toList();
+  }
+}
