@@ -159,6 +159,17 @@ class OwnRowsTest {
   }
 
   @Test
+  void aPortWithAHostAddressIsNotGossiped() throws InvalidProtocolBufferException {
+    ingress = true;
+    PublishedPort local = new PublishedPort(Transport.TCP, 5432, 5432, Ipv4.parse("127.0.0.1"));
+    PublishedPort open = new PublishedPort(Transport.TCP, 8080, 80);
+    services.set(0, new NetworkService(WEB, "web", Ipv4.parse("10.0.1.100"), List.of(open, local)));
+    task("one", 5, false, true);
+    assertEquals(1, named().getFirst().getIngressPortsCount());
+    assertEquals(8080, named().getFirst().getIngressPorts(0).getPublishedPort());
+  }
+
+  @Test
   void keysAreNeverUsedAgainByAnotherMember() {
     task("one", 5, false, true);
     assertEquals(rows("a"), rows("a"));

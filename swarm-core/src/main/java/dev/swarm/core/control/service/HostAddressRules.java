@@ -1,8 +1,8 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.control.References;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
+import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.net.Subnet;

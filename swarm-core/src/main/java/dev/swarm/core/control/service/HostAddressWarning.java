@@ -31,9 +31,9 @@ public final class HostAddressWarning {
       return Optional.empty();
     }
     return Optional.of(
-        ("service %s publishes a port on one host address, which Docker Engine nodes and older Swarm"
-                + " versions do not support. These nodes keep the port closed and run none of the"
-                + " service's tasks: %s%s")
+        ("service %s publishes a port on one host address, which Docker Engine nodes and older"
+                + " Swarm versions do not support. These nodes keep the port closed and run none of"
+                + " the service's tasks: %s%s")
             .formatted(
                 service.getSpec().getAnnotations().getName(),
                 String.join(", ", unable.subList(0, Math.min(NAMED_MAX, unable.size()))),

@@ -32,12 +32,18 @@ class IneffectiveOptionsTest {
 
   private NetworkAttachmentConfig.Builder attach(NetworkSpec.Builder spec) {
     String name = spec.getAnnotations().getName();
-    networks.put(name, Network.newBuilder().setSpec(spec).setDriverState(spec.getDriverConfig()).build());
+    networks.put(
+        name, Network.newBuilder().setSpec(spec).setDriverState(spec.getDriverConfig()).build());
     return service.getTaskBuilder().addNetworksBuilder().setTarget(name);
   }
 
   private void publish(PublishMode mode) {
-    service.getEndpointBuilder().addPortsBuilder().setPublishMode(mode).setPublishedPort(81).setTargetPort(80);
+    service
+        .getEndpointBuilder()
+        .addPortsBuilder()
+        .setPublishMode(mode)
+        .setPublishedPort(81)
+        .setTargetPort(80);
   }
 
   private static void assertWarns(NetworkSpec.Builder spec, String... beginnings) {
@@ -59,14 +65,16 @@ class IneffectiveOptionsTest {
   void eachDriverWarnsOfTheOptionsThatItDoesNotRead() {
     String mtu = "com.docker.network.driver.mtu";
     assertWarns(network("overlay", mtu, "encrypted", "parent"), "--opt parent has no effect");
-    assertWarns(network("bridge", mtu, "com.docker.network.bridge.name", "encrypted"), "--opt encrypted");
+    assertWarns(
+        network("bridge", mtu, "com.docker.network.bridge.name", "encrypted"), "--opt encrypted");
     assertWarns(network("macvlan", "parent", "macvlan_mode", mtu), "--opt " + mtu);
     assertWarns(network("ipvlan", "parent", "ipvlan_mode"));
   }
 
   @Test
   void ipv6AndConfigFromHaveNoEffectOnAnOverlay() {
-    assertWarns(network("overlay").setIpv6Enabled(true).setNetwork("base"), "IPv6", "--config-from");
+    assertWarns(
+        network("overlay").setIpv6Enabled(true).setNetwork("base"), "IPv6", "--config-from");
     assertWarns(network("bridge").setIpv6Enabled(true));
     NetworkSpec.Builder ipv6Only = network("overlay");
     ipv6Only.getIpamBuilder().addConfigsBuilder().setSubnet("fd00::/64");
@@ -83,13 +91,18 @@ class IneffectiveOptionsTest {
   void unknownDriverOptionsAndImpossibleInterfaceNamesWarn() {
     var overlay = attach(network("overlay")).putDriverAttachmentOpts(InterfaceName.OPTION, "data");
     assertServiceWarns();
-    overlay.putDriverAttachmentOpts("color", "red").putDriverAttachmentOpts(InterfaceName.SYSCTLS_OPTION, "x");
+    overlay
+        .putDriverAttachmentOpts("color", "red")
+        .putDriverAttachmentOpts(InterfaceName.SYSCTLS_OPTION, "x");
     assertServiceWarns("driver-opt color", "driver-opt " + InterfaceName.OPTION);
   }
 
   @Test
   void aliasesOutsideOverlaysWarnUnlessAStackAddedThem() {
-    service.getAnnotationsBuilder().setName("app_web").putLabels("com.docker.stack.namespace", "app");
+    service
+        .getAnnotationsBuilder()
+        .setName("app_web")
+        .putLabels("com.docker.stack.namespace", "app");
     attach(network("overlay")).addAliases("www");
     var bridge = attach(network("bridge")).addAliases("web");
     assertServiceWarns();

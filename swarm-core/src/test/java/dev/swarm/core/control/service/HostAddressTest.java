@@ -1,14 +1,14 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.allocator.NetworkPlan;
-import dev.swarm.core.model.Meta;
-import dev.swarm.core.model.Network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.Swarm;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;

@@ -69,7 +69,11 @@ class NetworkOptionsTest {
     NetworkAttachment.Builder attachment = task.addNetworksBuilder();
     var network = attachment.getNetworkBuilder().setId(name + "id");
     network.getDriverStateBuilder().setName(driver);
-    network.getSpecBuilder().setIngress(name.equals("ingress")).getAnnotationsBuilder().setName(name);
+    network
+        .getSpecBuilder()
+        .setIngress(name.equals("ingress"))
+        .getAnnotationsBuilder()
+        .setName(name);
     return driver.equals("overlay") ? attachment.addAddresses("10.0.0.5/24") : attachment;
   }
 
@@ -84,12 +88,16 @@ class NetworkOptionsTest {
   /** Creates the task's container and returns the request for it. */
   private JsonNode create() {
     Task built = task.build();
-    var _ = networks.joining(built, places -> new TaskContainers(api).create(built, List.of(), places));
+    var _ =
+        networks.joining(built, places -> new TaskContainers(api).create(built, List.of(), places));
     return posted("/containers/create").getLast();
   }
 
   private List<JsonNode> posted(String path) {
-    return docker.requests.stream().filter(each -> each.is("POST", path)).map(Request::body).toList();
+    return docker.requests.stream()
+        .filter(each -> each.is("POST", path))
+        .map(Request::body)
+        .toList();
   }
 
   /** The endpoint on a network, whether it was part of the container or connected later. */
@@ -128,7 +136,10 @@ class NetworkOptionsTest {
     create();
     assertEquals(
         "192.0.2.2",
-        posted("/networks/create").getFirst().at("/IPAM/Config/0/AuxiliaryAddresses/router").asText());
+        posted("/networks/create")
+            .getFirst()
+            .at("/IPAM/Config/0/AuxiliaryAddresses/router")
+            .asText());
   }
 
   @Test
@@ -180,7 +191,8 @@ class NetworkOptionsTest {
     hostPort(0, 81);
     JsonNode created = create();
     JsonNode bindings = created.at("/HostConfig/PortBindings/81~1tcp");
-    List<Integer> bound = bindings.valueStream().map(each -> each.path("HostPort").asInt()).toList();
+    List<Integer> bound =
+        bindings.valueStream().map(each -> each.path("HostPort").asInt()).toList();
 
     assertFalse(bound.contains(0), bound::toString);
     assertNotEquals(bound.get(1), bound.get(2));
@@ -200,6 +212,8 @@ class NetworkOptionsTest {
   }
 
   private List<Integer> reported(JsonNode inspected) {
-    return Ports.published(task.build(), inspected).stream().map(PortConfig::getPublishedPort).toList();
+    return Ports.published(task.build(), inspected).stream()
+        .map(PortConfig::getPublishedPort)
+        .toList();
   }
 }

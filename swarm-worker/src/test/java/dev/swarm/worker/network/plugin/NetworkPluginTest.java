@@ -1,7 +1,5 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.PublishedPort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.disk.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
@@ -129,7 +129,8 @@ class NetworkPluginTest {
     granted("NetworkDriver.CreateNetwork", NETWORK);
     granted(
         "NetworkDriver.CreateEndpoint",
-        ENDPOINT.replace("}}", "}, \"Options\": {\"com.docker.network.endpoint.ifname\": \"data0\"}}"));
+        ENDPOINT.replace(
+            "}}", "}, \"Options\": {\"com.docker.network.endpoint.ifname\": \"data0\"}}"));
     granted(
         "NetworkDriver.ProgramExternalConnectivity",
         """

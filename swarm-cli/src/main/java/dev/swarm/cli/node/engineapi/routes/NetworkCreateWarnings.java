@@ -30,6 +30,9 @@ final class NetworkCreateWarnings {
   }
 
   private static boolean is(JsonIn.Members request, String field, boolean value) {
-    return request.get(field).filter(json -> json.node().isBoolean() && json.node().asBoolean() == value).isPresent();
+    return request
+        .get(field)
+        .filter(json -> json.node().isBoolean() && json.node().asBoolean() == value)
+        .isPresent();
   }
 }

@@ -1,9 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.core.control.service.HostAddressWarning;
-import dev.swarm.core.control.service.AttachmentWarnings;
-import docker.swarmkit.v1.Network;
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +8,8 @@ import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.ServiceShapes;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.core.control.service.AttachmentWarnings;
+import dev.swarm.core.control.service.HostAddressWarning;
 import dev.swarm.core.control.service.LocalVolumeWarning;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
@@ -23,6 +21,7 @@ import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus;
 import docker.swarmkit.v1.ListServicesRequest;
+import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.Service;
@@ -32,6 +31,7 @@ import docker.swarmkit.v1.Version;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +167,8 @@ final class ServiceRoutes {
     exchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated, networks));
   }
 
-  private ObjectNode withWarnings(ObjectNode reply, Service service, Map<String, Network> networks) {
+  private ObjectNode withWarnings(
+      ObjectNode reply, Service service, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
     LocalVolumeWarning.of(service.getSpec(), this::nodes).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
