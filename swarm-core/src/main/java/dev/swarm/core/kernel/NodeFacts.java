@@ -116,11 +116,6 @@ public record NodeFacts(
     return Math.max(IPV4_MTU_MIN, shape.encrypted() ? Ipsec.mtu(plain) : plain);
   }
 
-  /** The longest packet that fits between nodes. */
-  public int innerMtu() {
-    return mtu - VXLAN_IPV4_OVERHEAD;
-  }
-
   /** The source address that tasks see for clients on this node. */
   Ipv4 sourceIpv4() {
     return localAddress instanceof Ipv4 ipv4 ? ipv4 : Uplink.HOST_ADDRESS;

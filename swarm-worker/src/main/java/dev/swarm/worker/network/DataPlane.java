@@ -44,6 +44,11 @@ public interface DataPlane {
   /** Sets the listener that is called, on any thread, when {@link #unavailable} changes. */
   default void whenAvailabilityChanges(Runnable changed) {}
 
+  /** Why this node cannot use encrypted networks; empty if it can. */
+  default String encryptionUnsupported() {
+    return "the node's data plane does not implement encryption";
+  }
+
   /** What keeps it from being so, for people; empty if nothing is known to. */
   default String problem() {
     return "";

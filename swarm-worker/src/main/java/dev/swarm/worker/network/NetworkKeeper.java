@@ -79,6 +79,18 @@ public final class NetworkKeeper implements AutoCloseable {
     void apply(List<Batch> batches) throws KernelException;
 
     /**
+     * Prepares for {@code view}, even if no batch follows. A failure prevents the batches.
+     *
+     * @param audit whether the kernel may have been changed externally
+     */
+    default void beforeChange(NetworkView view, NodeFacts facts, boolean audit)
+        throws KernelException {}
+
+    /** Completes {@link #beforeChange} after the batches have succeeded. */
+    default void afterChange(NetworkView view, NodeFacts facts, boolean audit)
+        throws KernelException {}
+
+    /**
      * Is told, each time that it was looked at or changed, whether published ports now lead from
      * the node into a network.
      */
@@ -219,9 +231,11 @@ public final class NetworkKeeper implements AutoCloseable {
     }
     commands.addAll(GoneBackends.between(parts.before(), parts.after(), now.facts()));
     commands.addAll(UntranslatedFlows.after(commands, now.view(), now.facts()));
+    kernel.beforeChange(now.view(), now.facts(), look);
     if (!commands.isEmpty()) {
       kernel.apply(Batches.of(commands));
     }
+    kernel.afterChange(now.view(), now.facts(), look);
     if (look || !commands.isEmpty()) {
       publishes = want.of(KernelState.HOST).links().containsKey(KernelNames.HOST_UPLINK);
       kernel.settled(publishes);

@@ -11,6 +11,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.host.net.HostNetworks;
+import docker.swarmkit.v1.EncryptionKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(1);
 
   private final NetworkKeeper keeper;
+  private final OverlayEncryption encryption;
   private final NetworksFile file;
   private final Set<String> settings;
   private final SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
@@ -81,6 +83,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     this.watcher = watcher;
     this.loop = loop;
     settings = kernel.settings();
+    encryption = kernel.encryption();
+    // Probes the kernel now, so that the node's registration does not wait for the result.
+    loop.execute(encryption::unsupported);
     keeper = new NetworkKeeper(loop, kernel);
     keeper.availability().probeUntilAvailable();
     now = this.file.latest();
@@ -158,11 +163,25 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
+  /** Sets the cluster's network bootstrap keys, which include the keys of encrypted networks. */
+  public synchronized void keys(List<EncryptionKey> keys) {
+    encryption.keys(keys);
+    if (now.view().networks().values().stream().anyMatch(state -> state.shape().encrypted())) {
+      var _ = follow();
+    }
+  }
+
+  @Override
+  public String encryptionUnsupported() {
+    return encryption.unsupported();
+  }
+
   /** This node is in no cluster any more. The stage completes when the kernel holds nothing. */
   public synchronized CompletionStage<Void> leave() {
     now = new NetworksFile.Remembered(now.node(), now.vxlanPort(), NetworkView.EMPTY);
     cables.clear();
     locals.clear();
+    encryption.keys(List.of());
     return follow().thenRun(file::delete);
   }
 
@@ -185,7 +204,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public String problem() {
     String unavailable = unavailable();
-    return unavailable.isEmpty() ? keeper.problem() : unavailable;
+    String problem = unavailable.isEmpty() ? keeper.problem() : unavailable;
+    return problem.isEmpty() ? encryption.problem() : problem;
   }
 
   @Override

@@ -3,7 +3,9 @@ package dev.swarm.worker.network;
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Namespace;
+import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.Settings;
+import dev.swarm.core.network.NetworkView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private final KernelWriter writer;
   private final Forwarding forwarding;
   private OptionalInt nftGeneration = OptionalInt.empty();
+  private final OverlayEncryption encryption;
   private boolean looked;
   private boolean forwards;
 
@@ -34,6 +37,22 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     this.reader = new KernelReader(programs);
     this.writer = new KernelWriter(programs);
     this.forwarding = new Forwarding(programs);
+    this.encryption = new OverlayEncryption(programs);
+  }
+
+  public OverlayEncryption encryption() {
+    return encryption;
+  }
+
+  @Override
+  public void beforeChange(NetworkView view, NodeFacts facts, boolean audit)
+      throws KernelException {
+    encryption.beforeChange(view, facts, audit);
+  }
+
+  @Override
+  public void afterChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
+    encryption.afterChange(view, facts, audit);
   }
 
   @Override
