@@ -35,9 +35,13 @@ public record EngineFacts(
     }
   }
 
-  /** What a daemon in front of this engine can advertise: versions that both speak. */
+  /**
+   * The versions that a daemon in front of this engine advertises. The newest is the engine's, so
+   * that clients can use all of the engine's features. The swarm's routes answer a version that is
+   * newer than the daemon as they answer the daemon's newest.
+   */
   ServerIdentity limit(ServerIdentity own) {
-    int max = Math.min(own.apiMinorMax(), apiMinorMax);
-    return own.withApi(Math.min(Math.max(own.apiMinorMin(), apiMinorMin), max), max);
+    return own.withApi(
+        Math.min(Math.max(own.apiMinorMin(), apiMinorMin), apiMinorMax), apiMinorMax);
   }
 }

@@ -15,7 +15,7 @@ import org.eclipse.jetty.server.Server;
  * and may be made from many threads.
  */
 public interface InnerEngine {
-  /** Called once before the server starts; whatever it needs ends with {@code server}. */
+  /** Called once, when the server has its connectors but has not started. */
   void startWith(Server server);
 
   /** What the engine last said of itself; empty until it first answered. Takes seconds at most. */

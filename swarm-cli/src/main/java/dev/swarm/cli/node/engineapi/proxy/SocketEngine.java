@@ -52,6 +52,7 @@ public final class SocketEngine implements InnerEngine {
 
   @Override
   public void startWith(Server server) {
+    Http2PassThrough.install(server, socket);
     server.addEventListener(
         new LifeCycle.Listener() {
           @Override

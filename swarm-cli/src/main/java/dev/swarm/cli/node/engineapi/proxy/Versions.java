@@ -4,7 +4,7 @@ import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import java.util.Optional;
 
 /**
- * API versions that clients are told of: those that this program and its engine both speak.
+ * The API versions advertised to clients: up to the engine's newest, if there is an engine.
  *
  * @param own this machine with the versions that this program speaks
  */
