@@ -1,0 +1,109 @@
+package dev.swarm.worker.engine;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.Durations;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.LogStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
+
+/** The most recent log lines of one task. A reader that falls behind skips the dropped lines. */
+final class MemoryTaskLog {
+  static final int LINES_MAX = 1000;
+  private static final int LINE_CHARS_MAX = 16_384;
+
+  private final Clock clock;
+
+  // Guarded by this. Line n is at index n % LINES_MAX.
+  private final List<LogMessage> lines = new ArrayList<>();
+  private final List<Reader> readers = new CopyOnWriteArrayList<>();
+  private long count;
+  private boolean ended;
+
+  MemoryTaskLog(Clock clock) {
+    this.clock = clock;
+  }
+
+  synchronized void append(String line) {
+    LogMessage message =
+        LogMessage.newBuilder()
+            .setTimestamp(Durations.toWire(clock.now()))
+            .setStream(LogStream.LOG_STREAM_STDOUT)
+            .setData(
+                ByteString.copyFromUtf8(
+                    line.substring(0, Math.min(line.length(), LINE_CHARS_MAX)) + "\n"))
+            .build();
+    if (lines.size() < LINES_MAX) {
+      lines.add(message);
+    } else {
+      lines.set((int) (count % LINES_MAX), message);
+    }
+    count++;
+    readers.forEach(Reader::deliver);
+  }
+
+  synchronized void end() {
+    ended = true;
+    readers.forEach(Reader::deliver);
+  }
+
+  synchronized void subscribe(LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
+    Reader reader = new Reader(options, subscriber);
+    readers.add(reader);
+    subscriber.onSubscribe(reader);
+    reader.deliver();
+  }
+
+  private final class Reader implements Flow.Subscription {
+    private final LogOptions options;
+    private final Flow.Subscriber<LogMessage> subscriber;
+    private final long limit;
+    private long next;
+    private long demand;
+    private boolean delivering;
+
+    Reader(LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
+      this.options = options;
+      this.subscriber = subscriber;
+      this.limit = options.follow() ? Long.MAX_VALUE : count;
+      this.next = options.tail() < 0 ? 0 : count - options.tail();
+    }
+
+    @Override
+    public void request(long n) {
+      synchronized (MemoryTaskLog.this) {
+        demand = n > Long.MAX_VALUE - demand ? Long.MAX_VALUE : demand + n;
+        deliver();
+      }
+    }
+
+    @Override
+    public void cancel() {
+      readers.remove(this);
+    }
+
+    void deliver() {
+      if (delivering) {
+        return; // called from onNext; the loop below sees the new demand
+      }
+      delivering = true;
+      next = Math.max(next, count - lines.size());
+      while (next < Math.min(count, limit) && demand > 0 && readers.contains(this)) {
+        LogMessage line = lines.get((int) (next++ % LINES_MAX));
+        Instant time = Durations.toJava(line.getTimestamp());
+        if (options.stdout() && options.since().filter(time::isBefore).isEmpty()) {
+          demand--;
+          subscriber.onNext(line);
+        }
+      }
+      delivering = false;
+      if ((next >= limit || (ended && next >= count)) && readers.remove(this)) {
+        subscriber.onComplete();
+      }
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.swarm.worker.engine;
+
+import dev.swarm.core.control.NameRules;
+import dev.swarm.host.SystemClock;
+import docker.swarmkit.v1.EngineDescription;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A base class for engines that run each task as a method call on its own virtual thread.
+ *
+ * {@snippet :
+ * class PollingEngine extends SimpleEngine {
+ *   PollingEngine() {
+ *     super("poller");
+ *   }
+ *
+ *   protected void run(TaskContext task) throws Exception {
+ *     while (true) {
+ *       task.log("polling " + task.payload());
+ *       Thread.sleep(Duration.ofSeconds(10));
+ *     }
+ *   }
+ * }
+ * }
+ *
+ * <p>The node receives the tasks of services that name the engine's runtime. Tasks do not survive
+ * the JVM: after a restart they are reported as failed and replaced. Implement {@link Engine}
+ * directly for tasks that outlive the JVM, or that need a preparation step or a health check.
+ */
+public abstract class SimpleEngine implements Engine {
+  /** The code of a task; see {@link SimpleEngine#run}. */
+  @FunctionalInterface
+  public interface Body {
+    /** Runs one task until it is done or its thread is interrupted. */
+    void run(TaskContext task) throws Exception;
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(SimpleEngine.class);
+  private static final String CONTAINER = "container";
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+  private record Run(Thread thread, MemoryTaskLog log, CompletableFuture<Exit> exit) {}
+
+  private final String runtime;
+  private final Map<String, Run> runs = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  /**
+   * Creates an engine.
+   *
+   * @param runtime the runtime that services request: 3 to 32 letters and digits, in any case. With
+   *     {@code "container"}, the engine receives container tasks.
+   * @throws IllegalArgumentException if no service could request that runtime
+   */
+  protected SimpleEngine(String runtime) {
+    this.runtime = runtime.toLowerCase(Locale.ROOT);
+    if (!this.runtime.equals(CONTAINER)) {
+      NameRules.runtime(runtime)
+          .ifPresent(
+              rejection -> {
+                throw new IllegalArgumentException(rejection.message());
+              });
+    }
+  }
+
+  /** Returns an engine that runs {@code body} for each task of a runtime. */
+  public static SimpleEngine of(String runtime, Body body) {
+    Objects.requireNonNull(body, "body");
+    return new SimpleEngine(runtime) {
+      @Override
+      protected void run(TaskContext task) throws Exception {
+        body.run(task);
+      }
+    };
+  }
+
+  /**
+   * Runs one task. The task is running until this method ends: it completes if the method returns,
+   * and fails if the method throws. The service's restart policy decides what happens next.
+   *
+   * <p>To stop the task, the engine interrupts the thread. The method must then return or throw,
+   * because a thread cannot be killed. Tasks run concurrently.
+   */
+  protected abstract void run(TaskContext task) throws Exception;
+
+  @Override
+  public final boolean runs(TaskSpec spec) {
+    return runtime.equals(CONTAINER)
+        ? spec.hasContainer()
+        : runtime.equalsIgnoreCase(spec.getGeneric().getKind());
+  }
+
+  /** Advertises the runtime, and this machine's platform, CPUs and memory. */
+  @Override
+  public CompletionStage<EngineOffer> describe() {
+    EngineDescription.Builder engine = EngineDescription.newBuilder();
+    engine.addPluginsBuilder().setType(EngineOffer.RUNTIME).setName(runtime);
+    return CompletableFuture.completedFuture(
+        new EngineOffer(Machine.platform(), Machine.resources(), engine.build()));
+  }
+
+  @Override
+  public final CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
+    return CompletableFuture.completedFuture(Unit.NONE);
+  }
+
+  @Override
+  public final synchronized CompletionStage<Unit> start(Task task) {
+    if (closed) {
+      return CompletableFuture.failedFuture(new EngineException("the engine is closed"));
+    }
+    runs.computeIfAbsent(task.getId(), _ -> launch(task));
+    return CompletableFuture.completedFuture(Unit.NONE);
+  }
+
+  @Override
+  public final CompletionStage<Exit> await(Task task) {
+    Run run = runs.get(task.getId());
+    return run == null
+        ? CompletableFuture.failedFuture(
+            new EngineException("the task's thread no longer exists: the engine was restarted"))
+        : run.exit().minimalCompletionStage();
+  }
+
+  @Override
+  public final CompletionStage<Unit> stop(Task task) {
+    return interrupt(task.getId()).thenApply(_ -> Unit.NONE);
+  }
+
+  @Override
+  public final CompletionStage<Void> remove(String taskId) {
+    return interrupt(taskId).thenRun(() -> runs.remove(taskId));
+  }
+
+  @Override
+  public final void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
+    Run run = runs.get(task.getId());
+    if (run == null) {
+      Engine.super.logs(task, options, subscriber);
+    } else {
+      run.log().subscribe(options, subscriber);
+    }
+  }
+
+  @Override
+  public final CompletionStage<List<String>> list() {
+    return CompletableFuture.completedFuture(List.copyOf(runs.keySet()));
+  }
+
+  /**
+   * Interrupts all tasks, and waits up to 10 s for their threads to end. An override must call this
+   * method.
+   */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    runs.values().forEach(run -> run.thread().interrupt());
+    Deadline deadline = Deadline.after(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    try {
+      for (Run run : runs.values()) {
+        if (!run.thread().join(Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)))) {
+          LOG.warn("thread {} ignored its interrupt and is still running", run.thread().getName());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Run launch(Task task) {
+    MemoryTaskLog log = new MemoryTaskLog(new SystemClock());
+    CompletableFuture<Exit> exit = new CompletableFuture<>();
+    Runnable body =
+        () -> {
+          String failure = "";
+          try {
+            run(new TaskContext(task, log));
+          } catch (InterruptedException e) {
+            failure = "the task was interrupted";
+          } catch (Throwable e) {
+            failure = e.toString();
+            LOG.warn("task {} failed", task.getId(), e);
+          } finally {
+            log.end();
+            exit.complete(new Exit(Unit.NONE, failure));
+          }
+        };
+    return new Run(Thread.ofVirtual().name("swarm-task-" + task.getId()).start(body), log, exit);
+  }
+
+  private CompletionStage<?> interrupt(String taskId) {
+    Run run = runs.get(taskId);
+    if (run == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    run.thread().interrupt();
+    return run.exit();
+  }
+}

@@ -1,0 +1,172 @@
+package dev.swarm.worker.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SimpleEngineTest {
+  private static final Task TASK = task(StringValue.of("hello"));
+
+  private static Task task(Message payload) {
+    Task.Builder task = Task.newBuilder().setId("t1");
+    task.getSpecBuilder().getGenericBuilder().setKind("Demo").setPayload(Any.pack(payload));
+    return task.build();
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+  }
+
+  private static Exit runToEnd(Engine engine, Task task) {
+    join(engine.start(task));
+    return join(engine.await(task));
+  }
+
+  private static LogOptions options(boolean follow, long tail) {
+    return new LogOptions(true, true, follow, tail, Optional.empty());
+  }
+
+  @Test
+  void acceptsOnlyItsOwnRuntime() {
+    try (Engine engine = SimpleEngine.of("DEMO", _ -> {})) {
+      assertTrue(engine.runs(TASK.getSpec()));
+      assertFalse(
+          engine.runs(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder()).build()));
+      assertEquals("demo", join(engine.describe()).engine().getPlugins(0).getName());
+    }
+    assertThrows(IllegalArgumentException.class, () -> SimpleEngine.of("not valid", _ -> {}));
+  }
+
+  @Test
+  void repeatedStartRunsTheTaskOnce() {
+    List<String> payloads = new CopyOnWriteArrayList<>();
+    try (Engine engine = SimpleEngine.of("demo", task -> payloads.add(task.payload()))) {
+      assertEquals("", runToEnd(engine, TASK).failure());
+      assertEquals("", runToEnd(engine, TASK).failure());
+      assertEquals(List.of("hello"), payloads);
+    }
+  }
+
+  @Test
+  void exceptionBecomesTheTasksError() {
+    try (Engine engine = SimpleEngine.of("demo", task -> task.log(task.payload()))) {
+      String failure = runToEnd(engine, task(Empty.getDefaultInstance())).failure();
+      assertTrue(failure.contains("google.protobuf.Empty\" as StringValue"), failure);
+    }
+  }
+
+  @Test
+  void stopCompletesOnlyAfterTheTaskHasEnded() {
+    CompletableFuture<Void> cleanedUp = new CompletableFuture<>();
+    try (Engine engine = SimpleEngine.of("demo", _ -> cleanedUp.join())) {
+      join(engine.start(TASK));
+      CompletableFuture<Unit> stopped = engine.stop(TASK).toCompletableFuture();
+      assertFalse(stopped.isDone());
+      cleanedUp.complete(null);
+      join(stopped);
+      assertEquals(List.of("t1"), join(engine.list()));
+      join(engine.remove("t1"));
+      assertEquals(List.of(), join(engine.list()));
+      assertTrue(engine.await(TASK).toCompletableFuture().isCompletedExceptionally());
+    }
+  }
+
+  @Test
+  void closeInterruptsTasksAndRejectsNewOnes() {
+    Engine engine = SimpleEngine.of("demo", _ -> new CountDownLatch(1).await());
+    join(engine.start(TASK));
+    engine.close();
+    assertEquals("the task was interrupted", join(engine.await(TASK)).failure());
+    assertTrue(engine.start(TASK).toCompletableFuture().isCompletedExceptionally());
+  }
+
+  @Test
+  void logKeepsTheNewestLinesAndHonorsDemand() {
+    SimpleEngine.Body chatty =
+        task -> {
+          for (int i = 0; i < MemoryTaskLog.LINES_MAX + 5; i++) {
+            task.log("line " + i);
+          }
+        };
+    try (Engine engine = SimpleEngine.of("demo", chatty)) {
+      runToEnd(engine, TASK);
+      Lines all = new Lines(2);
+      engine.logs(TASK, options(false, -1), all);
+      assertEquals(List.of("line 5\n", "line 6\n"), all.received);
+      assertFalse(all.completed);
+
+      Lines tail = new Lines(Long.MAX_VALUE);
+      engine.logs(TASK, options(true, 1), tail);
+      assertEquals(List.of("line 1004\n"), tail.received);
+      assertTrue(tail.completed);
+    }
+  }
+
+  @Test
+  void followerReceivesLaterLinesUntilTheTaskEnds() {
+    CountDownLatch subscribed = new CountDownLatch(1);
+    SimpleEngine.Body body =
+        task -> {
+          subscribed.await();
+          task.log("one\ntwo");
+        };
+    try (Engine engine = SimpleEngine.of("demo", body)) {
+      join(engine.start(TASK));
+      Lines lines = new Lines(Long.MAX_VALUE);
+      engine.logs(TASK, options(true, 0), lines);
+      subscribed.countDown();
+      join(engine.await(TASK));
+      assertEquals(List.of("one\n", "two\n"), lines.received);
+      assertTrue(lines.completed);
+    }
+  }
+
+  private static final class Lines implements Flow.Subscriber<LogMessage> {
+    final List<String> received = new CopyOnWriteArrayList<>();
+    volatile boolean completed;
+    private final long demand;
+
+    Lines(long demand) {
+      this.demand = demand;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(demand);
+    }
+
+    @Override
+    public void onNext(LogMessage line) {
+      received.add(line.getData().toStringUtf8());
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      received.add(error.toString());
+    }
+
+    @Override
+    public void onComplete() {
+      completed = true;
+    }
+  }
+}
