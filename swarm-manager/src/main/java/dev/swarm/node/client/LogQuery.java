@@ -1,0 +1,53 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.spec.Durations;
+import dev.swarm.worker.api.SwarmException;
+import docker.swarmkit.v1.LogSubscriptionOptions;
+import java.time.Instant;
+
+/**
+ * Selects log lines. Instances are immutable: {@code LogQuery.tail(100).follow()}.
+ *
+ * <p>A feed that does not follow ends after the existing lines. If some nodes could not deliver
+ * their logs, the feed then throws a {@link SwarmException} that names them.
+ */
+public final class LogQuery {
+  private final LogSubscriptionOptions options;
+
+  private LogQuery(LogSubscriptionOptions.Builder options) {
+    this.options = options.build();
+  }
+
+  /** Selects all existing lines. */
+  public static LogQuery all() {
+    return new LogQuery(LogSubscriptionOptions.newBuilder());
+  }
+
+  /**
+   * Selects the last lines of each task.
+   *
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public static LogQuery tail(int lines) {
+    if (lines < 0) {
+      throw new IllegalArgumentException("lines must not be negative, but is " + lines);
+    }
+    return new LogQuery(LogSubscriptionOptions.newBuilder().setTail(-1L - lines));
+  }
+
+  /**
+   * Returns a query that omits lines from before {@code time}, by the clock of each task's node.
+   */
+  public LogQuery since(Instant time) {
+    return new LogQuery(options.toBuilder().setSince(Durations.toWire(time)));
+  }
+
+  /** Returns a query that keeps streaming new lines, including those of new tasks. */
+  public LogQuery follow() {
+    return new LogQuery(options.toBuilder().setFollow(true));
+  }
+
+  LogSubscriptionOptions options() {
+    return options;
+  }
+}

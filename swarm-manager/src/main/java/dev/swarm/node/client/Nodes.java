@@ -1,0 +1,198 @@
+package dev.swarm.node.client;
+
+import dev.swarm.worker.api.ConflictException;
+import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.GetNodeRequest;
+import docker.swarmkit.v1.ListNodesRequest;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.NodeStatus;
+import docker.swarmkit.v1.RaftMemberStatus;
+import docker.swarmkit.v1.RemoveNodeRequest;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.UpdateNodeRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The operations on nodes. A node's name is its hostname, which need not be unique, and its labels
+ * are those of its spec. Methods that take a node throw {@link NotFoundException} if the node does
+ * not exist.
+ */
+public final class Nodes extends SwarmObjects<Node> {
+  Nodes(Connection connection) {
+    super(connection, "node", Node.class, Node::getId);
+  }
+
+  @Override
+  Node fetch(ControlBlockingStub control, String id) {
+    return control.getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode();
+  }
+
+  @Override
+  List<Node> fetch(ControlBlockingStub control, List<String> names, Map<String, String> labels) {
+    var request = ListNodesRequest.newBuilder();
+    request.getFiltersBuilder().addAllNames(names).putAllNodeLabels(labels);
+    return control.listNodes(request.build()).getNodesList();
+  }
+
+  /**
+   * Changes a node's spec.
+   *
+   * @param edit modifies the current spec; called again after a version conflict, so it should have
+   *     no side effects
+   * @throws ConflictException if concurrent updates prevent this update
+   */
+  public Node update(String nameOrId, Consumer<NodeSpec.Builder> edit) {
+    return updateSpec(
+        nameOrId,
+        Node::getSpec,
+        current -> {
+          NodeSpec.Builder spec = current.getSpec().toBuilder();
+          edit.accept(spec);
+          return spec.build();
+        },
+        (control, current, spec) ->
+            control
+                .updateNode(
+                    UpdateNodeRequest.newBuilder()
+                        .setNodeId(current.getId())
+                        .setNodeVersion(current.getMeta().getVersion())
+                        .setSpec(spec)
+                        .build())
+                .getNode());
+  }
+
+  /**
+   * Sets whether a node accepts tasks: {@code ACTIVE} does, {@code PAUSE} keeps only its current
+   * tasks, and {@code DRAIN} has its tasks rescheduled.
+   *
+   * @see #awaitDrained
+   */
+  public Node setAvailability(String nameOrId, NodeSpec.Availability availability) {
+    return update(nameOrId, spec -> spec.setAvailability(availability));
+  }
+
+  /** Sets a label, which placement constraints can match as {@code node.labels.KEY}. */
+  public Node setLabel(String nameOrId, String key, String value) {
+    return update(nameOrId, spec -> spec.getAnnotationsBuilder().putLabels(key, value));
+  }
+
+  /**
+   * Starts to promote a worker to a manager.
+   *
+   * @see #awaitReady
+   */
+  public Node promote(String nameOrId) {
+    return update(nameOrId, spec -> spec.setDesiredRole(NodeRole.MANAGER));
+  }
+
+  /**
+   * Starts to demote a manager to a worker.
+   *
+   * @throws InvalidRequestException if the node is the last manager or the quorum depends on it
+   * @see #awaitReady
+   */
+  public Node demote(String nameOrId) {
+    return update(nameOrId, spec -> spec.setDesiredRole(NodeRole.WORKER));
+  }
+
+  /**
+   * Removes a worker that is down, and revokes its certificate.
+   *
+   * @throws InvalidRequestException if the node is a manager or may still be running
+   */
+  public void remove(String nameOrId) {
+    remove(nameOrId, false);
+  }
+
+  private void remove(String nameOrId, boolean force) {
+    removeOnce(
+        nameOrId,
+        (control, id) ->
+            control.removeNode(
+                RemoveNodeRequest.newBuilder().setNodeId(id).setForce(force).build()));
+  }
+
+  /**
+   * Removes a worker even if it is running, and revokes its certificate.
+   *
+   * @throws InvalidRequestException if the node is a manager
+   */
+  public void forceRemove(String nameOrId) {
+    remove(nameOrId, true);
+  }
+
+  /**
+   * Waits until a node exists, is ready, and has its desired role. A manager must also be a
+   * reachable Raft member.
+   *
+   * @throws WaitTimeoutException if the timeout expires; the message gives the node's state
+   */
+  public Node awaitReady(String nameOrId, Duration timeout) {
+    Wait.until(
+        connection,
+        timeout,
+        "node " + nameOrId + " to become ready",
+        poll ->
+            new Nodes(poll)
+                .find(nameOrId)
+                .map(Nodes::whyNotReady)
+                .orElse(Optional.of("the swarm has no such node")));
+    return get(nameOrId);
+  }
+
+  /**
+   * Waits until all tasks on a node have stopped. To wait for their replacements, use {@link
+   * Services#rollout}.
+   *
+   * @throws WaitTimeoutException if the timeout expires; the message lists the remaining tasks
+   */
+  public void awaitDrained(String nameOrId, Duration timeout) {
+    String id = get(nameOrId).getId();
+    Wait.until(
+        connection,
+        timeout,
+        "node " + nameOrId + " to drain",
+        poll -> {
+          List<Task> left =
+              new Tasks(poll)
+                  .matching(filters -> filters.addNodeIds(id)).stream()
+                      .filter(task -> !task.getServiceId().isEmpty() && !TaskReport.hasEnded(task))
+                      .toList();
+          if (left.isEmpty()) {
+            return Optional.empty();
+          }
+          Node node = new Nodes(poll).byId(id);
+          return Optional.of(
+              "its availability is %s, its state is %s, and it still has these tasks:%s"
+                  .formatted(
+                      TaskReport.lowerCase(node.getSpec().getAvailability()),
+                      TaskReport.lowerCase(node.getStatus().getState()),
+                      TaskReport.lines(left)));
+        });
+  }
+
+  private static Optional<String> whyNotReady(Node node) {
+    NodeStatus status = node.getStatus();
+    if (status.getState() != NodeStatus.State.READY) {
+      return Optional.of(
+          "its state is "
+              + TaskReport.lowerCase(status.getState())
+              + (status.getMessage().isEmpty() ? "" : " (" + status.getMessage() + ")"));
+    }
+    if (node.getRole() != node.getSpec().getDesiredRole()) {
+      return Optional.of("it is still a " + TaskReport.lowerCase(node.getRole()));
+    }
+    boolean reachable =
+        node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE;
+    return node.getRole() == NodeRole.MANAGER && !reachable
+        ? Optional.of("it is not a reachable Raft member")
+        : Optional.empty();
+  }
+}

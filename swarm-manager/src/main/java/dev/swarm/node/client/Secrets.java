@@ -1,0 +1,114 @@
+package dev.swarm.node.client;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.CreateSecretRequest;
+import docker.swarmkit.v1.GetSecretRequest;
+import docker.swarmkit.v1.ListSecretsRequest;
+import docker.swarmkit.v1.RemoveSecretRequest;
+import docker.swarmkit.v1.Secret;
+import docker.swarmkit.v1.SecretSpec;
+import docker.swarmkit.v1.UpdateSecretRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The operations on secrets. Only tasks receive a secret's data; the client never returns it. */
+public final class Secrets extends SwarmObjects<Secret> {
+  Secrets(Connection connection) {
+    super(connection, "secret", Secret.class, Secret::getId);
+  }
+
+  @Override
+  Secret fetch(ControlBlockingStub control, String id) {
+    return control.getSecret(GetSecretRequest.newBuilder().setSecretId(id).build()).getSecret();
+  }
+
+  @Override
+  List<Secret> fetch(ControlBlockingStub control, List<String> names, Map<String, String> labels) {
+    var request = ListSecretsRequest.newBuilder();
+    request.getFiltersBuilder().addAllNames(names).putAllLabels(labels);
+    return control.listSecrets(request.build()).getSecretsList();
+  }
+
+  /**
+   * Creates a secret of at most 500 KiB.
+   *
+   * @throws AlreadyExistsException if the name is in use
+   */
+  public Secret create(String name, byte[] data) {
+    return create(
+        SecretSpec.newBuilder()
+            .setAnnotations(Specs.named(name))
+            .setData(ByteString.copyFrom(data))
+            .build());
+  }
+
+  /**
+   * Creates a secret from a complete spec.
+   *
+   * @throws AlreadyExistsException if the name is in use
+   */
+  public Secret create(SecretSpec spec) {
+    var request = CreateSecretRequest.newBuilder().setSpec(spec).build();
+    return createOnce(
+        spec.getAnnotations().getName(),
+        control -> control.createSecret(request).getSecret(),
+        found ->
+            found.getSpec().equals(spec.toBuilder().clearData().build())
+                && hasData(found, spec.getData()));
+  }
+
+  /**
+   * Replaces a secret's labels. Nothing else in a secret can change.
+   *
+   * @throws NotFoundException if the secret does not exist
+   */
+  public Secret setLabels(String nameOrId, Map<String, String> labels) {
+    return write(nameOrId, spec -> spec.getAnnotationsBuilder().clearLabels().putAllLabels(labels));
+  }
+
+  /**
+   * Removes a secret.
+   *
+   * @throws NotFoundException if the secret does not exist
+   * @throws InvalidRequestException if a service uses the secret
+   */
+  public void remove(String nameOrId) {
+    removeOnce(
+        nameOrId,
+        (control, id) ->
+            control.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
+  }
+
+  /** Managers never return the data, but they reject an update whose data differs. */
+  private boolean hasData(Secret secret, ByteString data) {
+    try {
+      var _ = write(secret.getId(), spec -> spec.setData(data));
+      return true;
+    } catch (InvalidRequestException _) {
+      return false;
+    }
+  }
+
+  private Secret write(String nameOrId, Consumer<SecretSpec.Builder> edit) {
+    return updateSpec(
+        nameOrId,
+        Secret::getSpec,
+        current -> {
+          SecretSpec.Builder spec = current.getSpec().toBuilder();
+          edit.accept(spec);
+          return spec.build();
+        },
+        (control, current, spec) ->
+            control
+                .updateSecret(
+                    UpdateSecretRequest.newBuilder()
+                        .setSecretId(current.getId())
+                        .setSecretVersion(current.getMeta().getVersion())
+                        .setSpec(spec)
+                        .build())
+                .getSecret());
+  }
+}

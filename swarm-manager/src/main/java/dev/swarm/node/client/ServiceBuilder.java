@@ -1,0 +1,288 @@
+package dev.swarm.node.client;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.v1.ProcessSpec;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.EndpointSpec;
+import docker.swarmkit.v1.FileTarget;
+import docker.swarmkit.v1.GlobalService;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Placement;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.RestartPolicy;
+import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Builds a service spec; see {@link Specs}. Common settings have their own methods, and {@link
+ * #spec}, {@link #task} and {@link #container} give access to every other field:
+ *
+ * {@snippet :
+ * container("web", "nginx")
+ *     .replicas(3)
+ *     .env("MODE", "production")
+ *     .container(container -> container.setReadOnly(true))
+ *     .spec(spec -> spec.getUpdateBuilder().setParallelism(2));
+ * }
+ *
+ * <p>Each method modifies and returns this builder, which is not thread-safe. Repeating a call
+ * changes nothing, so the same code can create and update a service. Methods for container settings
+ * throw {@link IllegalStateException} if the service has another runtime.
+ */
+public final class ServiceBuilder {
+  private static final int READ_ONLY_FILE = 0444;
+
+  private final ServiceSpec.Builder spec;
+
+  ServiceBuilder(ServiceSpec.Builder spec) {
+    this.spec = spec;
+  }
+
+  /**
+   * Runs a fixed number of tasks.
+   *
+   * @throws IllegalArgumentException if the number is negative
+   */
+  public ServiceBuilder replicas(int replicas) {
+    spec.getReplicatedBuilder().setReplicas(nonNegative(replicas, "replicas"));
+    return this;
+  }
+
+  /** Runs one task on every eligible node. The mode of an existing service cannot change. */
+  public ServiceBuilder global() {
+    spec.setGlobal(GlobalService.getDefaultInstance());
+    return this;
+  }
+
+  /**
+   * Runs tasks to completion. The mode of an existing service cannot change.
+   *
+   * @param completions the number of tasks that must succeed
+   * @param maxConcurrent the number of tasks that may run concurrently
+   * @throws IllegalArgumentException if a number is negative
+   * @see Rollout#awaitCompletion
+   */
+  public ServiceBuilder job(int completions, int maxConcurrent) {
+    spec.getReplicatedJobBuilder()
+        .setTotalCompletions(nonNegative(completions, "completions"))
+        .setMaxConcurrent(nonNegative(maxConcurrent, "maxConcurrent"));
+    return this;
+  }
+
+  /** Sets a label on the service. */
+  public ServiceBuilder label(String key, String value) {
+    spec.getAnnotationsBuilder().putLabels(key, value);
+    return this;
+  }
+
+  /** Adds a placement constraint, such as {@code node.role==worker}. */
+  public ServiceBuilder constraint(String expression) {
+    Placement.Builder placement = spec.getTaskBuilder().getPlacementBuilder();
+    if (!placement.getConstraintsList().contains(expression)) {
+      placement.addConstraints(expression);
+    }
+    return this;
+  }
+
+  /** Reserves CPUs and memory on each task's node. Zero reserves nothing. */
+  public ServiceBuilder reserve(double cpus, long memoryBytes) {
+    set(spec.getTaskBuilder().getResourcesBuilder().getReservationsBuilder(), cpus, memoryBytes);
+    return this;
+  }
+
+  /** Limits each task's CPUs and memory. Zero means no limit. */
+  public ServiceBuilder limit(double cpus, long memoryBytes) {
+    set(spec.getTaskBuilder().getResourcesBuilder().getLimitsBuilder(), cpus, memoryBytes);
+    return this;
+  }
+
+  /** Sets when a task that has exited is replaced. The default is {@code ANY}, after 5 s. */
+  public ServiceBuilder restart(RestartPolicy.RestartCondition condition, Duration delay) {
+    spec.getTaskBuilder()
+        .getRestartBuilder()
+        .setCondition(condition)
+        .setDelay(Durations.toWire(delay));
+    return this;
+  }
+
+  /** Attaches the tasks to a network. */
+  public ServiceBuilder network(String nameOrId) {
+    TaskSpec.Builder task = spec.getTaskBuilder();
+    if (task.getNetworksList().stream().noneMatch(other -> other.getTarget().equals(nameOrId))) {
+      task.addNetworksBuilder().setTarget(nameOrId);
+    }
+    return this;
+  }
+
+  /**
+   * Publishes a TCP port on every node, through the routing mesh.
+   *
+   * @param published the port on the nodes, or 0 to let the managers choose one
+   * @param target the port in the container
+   */
+  public ServiceBuilder publish(int published, int target) {
+    EndpointSpec.Builder endpoint = spec.getEndpointBuilder();
+    List<PortConfig> ports =
+        put(
+            endpoint.getPortsList(),
+            PortConfig.newBuilder().setPublishedPort(published).setTargetPort(target).build(),
+            port ->
+                port.getProtocol() == PortConfig.Protocol.TCP
+                    && port.getPublishedPort() == published
+                    && (published != 0 || port.getTargetPort() == target));
+    endpoint.clearPorts().addAllPorts(ports);
+    return this;
+  }
+
+  /** Sets the container's image. */
+  public ServiceBuilder image(String image) {
+    return container(container -> container.setImage(image));
+  }
+
+  /** Replaces the image's entrypoint. */
+  public ServiceBuilder entrypoint(String... entrypoint) {
+    return container(container -> container.clearCommand().addAllCommand(List.of(entrypoint)));
+  }
+
+  /** Replaces the image's command, like the arguments after the image in {@code service create}. */
+  public ServiceBuilder args(String... args) {
+    return container(container -> container.clearArgs().addAllArgs(List.of(args)));
+  }
+
+  /** Sets an environment variable of a container or a process. */
+  public ServiceBuilder env(String name, String value) {
+    Any payload = spec.getTask().getGeneric().getPayload();
+    if (!payload.is(ProcessSpec.class)) {
+      return container(
+          container -> {
+            List<String> env = withVariable(container.getEnvList(), name, value);
+            container.clearEnv().addAllEnv(env);
+          });
+    }
+    try {
+      ProcessSpec process = payload.unpack(ProcessSpec.class);
+      List<String> env = withVariable(process.getEnvList(), name, value);
+      spec.getTaskBuilder()
+          .getGenericBuilder()
+          .setPayload(Any.pack(process.toBuilder().clearEnv().addAllEnv(env).build()));
+      return this;
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the service's process spec is malformed", e);
+    }
+  }
+
+  /** Mounts a named volume in the container, replacing any other mount at {@code target}. */
+  public ServiceBuilder volume(String name, String target) {
+    Mount mount =
+        Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(name).setTarget(target).build();
+    return container(
+        container -> {
+          List<Mount> mounts =
+              put(container.getMountsList(), mount, other -> other.getTarget().equals(target));
+          container.clearMounts().addAllMounts(mounts);
+        });
+  }
+
+  /** Mounts a secret in the container at {@code /run/secrets/NAME}. */
+  public ServiceBuilder secret(String name) {
+    return secret(name, name);
+  }
+
+  /**
+   * Mounts a secret in the container, replacing any other secret at {@code target}.
+   *
+   * @param target an absolute path, or a path relative to {@code /run/secrets}
+   */
+  public ServiceBuilder secret(String name, String target) {
+    var secret = SecretReference.newBuilder().setSecretName(name).setFile(file(target)).build();
+    return container(
+        container -> {
+          List<SecretReference> secrets =
+              put(container.getSecretsList(), secret, s -> s.getFile().getName().equals(target));
+          container.clearSecrets().addAllSecrets(secrets);
+        });
+  }
+
+  /** Mounts a config in the container, replacing any other config at the path {@code target}. */
+  public ServiceBuilder config(String name, String target) {
+    var config = ConfigReference.newBuilder().setConfigName(name).setFile(file(target)).build();
+    return container(
+        container -> {
+          List<ConfigReference> configs =
+              put(container.getConfigsList(), config, c -> c.getFile().getName().equals(target));
+          container.clearConfigs().addAllConfigs(configs);
+        });
+  }
+
+  /** Edits the container's protobuf spec. */
+  public ServiceBuilder container(Consumer<ContainerSpec.Builder> edit) {
+    if (!spec.getTask().hasContainer()) {
+      throw new IllegalStateException(
+          "cannot change a container setting: service %s does not run containers"
+              .formatted(spec.getAnnotations().getName()));
+    }
+    edit.accept(spec.getTaskBuilder().getContainerBuilder());
+    return this;
+  }
+
+  /** Edits the tasks' protobuf spec. */
+  public ServiceBuilder task(Consumer<TaskSpec.Builder> edit) {
+    edit.accept(spec.getTaskBuilder());
+    return this;
+  }
+
+  /** Edits the full protobuf spec. */
+  public ServiceBuilder spec(Consumer<ServiceSpec.Builder> edit) {
+    edit.accept(spec);
+    return this;
+  }
+
+  /**
+   * Returns the spec. {@link Services} adds the IDs of secrets and configs, and the managers
+   * validate the result.
+   */
+  public ServiceSpec build() {
+    return spec.build();
+  }
+
+  private static int nonNegative(int count, String name) {
+    if (count < 0) {
+      throw new IllegalArgumentException(name + " must not be negative, but is " + count);
+    }
+    return count;
+  }
+
+  private static void set(Resources.Builder resources, double cpus, long memoryBytes) {
+    resources.setNanoCpus(Math.round(cpus * 1e9)).setMemoryBytes(memoryBytes);
+  }
+
+  private static FileTarget file(String path) {
+    return FileTarget.newBuilder()
+        .setName(path)
+        .setUid("0")
+        .setGid("0")
+        .setMode(READ_ONLY_FILE)
+        .build();
+  }
+
+  private static List<String> withVariable(List<String> env, String name, String value) {
+    return put(env, name + "=" + value, other -> other.split("=", 2)[0].equals(name));
+  }
+
+  /** Replaces in place, because a different order would restart the service's tasks. */
+  private static <T> List<T> put(List<T> list, T element, Predicate<T> replaced) {
+    return list.stream().anyMatch(replaced)
+        ? list.stream().map(other -> replaced.test(other) ? element : other).toList()
+        : Stream.concat(list.stream(), Stream.of(element)).toList();
+  }
+}

@@ -1,0 +1,194 @@
+package dev.swarm.node.client;
+
+import dev.swarm.worker.api.ConflictException;
+import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.GetServiceRequest;
+import docker.swarmkit.v1.ListServicesRequest;
+import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The operations on services. A write returns once the new spec is committed; use the returned
+ * {@link Rollout} to wait for the tasks.
+ */
+public final class Services extends SwarmObjects<Service> {
+  Services(Connection connection) {
+    super(connection, "service", Service.class, Service::getId);
+  }
+
+  @Override
+  Service fetch(ControlBlockingStub control, String id) {
+    return control.getService(GetServiceRequest.newBuilder().setServiceId(id).build()).getService();
+  }
+
+  @Override
+  List<Service> fetch(ControlBlockingStub control, List<String> names, Map<String, String> labels) {
+    var request = ListServicesRequest.newBuilder();
+    request.getFiltersBuilder().addAllNames(names).putAllLabels(labels);
+    return control.listServices(request.build()).getServicesList();
+  }
+
+  /**
+   * Creates a service.
+   *
+   * @throws AlreadyExistsException if the name or a published port is in use
+   * @throws NotFoundException if a secret or config does not exist
+   * @see Specs
+   */
+  public Rollout create(ServiceBuilder service) {
+    return create(service.build());
+  }
+
+  /**
+   * Creates a service from a complete spec. References to secrets and configs may omit the ID.
+   *
+   * @throws AlreadyExistsException if the name or a published port is in use
+   * @throws NotFoundException if a secret or config does not exist
+   */
+  public Rollout create(ServiceSpec spec) {
+    ServiceSpec resolved = resolveReferences(spec);
+    var request = CreateServiceRequest.newBuilder().setSpec(resolved).build();
+    return new Rollout(
+        connection,
+        createOnce(
+            spec.getAnnotations().getName(),
+            control -> control.createService(request).getService(),
+            found -> found.getSpec().equals(resolved)));
+  }
+
+  /**
+   * Changes a service's spec, which starts a rolling update if tasks are affected.
+   *
+   * @param edit modifies the current spec; called again after a version conflict, so it should have
+   *     no side effects
+   * @throws NotFoundException if the service, a secret or a config does not exist
+   * @throws ConflictException if concurrent updates prevent this update
+   */
+  public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
+    return write(
+        nameOrId,
+        UpdateServiceRequest.Rollback.NONE,
+        current -> {
+          ServiceBuilder builder = Specs.from(current.getSpec());
+          edit.accept(builder);
+          return resolveReferences(builder.build());
+        });
+  }
+
+  /**
+   * Sets the number of replicas of a replicated service.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public Rollout scale(String nameOrId, int replicas) {
+    return update(nameOrId, service -> service.replicas(replicas));
+  }
+
+  /**
+   * Replaces all tasks in a rolling update, or runs a job again, like {@code service update
+   * --force}.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public Rollout restart(String nameOrId) {
+    return update(
+        nameOrId, service -> service.task(task -> task.setForceUpdate(task.getForceUpdate() + 1)));
+  }
+
+  /**
+   * Returns a service to its previous spec.
+   *
+   * @throws NotFoundException if the service does not exist
+   * @throws InvalidRequestException if the service has no previous spec
+   */
+  public Rollout rollback(String nameOrId) {
+    return write(nameOrId, UpdateServiceRequest.Rollback.PREVIOUS, Service::getPreviousSpec);
+  }
+
+  /**
+   * Removes a service. Its tasks stop after this method returns.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public void remove(String nameOrId) {
+    removeOnce(
+        nameOrId,
+        (control, id) ->
+            control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build()));
+  }
+
+  /**
+   * Returns the rollout of a service's current spec, for example to wait for replacement tasks
+   * after a node was drained.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public Rollout rollout(String nameOrId) {
+    return new Rollout(connection, get(nameOrId));
+  }
+
+  /**
+   * Reads the output of a service's tasks. Each task's lines are in order; lines of different tasks
+   * are interleaved.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public Feed<LogLine> logs(String nameOrId, LogQuery query) {
+    return LogSource.open(
+        connection, LogSelector.newBuilder().addServiceIds(get(nameOrId).getId()).build(), query);
+  }
+
+  private Rollout write(
+      String nameOrId,
+      UpdateServiceRequest.Rollback rollback,
+      Function<Service, ServiceSpec> edit) {
+    return new Rollout(
+        connection,
+        updateSpec(
+            nameOrId,
+            Service::getSpec,
+            edit,
+            (control, current, spec) ->
+                control
+                    .updateService(
+                        UpdateServiceRequest.newBuilder()
+                            .setServiceId(current.getId())
+                            .setServiceVersion(current.getMeta().getVersion())
+                            .setSpec(spec)
+                            .setRollback(rollback)
+                            .build())
+                    .getService()));
+  }
+
+  /** Managers require both the name and the ID of each secret and config. */
+  private ServiceSpec resolveReferences(ServiceSpec spec) {
+    if (!spec.getTask().hasContainer()) {
+      return spec;
+    }
+    ServiceSpec.Builder resolved = spec.toBuilder();
+    ContainerSpec.Builder container = resolved.getTaskBuilder().getContainerBuilder();
+    for (SecretReference.Builder reference : container.getSecretsBuilderList()) {
+      if (reference.getSecretId().isEmpty()) {
+        reference.setSecretId(new Secrets(connection).get(reference.getSecretName()).getId());
+      }
+    }
+    for (ConfigReference.Builder reference : container.getConfigsBuilderList()) {
+      if (reference.getConfigId().isEmpty()) {
+        reference.setConfigId(new Configs(connection).get(reference.getConfigName()).getId());
+      }
+    }
+    return resolved.build();
+  }
+}

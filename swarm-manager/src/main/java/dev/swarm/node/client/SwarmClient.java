@@ -1,0 +1,189 @@
+package dev.swarm.node.client;
+
+import com.google.protobuf.Message;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import docker.swarmkit.v1.Cluster;
+import docker.swarmkit.v1.ClusterSpec;
+import docker.swarmkit.v1.KeyRotation;
+import docker.swarmkit.v1.ListClustersRequest;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.UpdateClusterRequest;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Manages a swarm through one of its managers.
+ *
+ * {@snippet :
+ * SwarmClient swarm = node.client();
+ * swarm.services().create(container("web", "nginx").replicas(3)).awaitRunning(ofMinutes(1));
+ * swarm.services().update("web", web -> web.image("nginx:1.29")).awaitRunning(ofMinutes(5));
+ * swarm.nodes().setAvailability("host-2", DRAIN);
+ * }
+ *
+ * <p>Methods block, and return SwarmKit's immutable protobuf messages. A client is thread-safe,
+ * owns no threads and does not need to be closed.
+ *
+ * <h2>Leader changes</h2>
+ *
+ * <p>Any manager forwards requests to the leader. While there is no leader, the client retries
+ * until its {@linkplain #withTimeout timeout}. If the response to a write is lost, the client reads
+ * the object to learn whether the write took effect, so a retry neither fails nor applies the write
+ * twice. Identical concurrent writes cannot be told apart in that case, and both succeed.
+ *
+ * <h2>Errors</h2>
+ *
+ * <p>All failures are unchecked subclasses of {@link SwarmException}. Any method that sends a
+ * request can throw {@link UnavailableException}, and any write can throw {@link
+ * InvalidRequestException}. An interrupted call throws a plain {@code SwarmException} and leaves
+ * the thread's interrupt status set.
+ */
+public final class SwarmClient {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Connection connection;
+
+  private SwarmClient(Connection connection) {
+    this.connection = connection;
+  }
+
+  /**
+   * Returns a client that uses a channel to a manager, such as {@code Manager.localChannel()}. The
+   * caller remains responsible for closing the channel.
+   */
+  public static SwarmClient of(Channel manager) {
+    Objects.requireNonNull(manager, "manager");
+    return of(() -> manager);
+  }
+
+  /**
+   * Returns a client that gets a channel from {@code manager} for every attempt. The client retries
+   * if the supplier throws a {@link StatusRuntimeException} with the code {@code UNAVAILABLE}.
+   */
+  public static SwarmClient of(Supplier<? extends Channel> manager) {
+    return new SwarmClient(
+        new Connection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
+  }
+
+  /**
+   * Returns a client that retries each request for up to {@code timeout}. The default is 30 s.
+   *
+   * @throws IllegalArgumentException if the timeout is not positive
+   */
+  public SwarmClient withTimeout(Duration timeout) {
+    if (!timeout.isPositive()) {
+      throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
+    }
+    return new SwarmClient(connection.withTimeout(timeout));
+  }
+
+  /** Returns the operations on services. */
+  public Services services() {
+    return new Services(connection);
+  }
+
+  /** Returns the operations on tasks. */
+  public Tasks tasks() {
+    return new Tasks(connection);
+  }
+
+  /** Returns the operations on nodes. */
+  public Nodes nodes() {
+    return new Nodes(connection);
+  }
+
+  /** Returns the operations on networks. */
+  public Networks networks() {
+    return new Networks(connection);
+  }
+
+  /** Returns the operations on secrets. */
+  public Secrets secrets() {
+    return new Secrets(connection);
+  }
+
+  /** Returns the operations on configs. */
+  public Configs configs() {
+    return new Configs(connection);
+  }
+
+  /** Returns the cluster object: its settings and root CA certificate, without private keys. */
+  public Cluster cluster() {
+    return connection
+        .call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
+        .getClusters(0);
+  }
+
+  /**
+   * Changes the cluster's settings, like {@code swarm update}.
+   *
+   * @param edit modifies the current spec; called again after a version conflict
+   */
+  public Cluster updateCluster(Consumer<ClusterSpec.Builder> edit) {
+    return updateCluster(edit, KeyRotation.getDefaultInstance());
+  }
+
+  /** Returns the tokens with which nodes join this swarm. */
+  public JoinTokens joinTokens() {
+    return JoinTokens.of(cluster());
+  }
+
+  /** Replaces the join token of a role. Nodes that have already joined are not affected. */
+  public JoinTokens rotateJoinToken(NodeRole role) {
+    KeyRotation rotation =
+        KeyRotation.newBuilder()
+            .setWorkerJoinToken(role == NodeRole.WORKER)
+            .setManagerJoinToken(role == NodeRole.MANAGER)
+            .build();
+    return JoinTokens.of(updateCluster(_ -> {}, rotation));
+  }
+
+  /**
+   * Subscribes to the changes of all objects. The feed includes every change that is committed
+   * after this method returns, or an {@link Event.Gap}.
+   *
+   * {@snippet :
+   * try (Feed<Event<Message>> events = swarm.events()) {
+   *   for (Event<Message> event : events) {
+   *     if (event instanceof Event.Removed(Service service)) {
+   *       System.out.println("removed " + service.getId());
+   *     }
+   *   }
+   * }
+   * }
+   */
+  public Feed<Event<Message>> events() {
+    return EventSource.open(
+        connection,
+        Message.class,
+        List.of("cluster", "node", "service", "task", "network", "secret", "config"));
+  }
+
+  private Cluster updateCluster(Consumer<ClusterSpec.Builder> edit, KeyRotation rotation) {
+    return new VersionedUpdate<>(connection, "the cluster", this::cluster, Cluster::getSpec)
+        .run(
+            cluster(),
+            current -> {
+              ClusterSpec.Builder spec = current.getSpec().toBuilder();
+              edit.accept(spec);
+              return spec.build();
+            },
+            (control, current, spec) ->
+                control
+                    .updateCluster(
+                        UpdateClusterRequest.newBuilder()
+                            .setClusterId(current.getId())
+                            .setClusterVersion(current.getMeta().getVersion())
+                            .setSpec(spec)
+                            .setRotation(rotation)
+                            .build())
+                    .getCluster());
+  }
+}

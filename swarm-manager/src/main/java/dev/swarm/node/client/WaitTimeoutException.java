@@ -1,0 +1,16 @@
+package dev.swarm.node.client;
+
+import dev.swarm.worker.api.SwarmException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A wait timed out. The message explains what was still missing, such as which tasks were not
+ * running and why.
+ */
+public final class WaitTimeoutException extends SwarmException {
+  private static final long serialVersionUID = 1L;
+
+  WaitTimeoutException(String message, @Nullable Throwable cause) {
+    super(message, cause);
+  }
+}

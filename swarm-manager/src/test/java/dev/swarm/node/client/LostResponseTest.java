@@ -1,0 +1,112 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.Specs.container;
+import static dev.swarm.node.client.Specs.overlay;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.worker.api.ConflictException;
+import docker.swarmkit.v1.Service;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A write whose outcome is unknown, as after a leader change, takes effect exactly once. */
+class LostResponseTest {
+  private static final byte[] DATA = {1, 2, 3};
+
+  private final InMemorySwarm swarm = new InMemorySwarm();
+  private final SwarmClient client = swarm.client;
+  private final FaultyChannel faults = swarm.faults;
+
+  @AfterEach
+  void close() {
+    swarm.close();
+    assertTrue(faults.injectedAll());
+  }
+
+  @Test
+  void retriedCreateReturnsTheFirstAttemptsObject() {
+    for (String kind : List.of("Service", "Network", "Secret", "Config")) {
+      faults.loseResponse("Create" + kind, () -> {});
+    }
+
+    String service = client.services().create(container("web", "nginx").publish(0, 80)).id();
+    String network = client.networks().create(overlay("backend")).getId();
+    String secret = client.secrets().create("password", DATA).getId();
+    String config = client.configs().create("site", DATA).getId();
+
+    assertEquals(service, client.services().get("web").getId());
+    assertEquals(network, client.networks().get("backend").getId());
+    assertEquals(secret, client.secrets().get("password").getId());
+    assertEquals(config, client.configs().get("site").getId());
+  }
+
+  @Test
+  void retriedCreateDoesNotAdoptAnotherClientsObject() {
+    faults.loseRequest(
+        "CreateService", () -> swarm.other.services().create(container("web", "httpd")));
+    faults.loseRequest(
+        "CreateSecret", () -> swarm.other.secrets().create("password", new byte[] {9}));
+
+    assertThrows(
+        AlreadyExistsException.class, () -> client.services().create(container("web", "nginx")));
+    assertThrows(AlreadyExistsException.class, () -> client.secrets().create("password", DATA));
+  }
+
+  @Test
+  void retriedUpdateIsAppliedOnce() {
+    client.services().create(container("web", "nginx").replicas(0));
+    faults.loseResponse("UpdateService", () -> {});
+
+    client.services().restart("web");
+
+    assertEquals(1, client.services().get("web").getSpec().getTask().getForceUpdate());
+  }
+
+  @Test
+  void retriedRollbackDoesNotRollForwardAgain() {
+    client.services().create(container("web", "nginx:1").replicas(0));
+    client.services().update("web", web -> web.image("nginx:2"));
+    faults.loseResponse("UpdateService", () -> {});
+
+    client.services().rollback("web");
+
+    assertEquals(
+        "nginx:1", client.services().get("web").getSpec().getTask().getContainer().getImage());
+  }
+
+  @Test
+  void updateWithUnknownOutcomeIsReportedInsteadOfRepeated() {
+    client.services().create(container("web", "nginx").replicas(0));
+    faults.loseResponse("UpdateService", () -> swarm.other.services().scale("web", 2));
+
+    assertThrows(ConflictException.class, () -> client.services().restart("web"));
+
+    assertEquals(1, client.services().get("web").getSpec().getTask().getForceUpdate());
+  }
+
+  @Test
+  void idempotentUpdateSucceedsDespiteALaterChange() {
+    client.services().create(container("web", "nginx").replicas(0));
+    faults.loseResponse(
+        "UpdateService", () -> swarm.other.services().update("web", web -> web.label("a", "b")));
+
+    Service web = client.services().scale("web", 2).service();
+
+    assertEquals(2, web.getSpec().getReplicated().getReplicas());
+  }
+
+  @Test
+  void retriedRemoveSucceedsAndSparesANewServiceOfThatName() {
+    client.services().create(container("web", "nginx"));
+    faults.loseResponse(
+        "RemoveService", () -> swarm.other.services().create(container("web", "httpd")));
+
+    client.services().remove("web");
+
+    assertEquals(
+        "httpd", client.services().get("web").getSpec().getTask().getContainer().getImage());
+  }
+}

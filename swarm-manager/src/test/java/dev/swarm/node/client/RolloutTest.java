@@ -1,0 +1,160 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.Specs.container;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.spec.Durations;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RolloutTest {
+  private final InMemorySwarm swarm = new InMemorySwarm();
+  private final SwarmClient client = swarm.client;
+  private final String first = swarm.addWorker("first");
+
+  @AfterEach
+  void close() {
+    swarm.close();
+  }
+
+  /** Repeats a wait without a timeout until its explanation contains {@code expected}. */
+  private static String explanation(Rollout rollout, String expected) {
+    Deadline deadline = Connection.after(PATIENCE);
+    while (true) {
+      String message =
+          assertThrows(
+                  WaitTimeoutException.class, () -> rollout.awaitRunning(Duration.ofMillis(50)))
+              .getMessage();
+      if (String.valueOf(message).contains(expected)) {
+        return String.valueOf(message);
+      }
+      assertFalse(deadline.isExpired(), message);
+    }
+  }
+
+  private static void monitor(ServiceBuilder service, Duration period, FailureAction action) {
+    service.spec(
+        spec ->
+            spec.getUpdateBuilder().setMonitor(Durations.toWire(period)).setFailureAction(action));
+  }
+
+  @Test
+  void waitFollowsCreateScaleAndUpdate() {
+    ServiceBuilder web = container("web", "nginx:1").replicas(3);
+    monitor(web, Duration.ofMillis(1), FailureAction.PAUSE);
+
+    assertEquals(3, client.services().create(web).awaitRunning(PATIENCE).size());
+    assertEquals(2, client.services().scale("web", 2).awaitRunning(PATIENCE).size());
+    List<Task> updated =
+        client.services().update("web", w -> w.image("nginx:2")).awaitRunning(PATIENCE);
+
+    assertEquals(
+        List.of("nginx:2", "nginx:2"),
+        updated.stream().map(task -> task.getSpec().getContainer().getImage()).toList());
+    assertEquals(List.of(), client.services().scale("web", 0).awaitRunning(PATIENCE));
+  }
+
+  @Test
+  void waitAfterADrainReturnsOnlyReplacementTasks() {
+    Rollout web =
+        client
+            .services()
+            .create(
+                container("web", "nginx").replicas(2).restart(RestartCondition.ANY, Duration.ZERO));
+    web.awaitRunning(PATIENCE);
+    String second = swarm.addWorker("second");
+
+    client.nodes().setAvailability("first", NodeSpec.Availability.DRAIN);
+
+    assertEquals(
+        List.of(second, second), web.awaitRunning(PATIENCE).stream().map(Task::getNodeId).toList());
+    client.nodes().awaitDrained("first", PATIENCE);
+    assertTrue(client.tasks().onNode(first).stream().allMatch(TaskReport::hasEnded));
+  }
+
+  @Test
+  void globalServiceRunsOnEveryWorker() {
+    swarm.addWorker("second");
+
+    Rollout agent = client.services().create(container("agent", "nginx").global());
+
+    assertEquals(2, agent.awaitRunning(PATIENCE).size());
+  }
+
+  @Test
+  void timeoutExplainsWhyATaskIsNotScheduled() {
+    Rollout web =
+        client.services().create(container("web", "nginx").constraint("node.labels.disk==ssd"));
+
+    String message = explanation(web, "web.1: pending: no suitable node");
+
+    assertTrue(
+        message.startsWith(
+            "timed out after 50 ms waiting for service web to run: 0 of 1 tasks are running"),
+        message);
+  }
+
+  @Test
+  void timeoutShowsTheErrorOfACrashingTask() {
+    ServiceBuilder crashing =
+        container("web", "fail").restart(RestartCondition.ANY, Duration.ofHours(1));
+    try (Feed<Event<Task>> events = client.tasks().events()) {
+      Rollout web = client.services().create(crashing);
+      assertTrue(
+          events.stream()
+              .anyMatch(
+                  e -> e instanceof Event.Updated<Task> u && TaskReport.hasFailed(u.after())));
+
+      explanation(
+          web,
+          "web.1: failed on node " + first + ": java.lang.IllegalStateException: out of cheese");
+    }
+  }
+
+  @Test
+  void pausedOrRolledBackUpdateFailsTheWait() {
+    for (FailureAction action : List.of(FailureAction.PAUSE, FailureAction.ROLLBACK)) {
+      String name = TaskReport.lowerCase(action);
+      ServiceBuilder service = container(name, "nginx");
+      monitor(service, Duration.ofHours(1), action);
+      client.services().create(service).awaitRunning(PATIENCE);
+
+      Rollout broken = client.services().update(name, s -> s.image("fail"));
+
+      String message =
+          String.valueOf(
+              assertThrows(RolloutFailedException.class, () -> broken.awaitRunning(PATIENCE))
+                  .getMessage());
+      assertTrue(message.contains("due to failure or early termination of task"), message);
+    }
+  }
+
+  @Test
+  void jobWaitCountsCompletionsAndFailsWithoutRestarts() {
+    Rollout job = client.services().create(container("good", "exit").job(3, 2));
+    Rollout broken =
+        client
+            .services()
+            .create(
+                container("bad", "fail").job(1, 1).restart(RestartCondition.NONE, Duration.ZERO));
+
+    assertEquals(3, job.awaitCompletion(PATIENCE).size());
+    assertThrows(IllegalStateException.class, () -> job.awaitRunning(PATIENCE));
+    String message =
+        String.valueOf(
+            assertThrows(RolloutFailedException.class, () -> broken.awaitCompletion(PATIENCE))
+                .getMessage());
+    assertTrue(message.contains("out of cheese"), message);
+  }
+}
