@@ -2,9 +2,11 @@ package dev.swarm.core.kernel;
 
 import dev.swarm.core.kernel.Namespace.LinkAddress;
 import dev.swarm.core.kernel.NftTable.Hook;
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,14 +14,21 @@ import java.util.TreeMap;
 
 /**
  * The desired state of the node's own namespace: the route of published ports into the ingress
- * network, and a filter that lets only frames of this swarm's nodes in.
+ * network, and the {@link VxlanFilter}.
  */
 final class HostNamespace {
-  // Before the engine's rules, and so is what leaves.
-  private static final Hook ARRIVING = new Hook("nat", "prerouting", -110);
-  private static final Hook FROM_HERE = new Hook("nat", "output", -110);
-  private static final Hook LEAVING = new Hook("nat", "postrouting", 90);
-  private static final Hook FRAMES = new Hook("filter", "input", -10);
+  /** Matches for packets from this node's containers. A set cannot hold the wildcard in nft 1.0.2. */
+  static final List<String> FROM_CONTAINERS =
+      List.of(
+          "iifname { \"" + KernelNames.HOST_UPLINK + "\", \"docker0\", \"docker_gwbridge\" }",
+          "iifname \"br-*\"");
+
+  // These priorities put the chains before the engine's NAT rules.
+  private static final Hook PREROUTING = new Hook("nat", "prerouting", -110);
+  private static final Hook OUTPUT = new Hook("nat", "output", -110);
+  private static final Hook POSTROUTING = new Hook("nat", "postrouting", 90);
+
+  private static final String TO_INGRESS = "oifname \"" + KernelNames.HOST_UPLINK + "\" ";
 
   private HostNamespace() {}
 
@@ -30,34 +39,21 @@ final class HostNamespace {
     }
     Namespace.Builder into = new Namespace.Builder();
     NftTableBuilder table = new NftTableBuilder();
-    door(view, facts, table);
+    VxlanFilter.add(view, facts, /* ipv4= */ true, table);
     DesiredKernel.ingress(view)
         .ifPresent(
             ingress -> {
               uplink(ingress, facts, into);
-              ports(ingress, facts, table);
+              destinationNat(ingress, facts, table);
+              sourceNat(facts, table);
             });
     into.tables.put(KernelNames.TABLE, table.build());
+    if (!(facts.dataPath() instanceof Ipv4)) {
+      NftTableBuilder ipv6 = new NftTableBuilder();
+      VxlanFilter.add(view, facts, /* ipv4= */ false, ipv6);
+      into.tables.put(KernelNames.IPV6_TABLE, ipv6.build());
+    }
     return Optional.of(into.build());
-  }
-
-  private static void door(NetworkView view, NodeFacts facts, NftTableBuilder table) {
-    SortedMap<String, String> peers = new TreeMap<>();
-    DesiredKernel.dataPaths(view).forEach(address -> peers.put(address.toString(), ""));
-    SortedMap<String, String> networks = new TreeMap<>();
-    view.networks()
-        .values()
-        .forEach(state -> networks.put(Integer.toString(state.shape().vxlan()), ""));
-    table.set("peers", "ipv4_addr", peers);
-    table.setOf("networks", "@th,96,24", networks);
-    // The number of the VXLAN is behind the header of UDP and four bytes of its own.
-    table.chain(
-        "frames",
-        FRAMES,
-        List.of(
-            "udp dport "
-                + facts.vxlanPort()
-                + " @th,96,24 @networks ip saddr != @peers counter drop"));
   }
 
   private static void uplink(NetworkState ingress, NodeFacts facts, Namespace.Builder into) {
@@ -71,41 +67,64 @@ final class HostNamespace {
         new LinkAddress(KernelNames.HOST_UPLINK, Uplink.prefix(Uplink.HOST_ADDRESS)));
   }
 
-  private static String element(PublishedPort port) {
-    return port.transport().word() + " . " + port.published();
-  }
-
-  private static void ports(NetworkState ingress, NodeFacts facts, NftTableBuilder table) {
-    SortedMap<String, String> ports = new TreeMap<>();
+  /**
+   * The ports that this node opens. The ingress namespace has one destination for each port number,
+   * and prefers a local container, so the addresses of any other claimant must stay closed.
+   */
+  private static List<PublishedPort> openPorts(NetworkState ingress, NodeFacts facts) {
+    SortedMap<String, LocalPort> owners = LocalPort.byKey(facts.localPorts());
+    List<PublishedPort> open = new ArrayList<>();
     ingress.services().values().stream()
         .flatMap(service -> service.ports().stream())
         .filter(port -> !facts.heldPorts().contains(port))
-        .forEach(port -> ports.put(element(port), ""));
-    facts.localPorts().forEach(local -> ports.put(element(local.port()), ""));
-    table.set("ports", "inet_proto . inet_service", ports);
-    List<String> in =
-        List.of(
-            "fib daddr type local meta l4proto . th dport @ports dnat to " + Uplink.INNER_ADDRESS);
-    table.chain("pre", ARRIVING, in);
-    table.chain("out", FROM_HERE, in);
-    String toTasks = "oifname \"" + KernelNames.HOST_UPLINK + "\" ";
-    String asNode = "snat to " + facts.dataPath();
+        .filter(port -> !owners.containsKey(NftTableBuilder.key(port)))
+        .forEach(open::add);
+    for (LocalPort local : facts.localPorts()) {
+      LocalPort owner = owners.get(NftTableBuilder.key(local.port()));
+      if (owner != null && owner.hasSameDestination(local)) {
+        open.add(local.port());
+      }
+    }
+    return open;
+  }
+
+  private static void destinationNat(NetworkState ingress, NodeFacts facts, NftTableBuilder table) {
+    SortedMap<String, String> everywhere = new TreeMap<>();
+    SortedMap<String, String> bound = new TreeMap<>();
+    for (PublishedPort port : openPorts(ingress, facts)) {
+      String key = NftTableBuilder.key(port);
+      port.hostAddress()
+          .ifPresentOrElse(
+              address -> bound.put(key + " . " + address, ""), () -> everywhere.put(key, ""));
+    }
+    table.set("ports", "inet_proto . inet_service", everywhere);
+    table.set("bound_ports", "inet_proto . inet_service . ipv4_addr", bound);
+    String port = "fib daddr type local meta l4proto . th dport ";
+    String dnat = " dnat to " + Uplink.INNER_ADDRESS;
+    String anyAddress = port + "@ports" + dnat;
+    String oneAddress = port + ". ip daddr @bound_ports" + dnat;
+    // NAT precedes the kernel's check that loopback addresses are not used on other interfaces.
+    table.chain("pre", PREROUTING, List.of(anyAddress, "ip daddr != 127.0.0.0/8 " + oneAddress));
+    table.chain("out", OUTPUT, List.of(anyAddress, oneAddress));
+    // Otherwise a neighbour or a container could route to the uplink and reach every port there.
     table.chain(
-        "post",
-        LEAVING,
+        "forward",
+        NftTableBuilder.FORWARD,
         List.of(
-            toTasks + "ip saddr 127.0.0.0/8 " + asNode,
-            // Containers of this node, which would answer each other past us.
-            toTasks
-                + "iifname { \""
-                + KernelNames.HOST_UPLINK
-                + "\", \"docker0\", \"docker_gwbridge\" } "
-                + asNode,
-            toTasks + "iifname \"br-*\" " + asNode,
-            "ip saddr "
-                + Uplink.INNER_ADDRESS
-                + " oifname != \""
-                + KernelNames.HOST_UPLINK
-                + "\" masquerade"));
+            TO_INGRESS + "ct state established,related accept",
+            TO_INGRESS + "ct status dnat accept",
+            TO_INGRESS + "counter drop"));
+  }
+
+  private static void sourceNat(NodeFacts facts, NftTableBuilder table) {
+    String asNode = " snat to " + facts.sourceIpv4();
+    List<String> rules = new ArrayList<>();
+    rules.add(TO_INGRESS + "ip saddr 127.0.0.0/8" + asNode);
+    // A task could reply to a local container directly, which would bypass the NAT.
+    FROM_CONTAINERS.forEach(from -> rules.add(TO_INGRESS + from + asNode));
+    rules.add(
+        "ip saddr %s oifname != \"%s\" masquerade"
+            .formatted(Uplink.INNER_ADDRESS, KernelNames.HOST_UPLINK));
+    table.chain("post", POSTROUTING, rules);
   }
 }

@@ -47,6 +47,7 @@ final class IngressNamespace {
     ingress.waysToTasks();
     ingress.waysBack();
     into.tables.put(KernelNames.TABLE, ingress.table());
+    IngressIsolation.addBridged(ingress.nativeNodes(), into);
   }
 
   private void uplink() {
@@ -145,24 +146,53 @@ final class IngressNamespace {
     table.chain("pre", NftTableBuilder.DESTINATION, arriving());
     table.set("stock", "ipv4_addr", stock());
     table.chain("post", NftTableBuilder.SOURCE, sources());
+    table.set("nodes", "ipv4_addr", nativeNodes());
+    table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
+    IngressIsolation.addRouted(members, table);
     ResolverPort.add(members, table);
     ports(table);
     return table.build();
   }
 
-  /** Stock engines send what their clients want from a service here, to this node's own address. */
+  /**
+   * Docker Engine nodes send routing mesh traffic to this node's own address. Local tasks and
+   * native nodes use that address for DNS, which a published port 53 must not capture.
+   */
   private List<String> arriving() {
     List<String> rules = new ArrayList<>();
-    String port = " meta l4proto . th dport vmap ";
-    rules.add("iifname \"up0\"" + port + "@ports");
+    String port = " meta l4proto . th dport ";
+    rules.add("iifname \"up0\"" + port + "vmap @ports");
     members
         .own()
         .ifPresent(
             own -> {
-              rules.add("iifname \"br0\" ip daddr " + own + port + "@here");
-              rules.add("iifname \"br0\" ip daddr " + own + port + "@ports");
+              String fromDocker =
+                  "%s ip daddr %s ip saddr != @nodes%s!= @host_only"
+                      .formatted(IngressIsolation.FROM_TUNNEL, own, port);
+              rules.add(fromDocker + port + "vmap @here");
+              rules.add(fromDocker + port + "vmap @ports");
             });
     return rules;
+  }
+
+  /** The ingress addresses of the other native nodes. */
+  private SortedMap<String, String> nativeNodes() {
+    SortedMap<String, String> addresses = new TreeMap<>();
+    waysIn().stream()
+        .flatMap(node -> node.address().stream())
+        .forEach(address -> addresses.put(address.toString(), ""));
+    return addresses;
+  }
+
+  /** Ports that clients can reach only through this host: in host mode, or on one address. */
+  private SortedMap<String, String> hostOnlyPorts() {
+    SortedMap<String, String> ports = new TreeMap<>();
+    members.services().stream()
+        .flatMap(service -> service.ports().stream())
+        .filter(port -> port.hostAddress().isPresent())
+        .forEach(port -> ports.put(NftTableBuilder.key(port), ""));
+    LocalPort.byKey(facts.localPorts()).keySet().forEach(key -> ports.put(key, ""));
+    return ports;
   }
 
   /** Tasks that would answer a client past us. */
@@ -217,21 +247,21 @@ final class IngressNamespace {
       for (PublishedPort port : service.ports()) {
         String word = port.transport().word();
         String chain = word + "_" + port.published();
-        ports.put(word + " . " + port.published(), "goto " + chain);
+        ports.put(NftTableBuilder.key(port), "goto " + chain);
         table.chain(chain, backends(port, targets(port, endpoints)));
         List<NetworkEndpoint> local = endpoints.stream().filter(members::isHere).toList();
         if (!local.isEmpty() && endpoints.stream().anyMatch(this::isStock)) {
-          here.put(word + " . " + port.published(), "goto here_" + chain);
+          here.put(NftTableBuilder.key(port), "goto here_" + chain);
           table.chain("here_" + chain, backends(port, targets(port, local)));
         }
       }
     }
-    for (LocalPort local : facts.localPortsInOrder()) {
+    for (LocalPort local : LocalPort.byKey(facts.localPorts()).values()) {
       PublishedPort port = local.port();
       String word = port.transport().word();
       String chain = word + "_" + port.published();
-      ports.put(word + " . " + port.published(), "goto " + chain);
-      here.remove(word + " . " + port.published());
+      ports.put(NftTableBuilder.key(port), "goto " + chain);
+      here.remove(NftTableBuilder.key(port));
       table.chain(chain, backends(port, List.of(local.address() + " . " + port.target())));
     }
     table.map("ports", "type inet_proto . inet_service : verdict", ports);

@@ -2,10 +2,29 @@ package dev.swarm.core.kernel;
 
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A port of this node alone, which leads to one of its containers.
  *
  * @param address the container's on the ingress network
  */
-public record LocalPort(PublishedPort port, Ipv4 address) {}
+public record LocalPort(PublishedPort port, Ipv4 address) {
+  /** One port for each protocol and number. Earlier releases stored unassigned ports as 0. */
+  static SortedMap<String, LocalPort> byKey(Collection<LocalPort> ports) {
+    SortedMap<String, LocalPort> byKey = new TreeMap<>();
+    ports.stream()
+        .filter(local -> local.port.published() != 0)
+        .sorted(
+            Comparator.comparing(LocalPort::address).thenComparingInt(local -> local.port.target()))
+        .forEach(local -> byKey.putIfAbsent(NftTableBuilder.key(local.port), local));
+    return byKey;
+  }
+
+  boolean hasSameDestination(LocalPort other) {
+    return address.equals(other.address) && port.target() == other.port.target();
+  }
+}

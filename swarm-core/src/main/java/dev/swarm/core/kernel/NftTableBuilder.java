@@ -3,6 +3,7 @@ package dev.swarm.core.kernel;
 import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.kernel.NftTable.NftChain;
 import dev.swarm.core.kernel.NftTable.NftSet;
+import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,6 +14,7 @@ final class NftTableBuilder {
   static final Hook RAW = new Hook("filter", "prerouting", -300);
   static final Hook MANGLE = new Hook("filter", "prerouting", -150);
   static final Hook DESTINATION = new Hook("nat", "prerouting", -100);
+  static final Hook FORWARD = new Hook("filter", "forward", 0);
   static final Hook SOURCE = new Hook("nat", "postrouting", 100);
 
   private final SortedMap<String, NftSet> sets = new TreeMap<>();
@@ -42,6 +44,11 @@ final class NftTableBuilder {
 
   NftTable build() {
     return new NftTable(sets, chains);
+  }
+
+  /** A port's protocol and number, as an element of a set or the key of a map. */
+  static String key(PublishedPort port) {
+    return port.transport().word() + " . " + port.published();
   }
 
   /** Takes one of several at random. */
