@@ -17,7 +17,9 @@ import java.util.TreeMap;
  * network, and the {@link VxlanFilter}.
  */
 final class HostNamespace {
-  /** Matches for packets from this node's containers. A set cannot hold the wildcard in nft 1.0.2. */
+  /**
+   * Matches for packets from this node's containers. A set cannot hold the wildcard in nft 1.0.2.
+   */
   static final List<String> FROM_CONTAINERS =
       List.of(
           "iifname { \"" + KernelNames.HOST_UPLINK + "\", \"docker0\", \"docker_gwbridge\" }",

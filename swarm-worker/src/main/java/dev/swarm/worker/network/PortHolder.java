@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import java.io.Closeable;
@@ -12,15 +13,19 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the node's published ports, so that no other program takes one unawares, and finds out
- * which of them others hold: those stay theirs. Nobody ever connects to what is held here, for
- * packets turn off before. Touched by one thread at a time.
+ * Binds the node's published ports, so that no other program takes one, and detects the ports that
+ * other programs already use. IPv4 clients never reach these sockets, because NAT redirects their
+ * packets first. Not thread-safe.
  */
 final class PortHolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortHolder.class);
@@ -28,47 +33,78 @@ final class PortHolder implements AutoCloseable {
   private final Map<Key, Closeable> held = new HashMap<>();
   private final Set<Key> foreign = new HashSet<>();
 
-  private record Key(Transport transport, int port) {
+  /** Ports that are held for IPv4 only, until their IPv6 firewall rules can be added. */
+  private final Set<Key> unfiltered = new HashSet<>();
+
+  private @Nullable Ipv6Clients ipv6;
+  private boolean closed;
+
+  private record Key(Transport transport, int port, Optional<Ipv4> address) {
     static Key of(PublishedPort port) {
-      return new Key(port.transport(), port.published());
+      return new Key(port.transport(), port.published(), port.hostAddress());
     }
 
     @Override
     public String toString() {
-      return port + "/" + transport.word();
+      return address.map(host -> host + ":").orElse("") + port + "/" + transport.word();
     }
   }
 
-  /** Holds these and no others; returns those that it cannot have. */
-  Set<PublishedPort> hold(Collection<PublishedPort> wanted) {
-    Set<Key> keys = new HashSet<>();
+  /** Opens the ports that are bound from now on to IPv6 clients too. */
+  void acceptIpv6Clients(KernelPrograms programs) {
+    if (ipv6 == null) {
+      ipv6 = Ipv6Clients.start(programs);
+    }
+  }
+
+  /**
+   * Holds these ports and no others.
+   *
+   * @return the ports that other programs use, or whose address this node does not have
+   */
+  Set<PublishedPort> hold(Collection<PublishedPort> ports) {
+    if (closed) {
+      return Set.of();
+    }
+    // Earlier releases stored unassigned ports as 0.
+    List<PublishedPort> wanted = ports.stream().filter(port -> port.published() != 0).toList();
+    Set<Key> keys = wanted.stream().map(Key::of).collect(Collectors.toSet());
+    // Release first: a port that moves to another address would conflict with itself.
+    List.copyOf(held.keySet()).stream().filter(key -> !keys.contains(key)).forEach(this::unbind);
+    foreign.retainAll(keys);
+    boolean filtered =
+        ipv6 != null
+            && ipv6.filter(
+                wanted.stream().filter(Ipv6Clients::supports).collect(Collectors.toSet()));
+    if (filtered) {
+      List.copyOf(unfiltered).forEach(this::unbind);
+    }
     Set<PublishedPort> taken = new HashSet<>();
     for (PublishedPort port : wanted) {
-      Key key = Key.of(port);
-      keys.add(key);
-      if (!take(key)) {
+      if (!held.containsKey(Key.of(port)) && !take(port, filtered)) {
         taken.add(port);
       }
     }
-    foreign.retainAll(keys);
-    held.entrySet()
-        .removeIf(
-            entry -> {
-              boolean over = !keys.contains(entry.getKey());
-              if (over) {
-                release(entry.getValue());
-              }
-              return over;
-            });
     return taken;
   }
 
-  private boolean take(Key key) {
-    if (held.containsKey(key)) {
-      return true;
+  /** Why the last {@link #hold} could not bind this port; empty if it could. */
+  Optional<String> refusal(PublishedPort port) {
+    Key key = Key.of(port);
+    if (!foreign.contains(key)) {
+      return Optional.empty();
     }
+    return Optional.of(
+        lacksAddress(key)
+            ? "cannot publish port %s: this node does not have that address".formatted(key)
+            : "port %s of this node is held by %s"
+                .formatted(key, PortOwner.of(key.transport(), key.port())));
+  }
+
+  private boolean take(PublishedPort port, boolean filtered) {
+    Key key = Key.of(port);
     try {
-      held.put(key, open(key));
+      held.put(key, Ipv6Clients.supports(port) ? openForAllClients(key, filtered) : open(key));
       if (foreign.remove(key)) {
         LOG.info(
             "published port {} is free again on this node and now routes to the service that"
@@ -78,11 +114,7 @@ final class PortHolder implements AutoCloseable {
       return true;
     } catch (BindException e) {
       if (foreign.add(key)) {
-        LOG.warn(
-            "port {} is published, but {} already uses that port on this node; the service is"
-                + " reachable through the other nodes",
-            key,
-            PortOwner.of(key.transport(), key.port()));
+        logUnavailable(key);
       }
       return false;
     } catch (IOException e) {
@@ -94,47 +126,97 @@ final class PortHolder implements AutoCloseable {
     }
   }
 
+  private static void logUnavailable(Key key) {
+    if (lacksAddress(key)) {
+      LOG.info("published port {} stays closed on this node until the node has that address", key);
+    } else {
+      LOG.warn(
+          "port {} is published, but {} already uses that port on this node; the service is"
+              + " reachable through the other nodes",
+          key,
+          PortOwner.of(key.transport(), key.port()));
+    }
+  }
+
+  private static boolean lacksAddress(Key key) {
+    try {
+      open(new Key(Transport.UDP, 0, key.address())).close();
+      return false;
+    } catch (IOException e) {
+      return e instanceof BindException;
+    }
+  }
+
+  private Closeable openForAllClients(Key key, boolean filtered) throws IOException {
+    if (ipv6 != null && filtered) {
+      try {
+        return ipv6.open(key.transport(), key.port());
+      } catch (IOException | UnsupportedOperationException e) {
+        Closeable socket = open(key);
+        LOG.warn("published port {} accepts only IPv4 clients: {}", key, e.getMessage());
+        return socket;
+      }
+    }
+    Closeable socket = open(key);
+    if (ipv6 != null) {
+      unfiltered.add(key);
+    }
+    return socket;
+  }
+
+  /** Binds IPv4 only, so that IPv6 clients are refused instead of waiting. */
   private static Closeable open(Key key) throws IOException {
-    // Not those of IPv6: nobody turns off there, and who connects is to be refused, not to wait.
-    InetSocketAddress everywhere = new InetSocketAddress("0.0.0.0", key.port());
+    InetSocketAddress address =
+        new InetSocketAddress(key.address().map(Ipv4::toString).orElse("0.0.0.0"), key.port());
     return switch (key.transport()) {
       case TCP -> {
         ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.INET);
-        yield bound(socket, () -> socket.bind(everywhere, 1));
+        bind(socket, () -> socket.bind(address, 1));
+        yield socket;
       }
       case UDP -> {
         DatagramChannel socket = DatagramChannel.open(StandardProtocolFamily.INET);
-        yield bound(socket, () -> socket.bind(everywhere));
+        bind(socket, () -> socket.bind(address));
+        yield socket;
       }
       case SCTP -> () -> {}; // Java has no such socket on every machine
     };
   }
 
-  private interface Binding {
+  interface Binding {
     void bind() throws IOException;
   }
 
-  private static Closeable bound(Closeable socket, Binding binding) throws IOException {
+  /** Closes the socket if the binding fails. */
+  static void bind(Closeable socket, Binding binding) throws IOException {
     try {
       binding.bind();
-      return socket;
     } catch (IOException e) {
       socket.close();
       throw e;
     }
   }
 
-  private static void release(Closeable socket) {
+  private void unbind(Key key) {
+    unfiltered.remove(key);
+    Optional.ofNullable(held.remove(key)).ifPresent(PortHolder::release);
+  }
+
+  static void release(Closeable socket) {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("cannot close the socket that reserved a published port: {}", e.getMessage());
+      LOG.debug("cannot close a socket of a published port: {}", e.getMessage());
     }
   }
 
   @Override
   public void close() {
+    closed = true;
     held.values().forEach(PortHolder::release);
     held.clear();
+    if (ipv6 != null) {
+      ipv6.close();
+    }
   }
 }
