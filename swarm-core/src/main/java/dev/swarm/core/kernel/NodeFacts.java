@@ -6,7 +6,6 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.PublishedPort;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -128,15 +127,6 @@ public record NodeFacts(
   /** Whether the packet filter sees what passes a bridge. */
   public boolean filtersBridges() {
     return settings.contains(Settings.FILTER_BRIDGES);
-  }
-
-  /** Ports of this node alone, in order. */
-  List<LocalPort> localPortsInOrder() {
-    return localPorts.stream()
-        .sorted(
-            Comparator.comparing((LocalPort local) -> local.port().transport())
-                .thenComparingInt(local -> local.port().published()))
-        .toList();
   }
 
   /** Whether all but its containers and ports is as it was. */

@@ -54,6 +54,7 @@ public final class NetworkKeeper implements AutoCloseable {
   private boolean pending;
   private boolean closed;
   private boolean publishes;
+  private boolean hostRulesChanged;
   private volatile String lastFailure = "";
   private Cancellable next = () -> {};
 
@@ -182,7 +183,11 @@ public final class NetworkKeeper implements AutoCloseable {
       Optional<Namespace> actual = kernel.hostRulesIfChanged();
       if (actual.isPresent()) {
         restoreHostRules(actual.get(), inPlace.orElseThrow());
+      } else if (hostRulesChanged) {
+        // Checks the rules in other programs' tables once, after a series of changes has ended.
+        kernel.settled(publishes);
       }
+      hostRulesChanged = actual.isPresent();
     } catch (KernelException e) {
       LOG.debug("cannot check the host's nftables rules: {}", e.getMessage());
       audit();
@@ -197,7 +202,6 @@ public final class NetworkKeeper implements AutoCloseable {
       kernel.apply(Batches.of(repairs));
       audit();
     }
-    kernel.settled(publishes);
   }
 
   private void again(Duration after) {

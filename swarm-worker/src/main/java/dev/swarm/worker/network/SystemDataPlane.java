@@ -144,6 +144,11 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     return holder.hold(wanted);
   }
 
+  /** Opens published ports to IPv6 clients too. Call before {@link #serve}. */
+  public synchronized void acceptIpv6Clients(KernelPrograms programs) {
+    holder.acceptIpv6Clients(programs);
+  }
+
   /** Who this node is from now on. Networks that it was on as another are forgotten. */
   public synchronized void join(NodeId node) {
     if (!now.node().equals(node)) {
@@ -351,16 +356,11 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     synchronized (this) {
       locals.put(address, List.copyOf(ports));
       there = follow().toCompletableFuture();
-      Optional<PublishedPort> refused = ports.stream().filter(taken::contains).findFirst();
-      if (refused.isPresent()) {
+      Optional<String> refusal =
+          ports.stream().flatMap(port -> holder.refusal(port).stream()).findFirst();
+      if (refusal.isPresent()) {
         revoke(network, address);
-        PublishedPort port = refused.get();
-        throw new KernelException(
-            "port %d/%s of this node is held by %s"
-                .formatted(
-                    port.published(),
-                    port.transport().word(),
-                    PortOwner.of(port.transport(), port.published())));
+        throw new KernelException(refusal.get());
       }
     }
     await(
@@ -379,6 +379,9 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public void close() {
     keeper.close();
+    synchronized (this) {
+      holder.close();
+    }
     file.write();
   }
 }

@@ -91,6 +91,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public void apply(List<Batch> batches) throws KernelException {
+    forwarding.beforeApply(batches);
     writer.apply(batches);
   }
 
