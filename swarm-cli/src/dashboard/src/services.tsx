@@ -15,6 +15,7 @@ import {
   isUpdating,
   look,
   mode,
+  portHost,
   portText,
   program,
   replicas,
@@ -31,7 +32,7 @@ function Ports({ of }: { of?: Port[] }) {
         port.PublishedPort && port.Protocol !== "udp" && port.Protocol !== "sctp" ? (
           <a
             key={portText(port)}
-            href={`http://${location.hostname}:${port.PublishedPort}/`}
+            href={`http://${portHost(port) ?? location.hostname}:${port.PublishedPort}/`}
             rel="noreferrer"
             target="_blank"
           >

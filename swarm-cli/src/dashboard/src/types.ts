@@ -57,6 +57,7 @@ export interface Port {
   TargetPort?: number;
   PublishedPort?: number;
   PublishMode?: string;
+  HostIP?: string;
 }
 
 export interface ServiceSpec {

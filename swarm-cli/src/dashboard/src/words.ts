@@ -101,7 +101,12 @@ export function tally(service: Service, tasks: Task[]): { running: number; wante
   };
 }
 
+/** A port's host address as a URL writes it; undefined if the port is on all addresses. */
+export const portHost = ({ HostIP }: Port): string | undefined =>
+  HostIP?.includes(":") ? `[${HostIP}]` : HostIP;
+
 export const portText = (port: Port): string =>
+  (port.HostIP ? `${portHost(port) ?? ""}:` : "") +
   `${port.PublishedPort ? `${port.PublishedPort} → ` : ""}${port.TargetPort}/${port.Protocol ?? "tcp"}`;
 
 export const isUpdating = (service: Service): boolean =>
