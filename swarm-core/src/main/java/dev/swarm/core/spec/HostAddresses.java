@@ -1,10 +1,8 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.net.Subnet;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -55,7 +53,7 @@ public final class HostAddresses {
     List<Entry> entries = new ArrayList<>();
     for (String text : service.getLabelsOrThrow(LABEL).split(",", -1)) {
       Matcher entry = ENTRY.matcher(text.strip());
-      if (!entry.matches() || Subnet.address(entry.group(3)).isEmpty()) {
+      if (!entry.matches()) {
         return Optional.empty();
       }
       entries.add(
@@ -69,8 +67,7 @@ public final class HostAddresses {
 
   /** Whether {@code address} is empty, {@code 0.0.0.0} or {@code ::}. */
   public static boolean isAll(String address) {
-    return address.isEmpty()
-        || Subnet.address(address).filter(InetAddress::isAnyLocalAddress).isPresent();
+    return address.isEmpty() || address.equals(ALL) || address.equals("::");
   }
 
   /** The spec's ports, each with the address from its own field or else from the label. */

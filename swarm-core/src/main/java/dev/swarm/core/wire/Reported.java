@@ -1,11 +1,11 @@
 package dev.swarm.core.wire;
 
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.net.Subnet;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.PortStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.regex.Pattern;
 
 /**
  * A task's status as its node reports it, brought within bounds: a worker is not trusted with how
@@ -21,6 +21,7 @@ public final class Reported {
   private static final int ID_BYTES_MAX = 256;
   private static final int PORTS_BYTES_MAX = 64 << 10;
   private static final int PORT_MAX = 65_535;
+  private static final Pattern IP_TEXT = Pattern.compile("[0-9A-Fa-f:.]{0,45}");
 
   private Reported() {}
 
@@ -69,7 +70,7 @@ public final class Reported {
               .setTargetPort(port.getTargetPort())
               .setPublishedPort(port.getPublishedPort())
               .setPublishModeValue(port.getPublishModeValue())
-              .setHostIp(Subnet.address(port.getHostIp()).isPresent() ? port.getHostIp() : "")
+              .setHostIp(IP_TEXT.matcher(port.getHostIp()).matches() ? port.getHostIp() : "")
               .build();
       bytes += known.getSerializedSize() + 4;
       if (bytes > PORTS_BYTES_MAX) {

@@ -31,9 +31,9 @@ public final class AttachmentWarnings {
         continue;
       }
       if (driver(network).equals(HOST)
-          && (!attached.isEmpty() || Networks.publishesToIngress(spec))) {
+          && (networks.size() > 1 || Networks.publishesToIngress(spec))) {
         warnings.add(
-            "the host network has no effect together with another network or an ingress port:"
+            "the host network cannot be used together with another network or an ingress port:"
                 + " use it alone, and publish ports with mode=host");
       }
       attached.add(network);
@@ -67,10 +67,7 @@ public final class AttachmentWarnings {
         warnings.add(ignored);
       } else if (option.equals(InterfaceName.OPTION)
           && driver(network).equals(OVERLAY)
-          && InterfaceName.prefix(
-                  attachment.getDriverAttachmentOptsOrThrow(option),
-                  options.containsKey(InterfaceName.SYSCTLS_OPTION))
-              .isEmpty()) {
+          && !InterfaceName.isValid(attachment.getDriverAttachmentOptsOrThrow(option))) {
         warnings.add(ignored + ": " + InterfaceName.RULE);
       }
     }

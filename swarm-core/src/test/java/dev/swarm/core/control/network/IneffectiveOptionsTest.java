@@ -93,7 +93,7 @@ class IneffectiveOptionsTest {
     assertServiceWarns();
     overlay
         .putDriverAttachmentOpts("color", "red")
-        .putDriverAttachmentOpts(InterfaceName.SYSCTLS_OPTION, "x");
+        .putDriverAttachmentOpts(InterfaceName.OPTION, "two words");
     assertServiceWarns("driver-opt color", "driver-opt " + InterfaceName.OPTION);
   }
 
@@ -127,6 +127,6 @@ class IneffectiveOptionsTest {
     publish(PublishMode.HOST);
     assertServiceWarns("published ports have no effect on the host network");
     publish(PublishMode.INGRESS);
-    assertServiceWarns("the host network has no effect");
+    assertServiceWarns("the host network cannot be used");
   }
 }

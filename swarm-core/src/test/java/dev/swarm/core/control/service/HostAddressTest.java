@@ -124,7 +124,7 @@ class HostAddressTest {
     assertRefused("specify an IP address", ports(port("localhost", 80, 80)));
     assertRefused("specify an IP address", ports(port("224.0.0.1", 80, 80)));
     assertRefused("mode=host", ports(port("::1", 80, 80)));
-    assertRefused("must be an IP address", ports(port("", 80, 80)).andThen(label("80:127.0.0.1")));
+    assertRefused("must be an IP address", ports(port("", 80, 80)).andThen(label("80=localhost")));
     assertRefused("names port 81", ports(port("", 80, 80)).andThen(label("81=127.0.0.1")));
     assertRefused("published twice", ports(port("", 80, 80), port(LOOPBACK, 80, 80)));
     assertRefused("published twice", ports(port("192.0.2.1", 80, 81), port(LOOPBACK, 80, 80)));

@@ -144,7 +144,8 @@ final class NodeNetworks {
                 .formatted(GATEWAY_PRIORITY_SINCE, name));
       }
       Map<String, Integer> since = new TreeMap<>(Map.of(InterfaceName.SYSCTLS_OPTION, 27));
-      if (!Places.spansNodes(network)) {
+      String ifname = attachment.getDriverAttachmentOptsOrDefault(InterfaceName.OPTION, "");
+      if (!Places.spansNodes(network) || InterfaceName.prefix(ifname).isEmpty()) {
         since.put(InterfaceName.OPTION, 28);
       }
       since.forEach(

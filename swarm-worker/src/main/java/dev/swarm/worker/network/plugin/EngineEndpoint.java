@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
  * @param suffix what the names of its cable's ends have that no others have
  * @param ports of this node that lead to it by us; none where the engine has them
  * @param nameservers that its user wants asked for names of no network of ours, as addresses
- * @param interfacePrefix the prefix from which the engine names the container's interface
+ * @param interfaceName the name requested for the container's interface; empty for the default
  */
 public record EngineEndpoint(
     String network,
@@ -31,7 +30,7 @@ public record EngineEndpoint(
     String suffix,
     List<PublishedPort> ports,
     List<String> nameservers,
-    String interfacePrefix) {
+    String interfaceName) {
   private static final String NAMESERVERS = "dev.swarm.nameservers";
   private static final int NAMESERVERS_MAX = 3; // resolvers ask no more
   private static final int SUFFIX_LENGTH = 9;
@@ -48,7 +47,7 @@ public record EngineEndpoint(
       String suffix,
       List<PublishedPort> ports,
       List<String> nameservers) {
-    this(network, address, suffix, ports, nameservers, InterfaceName.DEFAULT_PREFIX);
+    this(network, address, suffix, ports, nameservers, "");
   }
 
   /**
@@ -93,11 +92,11 @@ public record EngineEndpoint(
   }
 
   EngineEndpoint withPorts(List<PublishedPort> next) {
-    return new EngineEndpoint(network, address, suffix, next, nameservers, interfacePrefix);
+    return new EngineEndpoint(network, address, suffix, next, nameservers, interfaceName);
   }
 
-  EngineEndpoint withInterfacePrefix(String prefix) {
-    return new EngineEndpoint(network, address, suffix, ports, nameservers, prefix);
+  EngineEndpoint withInterfaceName(String name) {
+    return new EngineEndpoint(network, address, suffix, ports, nameservers, name);
   }
 
   JsonNode write() {
@@ -107,7 +106,7 @@ public record EngineEndpoint(
             .put("network", network)
             .put("address", address.toString())
             .put("suffix", suffix)
-            .put("interfacePrefix", interfacePrefix);
+            .put("interfaceName", interfaceName);
     ArrayNode list = json.putArray("ports");
     for (PublishedPort port : ports) {
       // Older versions fail on the field's absence, instead of opening the port on every address.
@@ -143,6 +142,6 @@ public record EngineEndpoint(
         json.required("suffix").textValue(),
         ports,
         nameservers,
-        json.path("interfacePrefix").asText(InterfaceName.DEFAULT_PREFIX));
+        json.path("interfaceName").asText());
   }
 }

@@ -23,6 +23,7 @@ final class NetworkDriver {
   private final Coming<Kept<EngineNetwork>> networks;
   private final Kept<EngineEndpoint> endpoints;
   private final Panel panel;
+  private final InterfaceNaming naming = new InterfaceNaming();
 
   NetworkDriver(Coming<Kept<EngineNetwork>> networks, Kept<EngineEndpoint> endpoints, Panel panel) {
     this.networks = networks;
@@ -76,7 +77,7 @@ final class NetworkDriver {
                 network.network(),
                 address.address(),
                 EngineEndpoint.nameservers(call.fields().path("Options")))
-            .withInterfacePrefix(interfacePrefix(call.fields().path("Options")));
+            .withInterfaceName(call.fields().path("Options").path(InterfaceName.OPTION).asText());
     endpoints.put(id, endpoint).filter(before -> !before.equals(endpoint)).ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
@@ -87,10 +88,9 @@ final class NetworkDriver {
     return answer;
   }
 
-  private static String interfacePrefix(JsonNode options) {
-    return InterfaceName.prefix(
-            options.path(InterfaceName.OPTION).asText(), options.has(InterfaceName.SYSCTLS_OPTION))
-        .orElse(InterfaceName.DEFAULT_PREFIX);
+  /** The engine asks for an endpoint's details after each join. */
+  void endpointInspected(EngineCall call) {
+    endpoints.get(call.text("EndpointID")).ifPresent(naming::joined);
   }
 
   void deleteEndpoint(EngineCall call) {
@@ -98,6 +98,7 @@ final class NetworkDriver {
   }
 
   private void unplug(EngineEndpoint endpoint) {
+    naming.forget(endpoint);
     if (!endpoint.ports().isEmpty()) {
       panel.revoke(endpoint.network(), endpoint.address());
     }
@@ -118,7 +119,7 @@ final class NetworkDriver {
     answer
         .putObject("InterfaceName")
         .put("SrcName", KernelNames.PEER_PREFIX + endpoint.suffix())
-        .put("DstPrefix", endpoint.interfacePrefix());
+        .put("DstPrefix", naming.prefix(endpoint, call.fields().path("SandboxKey").asText()));
     network.gateway().ifPresent(gateway -> answer.put("Gateway", gateway.toString()));
     return answer;
   }

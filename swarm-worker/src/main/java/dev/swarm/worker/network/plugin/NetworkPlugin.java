@@ -142,6 +142,7 @@ public final class NetworkPlugin {
       case "NetworkDriver.CreateEndpoint" -> driver.createEndpoint(call);
       case "NetworkDriver.DeleteEndpoint" -> done(() -> driver.deleteEndpoint(call));
       case "NetworkDriver.EndpointOperInfo" -> {
+        driver.endpointInspected(call);
         ObjectNode answer = empty();
         answer.putObject("Value");
         yield answer;

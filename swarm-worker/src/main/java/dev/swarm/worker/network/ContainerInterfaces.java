@@ -1,0 +1,67 @@
+package dev.swarm.worker.network;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Renames interfaces in containers. */
+public final class ContainerInterfaces {
+  private ContainerInterfaces() {}
+
+  /**
+   * Renames an interface that has no routes through a gateway. The old name remains as an
+   * alternative name, because the engine uses it to remove the interface.
+   *
+   * @param unique a name that no other namespace on this host has
+   * @param name a valid interface name
+   */
+  public static void rename(String unique, String name) throws KernelException {
+    Path namespace = namespaceOf(unique);
+    Ran renamed =
+        ip(
+            namespace,
+            """
+            link set dev %1$s down
+            link set dev %1$s name %2$s
+            link set dev %2$s up
+            link property add dev %2$s altname %1$s
+            """
+                .formatted(unique, name));
+    if (!renamed.succeeded()) {
+      var _ = ip(namespace, "link set dev " + unique + " up\n");
+      throw new KernelException("ip " + renamed.failure());
+    }
+  }
+
+  private static Ran ip(Path namespace, String commands) throws KernelException {
+    // The input is short and there is no standard output, so one thread can serve all pipes.
+    return new KernelPrograms(List.of(), Runnable::run)
+        .run(List.of("nsenter", "--net=" + namespace, "--", "ip", "-batch", "-"), commands);
+  }
+
+  /** Searches the processes, because the engine's mounts of namespaces may be private to it. */
+  private static Path namespaceOf(String device) throws KernelException {
+    try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
+      for (Path process : processes) {
+        if (has(process, device)) {
+          return process.resolve("ns/net");
+        }
+      }
+    } catch (IOException e) {
+      throw new KernelException("cannot list the processes: " + e.getMessage());
+    }
+    throw new KernelException("no container has the interface " + device);
+  }
+
+  private static boolean has(Path process, String device) {
+    try {
+      return Files.readString(process.resolve("net/dev"), StandardCharsets.ISO_8859_1)
+          .contains(device + ":");
+    } catch (IOException exited) {
+      return false;
+    }
+  }
+}

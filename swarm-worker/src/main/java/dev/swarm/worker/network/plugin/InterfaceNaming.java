@@ -1,0 +1,63 @@
+package dev.swarm.worker.network.plugin;
+
+import dev.swarm.core.network.InterfaceName;
+import dev.swarm.worker.network.ContainerInterfaces;
+import dev.swarm.worker.network.KernelException;
+import java.io.File;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a container's interface the requested name. The engine lets a remote driver choose only a
+ * prefix, so a name that no prefix produces needs a rename after the engine has added the
+ * interface. Safe for use by many threads.
+ */
+final class InterfaceNaming {
+  private static final Logger LOG = LoggerFactory.getLogger(InterfaceNaming.class);
+
+  /** The suffixes of the endpoints whose interfaces have a temporary name. */
+  private final Set<String> pending = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The prefix for the engine's Join call.
+   *
+   * @param sandbox the file of the container's namespace. Before version 28, the engine creates it
+   *     after its last call to the driver, which leaves no opportunity for a rename.
+   */
+  String prefix(EngineEndpoint endpoint, String sandbox) {
+    Optional<String> exact = InterfaceName.prefix(endpoint.interfaceName());
+    if (exact.isPresent()
+        || !InterfaceName.isValid(endpoint.interfaceName())
+        || !new File(sandbox).exists()) {
+      return exact.orElse(InterfaceName.DEFAULT_PREFIX);
+    }
+    pending.add(endpoint.suffix());
+    return temporary(endpoint);
+  }
+
+  /** Called when the engine has added the interface, before a new container's program starts. */
+  void joined(EngineEndpoint endpoint) {
+    if (pending.remove(endpoint.suffix())) {
+      try {
+        ContainerInterfaces.rename(temporary(endpoint) + "0", endpoint.interfaceName());
+      } catch (KernelException e) {
+        LOG.warn(
+            "cannot name the interface of the container with address {} {}: {}",
+            endpoint.address(),
+            endpoint.interfaceName(),
+            e.getMessage());
+      }
+    }
+  }
+
+  void forget(EngineEndpoint endpoint) {
+    pending.remove(endpoint.suffix());
+  }
+
+  private static String temporary(EngineEndpoint endpoint) {
+    return "swi" + endpoint.suffix();
+  }
+}
