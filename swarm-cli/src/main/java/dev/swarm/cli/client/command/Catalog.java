@@ -17,6 +17,7 @@ final class Catalog {
           "leave",
           "info",
           "health",
+          "doctor",
           "backup",
           "restore",
           "update",
@@ -80,7 +81,7 @@ final class Catalog {
           new Subject("Monitoring", List.of("health", "info", "dashboard")),
           new Subject("Security", List.of("ca", "unlock", "unlock-key")),
           new Subject("Backup", List.of("backup", "restore")),
-          new Subject("This machine", List.of("daemon", "demo", "completion", "version")));
+          new Subject("This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
 
   private Catalog() {}
 
@@ -101,6 +102,7 @@ final class Catalog {
           case "leave" -> Leave.command();
           case "info" -> Info.command();
           case "health" -> Health.command();
+          case "doctor" -> Doctor.command();
           case "backup" -> Backup.command();
           case "restore" -> Restore.command();
           case "update" -> SwarmUpdate.command();

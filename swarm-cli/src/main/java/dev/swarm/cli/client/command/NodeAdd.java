@@ -7,6 +7,13 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.flag.Words;
 import dev.swarm.cli.http.DaemonRejection;
 import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.client.render.DoctorPage;
+import dev.swarm.cli.doctor.DaemonReport;
+import dev.swarm.core.doctor.ClockChecks;
+import dev.swarm.core.doctor.Finding;
+import dev.swarm.core.net.Subnet;
+import java.util.stream.Collectors;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
@@ -27,7 +34,6 @@ import java.util.function.Predicate;
 final class NodeAdd {
   private static final String SCRIPT = "add-node.sh";
   private static final Duration TOKEN_LIFE = Duration.ofMinutes(30);
-  private static final Duration CLOCK_OFF_MAX = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -76,10 +82,14 @@ final class NodeAdd {
     JoinTokenCreate.putLabels(flags, token);
     String manager = JoinHint.managers(context).getFirst();
     String dataPathPort = context.swarm().path("DataPathPort").asText();
+    String subnets =
+        DaemonReport.overlaySubnets(context.api()).stream()
+            .filter(Subnet::isIpv4)
+            .map(Subnet::prefix)
+            .collect(Collectors.joining(" "));
     context.line("Checking " + target + " …");
     try (SshSession there = SshSession.open(target, flags.text("identity"), script())) {
-      HostPort address = HostPort.manager(manager);
-      there.tell(address.host() + " " + address.port() + " " + dataPathPort);
+      there.tell(HostPort.manager(manager) + " " + dataPathPort + " " + subnets);
       try {
         install(there);
         join(there, token, flags.text("role").equals("manager"));
@@ -100,21 +110,31 @@ final class NodeAdd {
         Duration.ofSeconds(
             Long.parseLong(there.answer("clock"))
                 - context.surroundings().clock().instant().getEpochSecond());
-    if (ahead.abs().compareTo(CLOCK_OFF_MAX) > 0) {
-      throw new IOException(
-          "the clock of %s is %d s %s: synchronize it first, for example with 'timedatectl set-ntp true'"
-              .formatted(target, ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead"));
+    Finding clock = ClockChecks.offset(target.toString(), ahead);
+    if (clock.status() == Finding.Status.FAILED) {
+      throw new IOException(clock.text());
     }
     there.answer("checked");
     context.line("Copying Swarm to /opt/swarm on the machine …");
     there.tell("install");
     copy(there);
     there.answer("installed");
+    requireFit(Json.parse(there.answer("examined")));
+    there.tell("start");
     context.line(
         there.answer("started").equals("systemd")
             ? "Started the service swarm.service."
             : "Started 'swarm daemon'. The machine does not run systemd, so the daemon will not"
                 + " start at boot.");
+  }
+
+  /** Prints the warnings of the machine's {@code swarm doctor}, and throws its failures. */
+  private void requireFit(JsonNode report) throws IOException {
+    DoctorPage.lines(report, Finding.Status.WARNING).forEach(line -> context.warn("WARNING: " + target + ": " + line));
+    List<String> failures = DoctorPage.lines(report, Finding.Status.FAILED);
+    if (!failures.isEmpty()) {
+      throw new IOException(target + ": " + String.join("; ", failures));
+    }
   }
 
   /** All of the distribution that this program runs from. */
@@ -215,10 +235,7 @@ final class NodeAdd {
   }
 
   /** What programs that run on one machine need of another. */
-  private record Machine(String system, String processor, String release) {
-    private static final int KERNEL_MAJOR = 5;
-    private static final int KERNEL_MINOR = 4;
-
+  private record Machine(String system, String processor) {
     /** As {@code uname} says it. */
     static Machine of(String text) throws IOException {
       String[] words = text.split(" ", 3);
@@ -226,15 +243,14 @@ final class NodeAdd {
         throw new IOException(
             "cannot detect the machine's platform: unexpected uname output " + Words.quoted(text));
       }
-      return new Machine(words[0], words[1], words[2]);
+      return new Machine(words[0], words[1]);
     }
 
     static Machine current() {
       String processor = System.getProperty("os.arch", "");
       return new Machine(
           System.getProperty("os.name", ""),
-          processor.equals("amd64") ? "x86_64" : processor,
-          System.getProperty("os.version", ""));
+          processor.equals("amd64") ? "x86_64" : processor);
     }
 
     void requireLike(Machine own) throws IOException {
@@ -243,19 +259,6 @@ final class NodeAdd {
             "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
                 .formatted(system, processor, own.system, own.processor));
       }
-      String[] version = release.split("[^0-9]+", 3);
-      int major = number(version, 0);
-      if (major < KERNEL_MAJOR || (major == KERNEL_MAJOR && number(version, 1) < KERNEL_MINOR)) {
-        throw new IOException(
-            "the machine's kernel is Linux %s: swarm networks need %d.%d or newer"
-                .formatted(release, KERNEL_MAJOR, KERNEL_MINOR));
-      }
-    }
-
-    private static int number(String[] version, int at) {
-      return at < version.length && version[at].matches("[0-9]{1,6}")
-          ? Integer.parseInt(version[at])
-          : 0;
     }
   }
 }

@@ -47,15 +47,6 @@ undo() {
   exit 1
 }
 
-# Whether somebody has a port of this kind (tcp, udp).
-taken() {
-  hex=$(printf '%04X' "$2")
-  case $1 in
-    tcp) grep -qs ":$hex [0-9A-F]*:0000 0A" /proc/net/tcp /proc/net/tcp6 ;;
-    udp) grep -qs "^ *[0-9]*: [0-9A-F]*:$hex " /proc/net/udp /proc/net/udp6 ;;
-  esac
-}
-
 # Pieces of a stream, each after a line with its length, up to one of none.
 receive() {
   while read -r size && [ "$size" -gt 0 ]; do
@@ -63,31 +54,14 @@ receive() {
   done
 }
 
-read -r manager_host manager_port data_port
+read -r manager data_port subnets
 [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: log in as root"
 say "machine $(uname -s) $(uname -m) $(uname -r)"
 say "clock $(date +%s)"
 for path in /opt/swarm /usr/bin/swarm /var/lib/swarm /etc/systemd/system/swarm.service; do
   [ -e "$path" ] && fail "Swarm is already installed ($path): run 'swarm join' on the machine"
 done
-missing=
-for program in ip:iproute2 nft:nftables conntrack:conntrack sysctl:procps tar:tar; do
-  command -v "${program%:*}" || missing="$missing ${program#*:}"
-done
-[ -z "$missing" ] || fail "required packages are missing: run 'apt install$missing' on the machine"
-[ -S /var/run/docker.sock ] || fail "Docker Engine is not running: start it, or run 'apt install docker.io' on the machine"
-if command -v docker; then
-  case $(timeout 10 docker info --format '{{.Swarm.LocalNodeState}}') in
-    active | pending | locked) fail "Docker Engine is already part of a swarm: run 'docker swarm leave' on the machine" ;;
-  esac
-fi
-for port in tcp:2377 tcp:7946 udp:7946 "udp:$data_port"; do
-  taken "${port%:*}" "${port#*:}" && fail "port ${port#*:} (${port%:*}) is already in use on the machine"
-done
-if command -v bash; then
-  timeout 5 bash -c ': >"/dev/tcp/$0/$1"' "$manager_host" "$manager_port" ||
-    fail "cannot reach this manager at $manager_host, port $manager_port"
-fi
+command -v tar || fail "tar is missing: run 'apt install tar' on the machine"
 say "checked"
 
 read -r word && [ "$word" = install ] || exit 1
@@ -102,6 +76,15 @@ receive | tar -xzf - -C /opt/swarm || fail "cannot unpack Swarm in /opt/swarm"
 ln -s /opt/swarm/bin/swarm /usr/bin/swarm
 version=$(swarm --version 2>&1) || fail "'swarm --version' failed: $version"
 say "installed $version"
+
+set -- --format json --manager "$manager" --data-path-port "$data_port"
+for subnet in $subnets; do
+  set -- "$@" --subnet "$subnet"
+done
+report=$(swarm doctor "$@" </dev/null)
+[ -n "$report" ] || fail "'swarm doctor' failed: $(swarm doctor "$@" 2>&1 </dev/null)"
+say "examined $report"
+read -r word && [ "$word" = start ] || exit 1
 
 if [ -d /run/systemd/system ]; then
   cp /opt/swarm/systemd/swarm.service /opt/swarm/systemd/swarm.socket /etc/systemd/system/
@@ -122,7 +105,7 @@ done
 
 read -r token || exit 1
 joined=yes
-why=$(swarm join --token "$token" "$manager_host:$manager_port" 2>&1 >/dev/null) ||
+why=$(swarm join --token "$token" "$manager" 2>&1 >/dev/null) ||
   fail "failed to join the swarm: $why"
 id=$(swarm info --format '{{.Swarm.NodeID}}' 2>&1) || fail "cannot read the node ID: $id"
 say "joined $id"

@@ -1,0 +1,51 @@
+package dev.swarm.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Target;
+import dev.swarm.core.net.Subnet;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What this host's daemon reports about its swarm.
+ *
+ * @param managers the managers' addresses
+ * @param dataPathPort 0 unless the node is a manager
+ */
+public record DaemonReport(
+    boolean member, List<String> managers, int dataPathPort, List<Subnet> subnets, List<String> warnings) {
+
+  /** Returns empty if the daemon does not answer. */
+  public static Optional<DaemonReport> read(ApiClient api) {
+    try {
+      JsonNode info = api.get(Target.of("info"));
+      JsonNode swarm = info.path("Swarm");
+      boolean member = !List.of("", "inactive").contains(swarm.path("LocalNodeState").asText());
+      return Optional.of(
+          new DaemonReport(
+              member,
+              swarm.path("RemoteManagers").findValuesAsText("Addr"),
+              swarm.path("Cluster").path("DataPathPort").asInt(),
+              member ? overlaySubnets(api) : List.of(),
+              EngineReport.texts(info.path("Warnings"))));
+    } catch (IOException unreachable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the subnets of the overlay networks that the daemon lists, or none if it cannot. */
+  public static List<Subnet> overlaySubnets(ApiClient api) {
+    try {
+      return api.get(Target.of("networks"))
+          .valueStream()
+          .filter(network -> List.of("overlay", "swarm").contains(network.path("Driver").asText()))
+          .flatMap(network -> network.path("IPAM").findValuesAsText("Subnet").stream())
+          .flatMap(text -> Subnet.parse(text).stream())
+          .toList();
+    } catch (IOException withoutQuorum) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,169 @@
+package dev.swarm.cli.doctor;
+
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.core.doctor.ClockChecks;
+import dev.swarm.core.doctor.EngineChecks;
+import dev.swarm.core.doctor.Finding;
+import dev.swarm.core.doctor.FirewallChecks;
+import dev.swarm.core.doctor.Host;
+import dev.swarm.core.doctor.KernelChecks;
+import dev.swarm.core.doctor.PortChecks;
+import dev.swarm.core.doctor.SubnetChecks;
+import dev.swarm.core.doctor.SwarmPort;
+import dev.swarm.core.doctor.ToolChecks;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.host.net.HostNetworks;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Runs the checks of a host in the order in which they are reported. */
+public final class HostDoctor {
+  private static final int VXLAN_PORT = 4789;
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration ENGINE_RETRY = Duration.ofSeconds(5);
+  private static final int ENGINE_ATTEMPTS = 60;
+
+  private HostDoctor() {}
+
+  /**
+   * What the host is meant to be part of.
+   *
+   * @param engine empty for a node without a container engine
+   * @param dataPathPort 0 for the swarm's port if the daemon knows it, or else the default
+   * @param managers those to connect to, instead of the daemon's
+   * @param subnets overlay subnets in addition to the daemon's
+   */
+  public record Request(
+      Optional<Endpoint> engine, int listenPort, int dataPathPort, List<HostPort> managers, List<Subnet> subnets) {}
+
+  /**
+   * Runs all checks.
+   *
+   * @param daemon empty if no daemon runs on the host
+   */
+  public static List<Finding> examine(Host host, Request request, Optional<DaemonReport> daemon) {
+    Optional<DaemonReport> node = daemon.filter(DaemonReport::member);
+    Optional<EngineReport> engine = request.engine().flatMap(EngineReport::read);
+    List<Finding> findings = new ArrayList<>();
+    if (request.engine().isEmpty()) {
+      findings.add(Finding.skipped(EngineChecks.CHECK, "a node without an engine has no overlay networks"));
+    } else {
+      findings.addAll(
+          engine
+              .map(report -> EngineChecks.of(report.engine()))
+              .orElse(List.of(EngineChecks.unreachable(request.engine().get().toString()))));
+      findings.addAll(ToolChecks.of(host));
+      findings.addAll(KernelChecks.of(host));
+      findings.add(KernelChecks.encryption(host));
+    }
+    List<SwarmPort> ports = SwarmPort.all(request.listenPort(), dataPathPort(request, node));
+    findings.add(FirewallChecks.of(host, ports));
+    findings.addAll(
+        node.isPresent()
+            ? List.of(Finding.skipped(PortChecks.CHECK, "the daemon is in a swarm and uses the ports itself"))
+            : PortChecks.of(host, ports));
+    findings.addAll(
+        SubnetChecks.of(
+            HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList(),
+            Stream.concat(request.subnets().stream(), node.stream().flatMap(own -> own.subnets().stream())).toList(),
+            node.isPresent()));
+    findings.add(ClockChecks.synchronization(host));
+    findings.addAll(managers(request, node));
+    daemon.ifPresent(report -> findings.addAll(warnings(report, engine)));
+    return findings;
+  }
+
+  private static int dataPathPort(Request request, Optional<DaemonReport> node) {
+    return request.dataPathPort() != 0
+        ? request.dataPathPort()
+        : node.map(DaemonReport::dataPathPort).filter(port -> port != 0).orElse(VXLAN_PORT);
+  }
+
+  private static List<Finding> managers(Request request, Optional<DaemonReport> node) {
+    List<HostPort> managers =
+        request.managers().isEmpty()
+            ? node.stream().flatMap(own -> own.managers().stream()).map(HostPort::manager).toList()
+            : request.managers();
+    if (managers.isEmpty()) {
+      return List.of(Finding.skipped("managers", "no manager is known; name one with --manager"));
+    }
+    List<HostPort> unreachable = managers.stream().filter(manager -> !accepts(manager)).toList();
+    if (unreachable.isEmpty()) {
+      return List.of(Finding.ok("managers", "connected to " + managers));
+    }
+    return List.of(
+        new Finding(
+            "managers",
+            unreachable.size() == managers.size() ? Finding.Status.FAILED : Finding.Status.WARNING,
+            "cannot connect to " + unreachable,
+            "check the address, start the manager's daemon, and open its TCP port in all firewalls"
+                + " between the hosts"));
+  }
+
+  private static boolean accepts(HostPort manager) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(manager.host(), manager.port()), (int) CONNECT_TIMEOUT.toMillis());
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
+  /** The daemon's own warnings, such as a blocked data path. They include their remedies. */
+  private static List<Finding> warnings(DaemonReport daemon, Optional<EngineReport> engine) {
+    List<String> ofEngine = engine.map(EngineReport::warnings).orElse(List.of());
+    return daemon.warnings().stream()
+        .filter(warning -> !ofEngine.contains(warning))
+        .map(warning -> warning.replaceFirst("^WARNING: ", "").replaceAll("\\s+", " "))
+        .map(warning -> Finding.warning("daemon", warning, ""))
+        .toList();
+  }
+
+  /**
+   * Logs the problems of this host that do not depend on a swarm. Blocks for minutes if the engine
+   * is not running, because the daemon starts before the engine.
+   *
+   * @param failures receives each failure with its remedy
+   * @param warnings receives each warning with its remedy
+   */
+  public static void atStartUp(Path engine, Consumer<String> failures, Consumer<String> warnings) {
+    Host host = new SystemHost();
+    Consumer<Finding> log =
+        finding -> {
+          if (finding.status() == Finding.Status.FAILED) {
+            failures.accept("host check failed: " + finding.text());
+          } else if (finding.status() == Finding.Status.WARNING) {
+            warnings.accept("host check: " + finding.text());
+          }
+        };
+    ToolChecks.of(host).forEach(log);
+    if (host.isRoot()) {
+      KernelChecks.of(host).forEach(log);
+    }
+    log.accept(ClockChecks.synchronization(host));
+    awaitEngine(new Endpoint.Unix(engine)).ifPresent(report -> EngineChecks.of(report.engine()).forEach(log));
+  }
+
+  private static Optional<EngineReport> awaitEngine(Endpoint engine) {
+    Optional<EngineReport> report = EngineReport.read(engine);
+    for (int attempt = 1; report.isEmpty() && attempt < ENGINE_ATTEMPTS; attempt++) {
+      try {
+        Thread.sleep(ENGINE_RETRY);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+      report = EngineReport.read(engine);
+    }
+    return report;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.swarm.core.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks the container engine. */
+public final class EngineChecks {
+  public static final String CHECK = "engine";
+  private static final Version OLDEST = new Version(20, 10, 0);
+  private static final Version FIRST_CRASHING = new Version(29, 0, 0);
+  private static final Version FIXED = new Version(29, 0, 3);
+
+  private EngineChecks() {}
+
+  /**
+   * What an engine reports about itself.
+   *
+   * @param docker whether it is Docker Engine; other engines have their own version numbers
+   * @param swarmState its own swarm mode's {@code LocalNodeState}
+   */
+  public record Engine(boolean docker, String version, boolean rootless, String swarmState) {}
+
+  public static Finding unreachable(String socket) {
+    return Finding.failed(
+        CHECK,
+        "no container engine answers at " + socket,
+        "start Docker Engine, install it with 'apt install docker.io', or name its socket with"
+            + " --engine");
+  }
+
+  public static List<Finding> of(Engine engine) {
+    String name = (engine.docker() ? "Docker Engine " : "container engine ") + engine.version();
+    Optional<Version> version = engine.docker() ? Version.in(engine.version()) : Optional.empty();
+    List<Finding> problems = new ArrayList<>();
+    if (version.filter(known -> !known.isBefore(FIRST_CRASHING) && known.isBefore(FIXED)).isPresent()) {
+      problems.add(
+          Finding.failed(
+              CHECK,
+              name + " crashes when it uses a remote network driver, as overlay networks do",
+              "upgrade Docker Engine to " + FIXED + " or newer"));
+    }
+    if (version.filter(known -> known.isBefore(OLDEST)).isPresent()) {
+      problems.add(
+          Finding.warning(CHECK, name + " is older than 20.10, the oldest supported version", "upgrade Docker Engine"));
+    }
+    if (engine.rootless()) {
+      problems.add(
+          Finding.failed(CHECK, name + " is rootless and cannot use overlay networks", "use an engine that runs as root"));
+    }
+    if (List.of("active", "pending", "locked").contains(engine.swarmState())) {
+      problems.add(
+          Finding.failed(
+              CHECK,
+              "Docker Engine is already part of a Docker swarm, which uses the same ports",
+              "move its tasks to other nodes, then run 'docker swarm leave'"));
+    }
+    return problems.isEmpty() ? List.of(Finding.ok(CHECK, name)) : problems;
+  }
+}

@@ -1,0 +1,41 @@
+package dev.swarm.core.doctor;
+
+import dev.swarm.core.net.Subnet;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks that the swarm's overlay subnets do not overlap the host's own networks. */
+public final class SubnetChecks {
+  private static final String CHECK = "subnets";
+
+  private SubnetChecks() {}
+
+  /**
+   * @param member whether the host is a node already; a host may still join despite an overlap
+   */
+  public static List<Finding> of(List<Subnet> hostNetworks, List<Subnet> overlays, boolean member) {
+    if (overlays.isEmpty()) {
+      return List.of(
+          Finding.skipped(CHECK, "no overlay subnet is known; name those of an existing swarm with --subnet"));
+    }
+    List<Finding> problems = new ArrayList<>();
+    for (Subnet overlay : overlays) {
+      hostNetworks.stream()
+          .filter(overlay::overlaps)
+          .findFirst()
+          .ifPresent(
+              own ->
+                  problems.add(
+                      new Finding(
+                          CHECK,
+                          member ? Finding.Status.FAILED : Finding.Status.WARNING,
+                          "overlay subnet %s overlaps this host's network %s".formatted(overlay.prefix(), own.prefix()),
+                          "recreate that overlay network with an unused --subnet; "
+                              + (member ? "" : "after this host has joined, ")
+                              + "'swarm health' on a manager lists the steps")));
+    }
+    return problems.isEmpty()
+        ? List.of(Finding.ok(CHECK, "no overlay subnet overlaps this host's networks"))
+        : problems;
+  }
+}
