@@ -362,6 +362,7 @@ public final class Worker implements AutoCloseable {
         .setEngine(offer.withConditions(networkFailure.conditions()).engine())
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
+        .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
         .setProgram(program)
         .setFeatureLevel(FeatureLevel.known())
         .build();
@@ -532,7 +533,7 @@ public final class Worker implements AutoCloseable {
 
     @Override
     public void closed() {
-      networks.ifPresent(NetworkFollower::end);
+      networks.ifPresent(NetworkFollower::disconnected);
       tasks.unheard();
       reporter.close();
       logs.close();

@@ -6,6 +6,7 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.Tombstones;
 import dev.swarm.core.network.UpdateReader;
 import dev.swarm.core.network.ViewChange;
 import dev.swarm.core.port.EventLoop;
@@ -43,6 +44,7 @@ public final class NetworkFollower {
   private final DataPlane plane;
   private final EventLoop loop;
   private final Optional<Overheard> overheard;
+  private final Optional<PeerMonitor> peers;
   private final BiConsumer<String, String> explain;
   private final Map<String, Waiting> waiting = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> stopping = new HashMap<>();
@@ -70,7 +72,10 @@ public final class NetworkFollower {
     this.plane = plane;
     this.loop = loop;
     this.explain = explain;
-    told = plane.wanted();
+    NetworkView saved = plane.wanted();
+    told = Tombstones.removedFrom(saved);
+    peers =
+        plane.probe().map(probe -> new PeerMonitor(probe, loop, nodeId, saved, () -> follow(told)));
     applied = NetworkView.EMPTY;
     overheard = hearsay.map(others -> new Overheard(others, loop, nodeId, () -> follow(told)));
     follow(told);
@@ -85,6 +90,13 @@ public final class NetworkFollower {
     reader = new UpdateReader();
     fresh = true;
     acknowledge = nowApplied;
+    peers.ifPresent(PeerMonitor::connected);
+  }
+
+  /** The session with a manager has ended. */
+  public void disconnected() {
+    end();
+    peers.ifPresent(PeerMonitor::disconnected);
   }
 
   /** Nobody says anything for now. */
@@ -96,6 +108,7 @@ public final class NetworkFollower {
   /** The worker ends. */
   public void close() {
     overheard.ifPresent(Overheard::close);
+    peers.ifPresent(PeerMonitor::close);
   }
 
   /**
@@ -135,6 +148,11 @@ public final class NetworkFollower {
     return new NetworkView(whole.index(), next);
   }
 
+  /** As {@link DataPlane#hostNetworks}. */
+  public List<String> hostNetworks() {
+    return plane.hostNetworks();
+  }
+
   DataPlane plane() {
     return plane;
   }
@@ -159,8 +177,9 @@ public final class NetworkFollower {
   }
 
   private void follow(NetworkView view) {
-    NetworkView wanted =
+    NetworkView known =
         withoutEnded(overheard.map(gossip -> gossip.beside(view, plane.wanted())).orElse(view));
+    NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var _ =
         plane

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.net.InetAddress;
