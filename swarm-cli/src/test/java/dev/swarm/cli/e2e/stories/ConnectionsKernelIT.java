@@ -54,6 +54,7 @@ final class ConnectionsKernelIT {
   private static final List<String> NETWORKS = List.of("ingressnet001", "backnetwork01");
   private static final ServiceId WEB = new ServiceId("web");
   private static final String VIP = "10.20.1.100";
+  private static final Ipv4 CLIENT = Ipv4.of("10.20.1.9");
   private static final int PUBLISHED = 8080;
   private static final NodeId ALPHA = new NodeId("alpha000001");
   private static final NodeId BETA = new NodeId("beta000001");
@@ -98,14 +99,13 @@ final class ConnectionsKernelIT {
     alpha = new OverlayNode(lab.host("alpha"), ALPHA);
     beta = new OverlayNode(lab.host("beta"), BETA);
     outside = lab.host("outside");
-    Ipv4 client = Ipv4.of("10.20.1.9");
-    alpha.expect(NETWORKS.get(1), client, "client");
+    alpha.expect(NETWORKS.get(1), CLIENT, "client");
     for (int network = 0; network < 2; network++) {
       alpha.expect(NETWORKS.get(network), LOCAL.address(network), LOCAL.name() + network);
       beta.expect(NETWORKS.get(network), REMOTE.address(network), REMOTE.name() + network);
     }
     applyOnBoth(view(true, LOCAL, REMOTE));
-    alpha.plug("client", "client", client, "eth0", 24);
+    alpha.plug("client", "client", CLIENT, "eth0", 24);
     start(alpha, LOCAL);
     start(beta, REMOTE);
   }
@@ -167,6 +167,10 @@ final class ConnectionsKernelIT {
       TaskId id = new TaskId(task.name());
       List<String> names = List.of("web.1." + task.name());
       endpoints.put(id, new NetworkEndpoint(id, task.address(number), task.node(), WEB, names, List.of(), false, true));
+    }
+    if (number == 1) {
+      TaskId id = new TaskId("client");
+      endpoints.put(id, new NetworkEndpoint(id, CLIENT, ALPHA, ServiceId.NONE, List.of(), List.of(), false, true));
     }
     Table.Builder<ServiceId, NetworkService> services = Table.<ServiceId, NetworkService>empty().edit();
     services.put(WEB, service);
