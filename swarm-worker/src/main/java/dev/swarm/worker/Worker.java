@@ -23,6 +23,7 @@ import dev.swarm.worker.network.GossipedNetworks;
 import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.network.NetworkFollower;
 import dev.swarm.worker.network.NetworkedEngine;
+import dev.swarm.worker.network.OverlayGuardEngine;
 import dev.swarm.worker.report.StatusReporter;
 import dev.swarm.worker.session.Agent;
 import dev.swarm.worker.session.AgentListener;
@@ -47,6 +48,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -151,7 +153,11 @@ public final class Worker implements AutoCloseable {
     engine =
         networks
             .<Engine>map(
-                follower -> new NetworkedEngine(plain, follower, loop, this::managersAreStock))
+                follower ->
+                    new OverlayGuardEngine(
+                        new NetworkedEngine(plain, follower, loop, this::managersAreStock),
+                        Objects.requireNonNull(b.dataPlane),
+                        loop))
             .orElse(plain);
     tlsInfo = b.tlsInfo;
     dataPathAddr = b.dataPathAddr;

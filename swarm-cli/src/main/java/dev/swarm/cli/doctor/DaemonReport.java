@@ -15,7 +15,11 @@ import java.util.Optional;
  * @param dataPathPort 0 unless the node is a manager
  */
 public record DaemonReport(
-    boolean member, List<String> managers, int dataPathPort, List<Subnet> subnets, List<String> warnings) {
+    boolean member,
+    List<String> managers,
+    int dataPathPort,
+    List<Subnet> subnets,
+    List<String> warnings) {
 
   /** Returns empty if the daemon does not answer. */
   public static Optional<DaemonReport> read(ApiClient api) {

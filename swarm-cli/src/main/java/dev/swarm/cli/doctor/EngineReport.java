@@ -18,7 +18,8 @@ record EngineReport(EngineChecks.Engine engine, List<String> warnings) {
       JsonNode info = api.get(Target.of("info"));
       List<String> components = version.path("Components").findValuesAsText("Name");
       // A Swarm daemon proxies the engine, but reports its own swarm.
-      String swarm = components.contains("Swarm") ? "" : info.path("Swarm").path("LocalNodeState").asText();
+      String swarm =
+          components.contains("Swarm") ? "" : info.path("Swarm").path("LocalNodeState").asText();
       return Optional.of(
           new EngineReport(
               new EngineChecks.Engine(

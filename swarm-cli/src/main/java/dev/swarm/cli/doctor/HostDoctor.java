@@ -43,7 +43,11 @@ public final class HostDoctor {
    * @param subnets overlay subnets in addition to the daemon's
    */
   public record Request(
-      Optional<Endpoint> engine, int listenPort, int dataPathPort, List<HostPort> managers, List<Subnet> subnets) {}
+      Optional<Endpoint> engine,
+      int listenPort,
+      int dataPathPort,
+      List<HostPort> managers,
+      List<Subnet> subnets) {}
 
   /**
    * Runs all checks.
@@ -55,7 +59,8 @@ public final class HostDoctor {
     Optional<EngineReport> engine = request.engine().flatMap(EngineReport::read);
     List<Finding> findings = new ArrayList<>();
     if (request.engine().isEmpty()) {
-      findings.add(Finding.skipped(EngineChecks.CHECK, "a node without an engine has no overlay networks"));
+      findings.add(
+          Finding.skipped(EngineChecks.CHECK, "a node without an engine has no overlay networks"));
     } else {
       findings.addAll(
           engine
@@ -69,12 +74,17 @@ public final class HostDoctor {
     findings.add(FirewallChecks.of(host, ports));
     findings.addAll(
         node.isPresent()
-            ? List.of(Finding.skipped(PortChecks.CHECK, "the daemon is in a swarm and uses the ports itself"))
+            ? List.of(
+                Finding.skipped(
+                    PortChecks.CHECK, "the daemon is in a swarm and uses the ports itself"))
             : PortChecks.of(host, ports));
     findings.addAll(
         SubnetChecks.of(
             HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList(),
-            Stream.concat(request.subnets().stream(), node.stream().flatMap(own -> own.subnets().stream())).toList(),
+            Stream.concat(
+                    request.subnets().stream(),
+                    node.stream().flatMap(own -> own.subnets().stream()))
+                .toList(),
             node.isPresent()));
     findings.add(ClockChecks.synchronization(host));
     findings.addAll(managers(request, node));
@@ -111,7 +121,8 @@ public final class HostDoctor {
 
   private static boolean accepts(HostPort manager) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(manager.host(), manager.port()), (int) CONNECT_TIMEOUT.toMillis());
+      socket.connect(
+          new InetSocketAddress(manager.host(), manager.port()), (int) CONNECT_TIMEOUT.toMillis());
       return true;
     } catch (IOException unreachable) {
       return false;
@@ -150,7 +161,8 @@ public final class HostDoctor {
       KernelChecks.of(host).forEach(log);
     }
     log.accept(ClockChecks.synchronization(host));
-    awaitEngine(new Endpoint.Unix(engine)).ifPresent(report -> EngineChecks.of(report.engine()).forEach(log));
+    awaitEngine(new Endpoint.Unix(engine))
+        .ifPresent(report -> EngineChecks.of(report.engine()).forEach(log));
   }
 
   private static Optional<EngineReport> awaitEngine(Endpoint engine) {

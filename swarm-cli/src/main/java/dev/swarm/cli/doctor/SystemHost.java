@@ -14,7 +14,8 @@ import java.util.Optional;
 public final class SystemHost implements Host {
   private static final List<String> DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
-  private static final Map<String, String> ENVIRONMENT = Map.of("PATH", String.join(":", DIRECTORIES), "LC_ALL", "C");
+  private static final Map<String, String> ENVIRONMENT =
+      Map.of("PATH", String.join(":", DIRECTORIES), "LC_ALL", "C");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @Override
@@ -25,7 +26,8 @@ public final class SystemHost implements Host {
     }
     try {
       ExternalCommand.Result result =
-          new ExternalCommand(name, ENVIRONMENT, TIMEOUT).run(command.subList(1, command.size()), input);
+          new ExternalCommand(name, ENVIRONMENT, TIMEOUT)
+              .run(command.subList(1, command.size()), input);
       return Optional.of(new Output(result.exitCode(), result.output()));
     } catch (IOException overLimit) {
       return Optional.of(new Output(-1, ""));

@@ -6,15 +6,20 @@ import java.time.Duration;
 public final class ClockChecks {
   private static final String CHECK = "clock";
   private static final Duration OFFSET_MAX = Duration.ofMinutes(1);
-  private static final String REMEDY = "enable time synchronization, for example with 'timedatectl set-ntp true'";
+  private static final String REMEDY =
+      "enable time synchronization, for example with 'timedatectl set-ntp true'";
 
   private ClockChecks() {}
 
   public static Finding synchronization(Host host) {
-    return switch (host.output("timedatectl", "show", "--property=NTPSynchronized").orElse("").strip()) {
+    return switch (host.output("timedatectl", "show", "--property=NTPSynchronized")
+        .orElse("")
+        .strip()) {
       case "NTPSynchronized=yes" -> Finding.ok(CHECK, "the clock is synchronized");
       case "NTPSynchronized=no" -> Finding.warning(CHECK, "the clock is not synchronized", REMEDY);
-      default -> Finding.skipped(CHECK, "timedatectl is unavailable; 'swarm health' compares the nodes' clocks");
+      default ->
+          Finding.skipped(
+              CHECK, "timedatectl is unavailable; 'swarm health' compares the nodes' clocks");
     };
   }
 
@@ -23,7 +28,10 @@ public final class ClockChecks {
    */
   public static Finding offset(String host, Duration ahead) {
     String message =
-        "the clock of %s is %d s %s".formatted(host, ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead");
-    return ahead.abs().compareTo(OFFSET_MAX) > 0 ? Finding.failed(CHECK, message, REMEDY) : Finding.ok(CHECK, message);
+        "the clock of %s is %d s %s"
+            .formatted(host, ahead.abs().toSeconds(), ahead.isNegative() ? "behind" : "ahead");
+    return ahead.abs().compareTo(OFFSET_MAX) > 0
+        ? Finding.failed(CHECK, message, REMEDY)
+        : Finding.ok(CHECK, message);
   }
 }

@@ -33,7 +33,9 @@ public final class EngineChecks {
     String name = (engine.docker() ? "Docker Engine " : "container engine ") + engine.version();
     Optional<Version> version = engine.docker() ? Version.in(engine.version()) : Optional.empty();
     List<Finding> problems = new ArrayList<>();
-    if (version.filter(known -> !known.isBefore(FIRST_CRASHING) && known.isBefore(FIXED)).isPresent()) {
+    if (version
+        .filter(known -> !known.isBefore(FIRST_CRASHING) && known.isBefore(FIXED))
+        .isPresent()) {
       problems.add(
           Finding.failed(
               CHECK,
@@ -42,11 +44,17 @@ public final class EngineChecks {
     }
     if (version.filter(known -> known.isBefore(OLDEST)).isPresent()) {
       problems.add(
-          Finding.warning(CHECK, name + " is older than 20.10, the oldest supported version", "upgrade Docker Engine"));
+          Finding.warning(
+              CHECK,
+              name + " is older than 20.10, the oldest supported version",
+              "upgrade Docker Engine"));
     }
     if (engine.rootless()) {
       problems.add(
-          Finding.failed(CHECK, name + " is rootless and cannot use overlay networks", "use an engine that runs as root"));
+          Finding.failed(
+              CHECK,
+              name + " is rootless and cannot use overlay networks",
+              "use an engine that runs as root"));
     }
     if (List.of("active", "pending", "locked").contains(engine.swarmState())) {
       problems.add(

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  */
 public final class FirewallChecks {
   private static final String CHECK = "firewall";
-  private static final Pattern PORTS = Pattern.compile("(?<![\\w./])(\\d{1,5})(?:[-:](\\d{1,5}))?(?![\\w.])");
+  private static final Pattern PORTS =
+      Pattern.compile("(?<![\\w./])(\\d{1,5})(?:[-:](\\d{1,5}))?(?![\\w.])");
 
   /**
    * A firewall that blocks incoming traffic by default.
@@ -21,7 +22,8 @@ public final class FirewallChecks {
    * @param allowed the rules that accept traffic, one each
    * @param open returns the instructions for opening ports
    */
-  private record Firewall(String name, List<String> allowed, Function<List<SwarmPort>, String> open) {}
+  private record Firewall(
+      String name, List<String> allowed, Function<List<SwarmPort>, String> open) {}
 
   private FirewallChecks() {}
 
@@ -32,17 +34,22 @@ public final class FirewallChecks {
     Optional<Firewall> found =
         firewalld(host).or(() -> ufw(host)).or(() -> iptables(host)).or(() -> nftables(host));
     if (found.isEmpty()) {
-      return Finding.ok(CHECK, "found no firewall on this host that blocks incoming traffic by default");
+      return Finding.ok(
+          CHECK, "found no firewall on this host that blocks incoming traffic by default");
     }
     Firewall firewall = found.get();
     List<SwarmPort> closed =
-        ports.stream().filter(port -> firewall.allowed().stream().noneMatch(rule -> covers(rule, port))).toList();
+        ports.stream()
+            .filter(port -> firewall.allowed().stream().noneMatch(rule -> covers(rule, port)))
+            .toList();
     if (closed.stream().allMatch(port -> port.use() == SwarmPort.Use.GOSSIP)) {
       return Finding.ok(
           CHECK,
           firewall.name()
               + " has rules for the swarm's ports"
-              + (closed.isEmpty() ? "" : ", except " + closed + ", which only Docker Engine nodes use"));
+              + (closed.isEmpty()
+                  ? ""
+                  : ", except " + closed + ", which only Docker Engine nodes use"));
     }
     return Finding.warning(
         CHECK,
@@ -81,7 +88,11 @@ public final class FirewallChecks {
             .lines()
             .map(String::strip)
             .filter(line -> line.startsWith("ports:") || line.endsWith(" accept"))
-            .flatMap(line -> line.startsWith("ports:") ? Pattern.compile(" ").splitAsStream(line) : line.lines())
+            .flatMap(
+                line ->
+                    line.startsWith("ports:")
+                        ? Pattern.compile(" ").splitAsStream(line)
+                        : line.lines())
             .toList();
     return Optional.of(
         new Firewall(
@@ -98,7 +109,8 @@ public final class FirewallChecks {
         .matcher(host.output("ip", "route", "show", "default").orElse(""))
         .results()
         .findFirst()
-        .flatMap(device -> host.output("firewall-cmd", "--get-zone-of-interface=" + device.group(1)))
+        .flatMap(
+            device -> host.output("firewall-cmd", "--get-zone-of-interface=" + device.group(1)))
         .or(() -> host.output("firewall-cmd", "--get-default-zone"))
         .orElse("public")
         .strip();
@@ -116,14 +128,19 @@ public final class FirewallChecks {
                         "run "
                             + joined(
                                 closed,
-                                port -> "'ufw allow from NODE_SUBNET to any port %d proto %s'".formatted(port.number(), port.protocol()),
+                                port ->
+                                    "'ufw allow from NODE_SUBNET to any port %d proto %s'"
+                                        .formatted(port.number(), port.protocol()),
                                 ", ")));
   }
 
   private static Optional<Firewall> iptables(Host host) {
     return host.output("iptables", "-S", "INPUT")
         .filter(
-            input -> input.lines().anyMatch(rule -> rule.matches("-P INPUT DROP|-A INPUT -j (DROP|REJECT).*")))
+            input ->
+                input
+                    .lines()
+                    .anyMatch(rule -> rule.matches("-P INPUT DROP|-A INPUT -j (DROP|REJECT).*")))
         .map(
             input ->
                 new Firewall(
@@ -134,21 +151,25 @@ public final class FirewallChecks {
 
   private static Optional<Firewall> nftables(Host host) {
     return host.output("nft", "list", "chains")
-        .filter(chains -> chains.lines().anyMatch(line -> line.matches(".*hook input .*policy drop.*")))
+        .filter(
+            chains -> chains.lines().anyMatch(line -> line.matches(".*hook input .*policy drop.*")))
         .flatMap(_ -> host.output("nft", "--terse", "list", "ruleset"))
         .map(
             rules ->
                 new Firewall(
                     "nftables",
                     linesWith(rules, " accept"),
-                    _ -> "accept these ports from the other nodes in the input chain whose policy is drop"));
+                    _ ->
+                        "accept these ports from the other nodes in the input chain whose policy is"
+                            + " drop"));
   }
 
   private static List<String> linesWith(String text, String part) {
     return text.lines().filter(line -> line.contains(part)).toList();
   }
 
-  private static String joined(List<SwarmPort> ports, Function<SwarmPort, String> text, String separator) {
+  private static String joined(
+      List<SwarmPort> ports, Function<SwarmPort, String> text, String separator) {
     return ports.stream().map(text).collect(Collectors.joining(separator));
   }
 }

@@ -28,6 +28,9 @@ public interface Host {
   }
 
   default boolean isRoot() {
-    return read("/proc/self/status").orElse("").lines().anyMatch(line -> line.matches("Uid:\\s+\\d+\\s+0\\s.*"));
+    return read("/proc/self/status")
+        .orElse("")
+        .lines()
+        .anyMatch(line -> line.matches("Uid:\\s+\\d+\\s+0\\s.*"));
   }
 }

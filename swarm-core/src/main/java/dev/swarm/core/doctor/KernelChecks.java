@@ -61,7 +61,10 @@ public final class KernelChecks {
     }
     if (!host.isRoot()) {
       return List.of(
-          Finding.warning(CHECK, "kernel features and the firewall were not checked", "run 'swarm doctor' as root"));
+          Finding.warning(
+              CHECK,
+              "kernel features and the firewall were not checked",
+              "run 'swarm doctor' as root"));
     }
     if (host.output("unshare", "--net", "true").isEmpty()) {
       return List.of(
@@ -72,7 +75,9 @@ public final class KernelChecks {
     }
     List<Finding> problems = new ArrayList<>();
     FEATURES.forEach(feature -> problem(host, feature).ifPresent(problems::add));
-    if (host.run(List.of("nft", "list", "tables"), "").filter(ran -> !ran.succeeded()).isPresent()) {
+    if (host.run(List.of("nft", "list", "tables"), "")
+        .filter(ran -> !ran.succeeded())
+        .isPresent()) {
       problems.add(
           Finding.failed(
               CHECK,
@@ -100,7 +105,10 @@ public final class KernelChecks {
     }
     for (Ipsec.Probe probe : Ipsec.probes()) {
       if (host.run(probe.command(), probe.input()).filter(Host.Output::succeeded).isEmpty()) {
-        return Finding.warning(ENCRYPTION, "this host cannot run tasks on encrypted overlay networks", probe.failure());
+        return Finding.warning(
+            ENCRYPTION,
+            "this host cannot run tasks on encrypted overlay networks",
+            probe.failure());
       }
     }
     return Finding.ok(ENCRYPTION, "the kernel supports encrypted overlay networks");

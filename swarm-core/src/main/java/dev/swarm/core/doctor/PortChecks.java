@@ -13,14 +13,19 @@ public final class PortChecks {
   public static List<Finding> of(Host host, List<SwarmPort> ports) {
     // The kernel keeps the VXLAN port for a node's overlay networks while its daemon is stopped.
     boolean hasOverlays =
-        host.output("ip", "netns", "list").orElse("").lines().anyMatch(name -> name.startsWith("swarm-"));
+        host.output("ip", "netns", "list")
+            .orElse("")
+            .lines()
+            .anyMatch(name -> name.startsWith("swarm-"));
     List<Finding> problems =
         ports.stream()
             .filter(port -> !(hasOverlays && port.use() == SwarmPort.Use.DATA_PATH))
             .filter(port -> isBound(host, port))
             .map(PortChecks::taken)
             .toList();
-    return problems.isEmpty() ? List.of(Finding.ok(CHECK, "no other program uses " + ports)) : problems;
+    return problems.isEmpty()
+        ? List.of(Finding.ok(CHECK, "no other program uses " + ports))
+        : problems;
   }
 
   private static boolean isBound(Host host, SwarmPort port) {
@@ -34,15 +39,21 @@ public final class PortChecks {
 
   private static Finding taken(SwarmPort port) {
     String message = "port %d (%s) is already in use".formatted(port.number(), port.protocol());
-    String stop = "stop the program that 'ss -lnp --%s sport :%d' shows".formatted(port.protocol(), port.number());
+    String stop =
+        "stop the program that 'ss -lnp --%s sport :%d' shows"
+            .formatted(port.protocol(), port.number());
     return switch (port.use()) {
-      case MANAGEMENT -> Finding.failed(CHECK, message, stop + ", or choose another port with --listen-addr");
+      case MANAGEMENT ->
+          Finding.failed(CHECK, message, stop + ", or choose another port with --listen-addr");
       case DATA_PATH ->
           Finding.failed(
               CHECK,
               message,
-              stop + " or the other VXLAN network, or choose another port with 'swarm init --data-path-port'");
-      case GOSSIP -> Finding.warning(CHECK, message, "if the swarm has Docker Engine nodes, " + stop);
+              stop
+                  + " or the other VXLAN network, or choose another port with 'swarm init"
+                  + " --data-path-port'");
+      case GOSSIP ->
+          Finding.warning(CHECK, message, "if the swarm has Docker Engine nodes, " + stop);
     };
   }
 }

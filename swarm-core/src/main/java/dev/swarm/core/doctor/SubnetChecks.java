@@ -16,7 +16,8 @@ public final class SubnetChecks {
   public static List<Finding> of(List<Subnet> hostNetworks, List<Subnet> overlays, boolean member) {
     if (overlays.isEmpty()) {
       return List.of(
-          Finding.skipped(CHECK, "no overlay subnet is known; name those of an existing swarm with --subnet"));
+          Finding.skipped(
+              CHECK, "no overlay subnet is known; name those of an existing swarm with --subnet"));
     }
     List<Finding> problems = new ArrayList<>();
     for (Subnet overlay : overlays) {
@@ -29,7 +30,8 @@ public final class SubnetChecks {
                       new Finding(
                           CHECK,
                           member ? Finding.Status.FAILED : Finding.Status.WARNING,
-                          "overlay subnet %s overlaps this host's network %s".formatted(overlay.prefix(), own.prefix()),
+                          "overlay subnet %s overlaps this host's network %s"
+                              .formatted(overlay.prefix(), own.prefix()),
                           "recreate that overlay network with an unused --subnet; "
                               + (member ? "" : "after this host has joined, ")
                               + "'swarm health' on a manager lists the steps")));

@@ -26,7 +26,8 @@ public final class ToolChecks {
     List<String> found = new ArrayList<>();
     for (Tool tool : TOOLS) {
       Optional<Host.Output> output = host.run(List.of(tool.command(), tool.versionFlag()), "");
-      Optional<Version> version = output.flatMap(said -> Version.in(said.text().split(", libbpf", 2)[0]));
+      Optional<Version> version =
+          output.flatMap(said -> Version.in(said.text().split(", libbpf", 2)[0]));
       found.add(tool.command() + version.map(known -> " " + known).orElse(""));
       problem(tool, output, version).ifPresent(problems::add);
     }
@@ -49,7 +50,8 @@ public final class ToolChecks {
       return Optional.of(
           Finding.failed(
               CHECK,
-              "'%s %s' failed with exit code %d".formatted(tool.command(), tool.versionFlag(), output.get().exitCode()),
+              "'%s %s' failed with exit code %d"
+                  .formatted(tool.command(), tool.versionFlag(), output.get().exitCode()),
               "reinstall the package " + tool.debianPackage()));
     }
     // Before version 5.8, iproute2 prints only a date.
@@ -57,7 +59,8 @@ public final class ToolChecks {
       return Optional.of(
           Finding.warning(
               CHECK,
-              "%s is older than %s, the oldest supported version".formatted(tool.command(), tool.oldest()),
+              "%s is older than %s, the oldest supported version"
+                  .formatted(tool.command(), tool.oldest()),
               "upgrade the package " + tool.debianPackage()));
     }
     return Optional.empty();

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /** The version number of an external program or of the kernel. */
 record Version(int major, int minor, int patch) {
-  private static final Pattern NUMBER = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\.(\\d{1,6}))?");
+  private static final Pattern NUMBER =
+      Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\.(\\d{1,6}))?");
 
   /** Returns the first version number in the text. */
   static Optional<Version> in(String text) {

@@ -136,7 +136,8 @@ class HostChecksTest {
   })
   void enginesAreJudgedByVersionAndState(
       boolean docker, String version, boolean rootless, String swarm, Status status, String text) {
-    assertOnly(status, text, EngineChecks.of(new EngineChecks.Engine(docker, version, rootless, swarm)));
+    assertOnly(
+        status, text, EngineChecks.of(new EngineChecks.Engine(docker, version, rootless, swarm)));
   }
 
   @Test
@@ -183,7 +184,8 @@ class HostChecksTest {
     String list = "firewall-cmd --zone=external --list-all";
 
     prints(list, "  target: default\n  services: ssh\n  ports: 2377/tcp 53/udp 4789/tcp\n");
-    assertFinding(Status.WARNING, "--zone=external --add-port=4789/udp", FirewallChecks.of(host, PORTS));
+    assertFinding(
+        Status.WARNING, "--zone=external --add-port=4789/udp", FirewallChecks.of(host, PORTS));
 
     prints(list, "  target: default\n  services: docker-swarm ssh\n  ports: \n");
     assertFinding(Status.OK, "has rules", FirewallChecks.of(host, PORTS));
@@ -193,10 +195,16 @@ class HostChecksTest {
   void aDefaultPolicyOfDropIsReported() {
     prints("nft list chains", "type filter hook input priority filter; policy drop;");
     prints("nft --terse list ruleset", "tcp dport { 22, 2377 } accept");
-    assertFinding(Status.WARNING, "nftables has no rule that opens [4789/udp", FirewallChecks.of(host, PORTS));
+    assertFinding(
+        Status.WARNING,
+        "nftables has no rule that opens [4789/udp",
+        FirewallChecks.of(host, PORTS));
 
     prints("iptables -S INPUT", "-P INPUT DROP\n-A INPUT -p udp -m udp --dport 4789 -j ACCEPT\n");
-    assertFinding(Status.WARNING, "iptables has no rule that opens [2377/tcp, 7946", FirewallChecks.of(host, PORTS));
+    assertFinding(
+        Status.WARNING,
+        "iptables has no rule that opens [2377/tcp, 7946",
+        FirewallChecks.of(host, PORTS));
   }
 
   @Test
@@ -204,7 +212,8 @@ class HostChecksTest {
     prints("timedatectl show --property=NTPSynchronized", "NTPSynchronized=no\n");
 
     assertFinding(Status.WARNING, "set-ntp", ClockChecks.synchronization(host));
-    assertFinding(Status.FAILED, "is 61 s behind", ClockChecks.offset("w1", Duration.ofSeconds(-61)));
+    assertFinding(
+        Status.FAILED, "is 61 s behind", ClockChecks.offset("w1", Duration.ofSeconds(-61)));
     assertFinding(Status.OK, "is 3 s ahead", ClockChecks.offset("w1", Duration.ofSeconds(3)));
   }
 
@@ -214,7 +223,10 @@ class HostChecksTest {
     List<Subnet> ingress = List.of(Subnet.parse("10.0.0.0/24").orElseThrow());
     List<Subnet> other = List.of(Subnet.parse("10.0.1.0/24").orElseThrow());
 
-    assertOnly(Status.FAILED, "overlaps this host's network 10.0.0.0/24", SubnetChecks.of(own, ingress, true));
+    assertOnly(
+        Status.FAILED,
+        "overlaps this host's network 10.0.0.0/24",
+        SubnetChecks.of(own, ingress, true));
     assertOnly(Status.WARNING, "after this host has joined", SubnetChecks.of(own, ingress, false));
     assertOnly(Status.OK, "no overlay subnet overlaps", SubnetChecks.of(own, other, true));
   }

@@ -63,7 +63,10 @@ class PeerMonitorTest {
           targets -> {
             probed.addAll(targets);
             Set<NodeId> unanswered =
-                targets.stream().map(Target::node).filter(node -> dead.contains(node.value())).collect(Collectors.toSet());
+                targets.stream()
+                    .map(Target::node)
+                    .filter(node -> dead.contains(node.value()))
+                    .collect(Collectors.toSet());
             CompletableFuture<Set<NodeId>> result = new CompletableFuture<>();
             time.after(Duration.ofSeconds(1), () -> result.complete(unanswered));
             return result;
@@ -72,7 +75,8 @@ class PeerMonitorTest {
   }
 
   private NetworkFollower start() {
-    NetworkFollower started = new NetworkFollower(plane, Optional.empty(), () -> "a", time, (_, _) -> {});
+    NetworkFollower started =
+        new NetworkFollower(plane, Optional.empty(), () -> "a", time, (_, _) -> {});
     started.begin(_ -> {});
     return started;
   }
@@ -98,12 +102,26 @@ class PeerMonitorTest {
     Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
     for (int i = 0; i < 3; i++) {
       NodeId id = new NodeId("abc".substring(i, i + 1));
-      nodes.put(id, new NetworkNode(id, Ipv4.of("192.168.0." + (i + 1)), Optional.of(Ipv4.of("10.0.1." + (200 + i))), i == 2));
+      nodes.put(
+          id,
+          new NetworkNode(
+              id,
+              Ipv4.of("192.168.0." + (i + 1)),
+              Optional.of(Ipv4.of("10.0.1." + (200 + i))),
+              i == 2));
     }
-    Table.Builder<TaskId, NetworkEndpoint> endpoints = Table.<TaskId, NetworkEndpoint>empty().edit();
+    Table.Builder<TaskId, NetworkEndpoint> endpoints =
+        Table.<TaskId, NetworkEndpoint>empty().edit();
     List.of(tasks).forEach(task -> endpoints.put(task.task(), task));
     NetworkShape shape =
-        new NetworkShape("back", "back", List.of(Ipv4Prefix.of("10.0.1.0/24")), 4097, OptionalInt.empty(), false, false);
+        new NetworkShape(
+            "back",
+            "back",
+            List.of(Ipv4Prefix.of("10.0.1.0/24")),
+            4097,
+            OptionalInt.empty(),
+            false,
+            false);
     NetworkState state = new NetworkState(shape, endpoints.build(), Table.empty(), nodes.build());
     follower.accept(new NetworkView(1, new TreeMap<>(Map.of("back", state))));
   }
@@ -146,7 +164,9 @@ class PeerMonitorTest {
     assertEquals(Set.of("local", "stock"), serving());
     assertEquals(Set.of(), tombstones());
     assertTrue(
-        probed.contains(new Target(new NodeId("c"), "back", List.of(Ipv4.of("10.0.1.202"), Ipv4.of("10.0.1.7")))));
+        probed.contains(
+            new Target(
+                new NodeId("c"), "back", List.of(Ipv4.of("10.0.1.202"), Ipv4.of("10.0.1.7")))));
 
     dead.clear();
     time.pass(SEVERAL_ROUNDS);

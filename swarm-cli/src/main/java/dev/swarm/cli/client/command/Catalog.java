@@ -81,7 +81,8 @@ final class Catalog {
           new Subject("Monitoring", List.of("health", "info", "dashboard")),
           new Subject("Security", List.of("ca", "unlock", "unlock-key")),
           new Subject("Backup", List.of("backup", "restore")),
-          new Subject("This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
+          new Subject(
+              "This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
 
   private Catalog() {}
 

@@ -35,11 +35,20 @@ final class Doctor {
         0,
         "Check whether this host can be a node, and suggest remedies",
         List.of(
-            Flag.value("data-path-port", "uint32", "UDP port of the swarm's overlay traffic (default 4789)"),
-            Flag.value("engine", "URL", "Socket of the container engine, or none (default: as in the daemon's configuration)"),
+            Flag.value(
+                "data-path-port",
+                "uint32",
+                "UDP port of the swarm's overlay traffic (default 4789)"),
+            Flag.value(
+                "engine",
+                "URL",
+                "Socket of the container engine, or none (default: as in the daemon's"
+                    + " configuration)"),
             Flag.value("format", "string", "\"json\" or a Go template").or('f'),
-            Flag.list("manager", "list", "Address of a manager that this host must reach (HOST[:PORT])"),
-            Flag.list("subnet", "list", "Overlay subnet of the swarm that this host will join (CIDR)")),
+            Flag.list(
+                "manager", "list", "Address of a manager that this host must reach (HOST[:PORT])"),
+            Flag.list(
+                "subnet", "list", "Overlay subnet of the swarm that this host will join (CIDR)")),
         Doctor::run);
   }
 
@@ -47,7 +56,9 @@ final class Doctor {
     HostDoctor.Request request = request(context, flags);
     // A daemon that is reached over TCP may run on another host.
     Optional<DaemonReport> daemon =
-        context.api().endpoint() instanceof Endpoint.Unix ? DaemonReport.read(context.api()) : Optional.empty();
+        context.api().endpoint() instanceof Endpoint.Unix
+            ? DaemonReport.read(context.api())
+            : Optional.empty();
     List<Finding> findings = HostDoctor.examine(new SystemHost(), request, daemon);
     JsonNode report = DoctorPage.json(findings);
     String format = flags.text("format");
@@ -61,7 +72,8 @@ final class Doctor {
 
   private static HostDoctor.Request request(Context context, Flags flags) throws IOException {
     List<String> problems = new ArrayList<>();
-    Settings daemon = ConfigSources.of("", context.surroundings().environment(), Map.of()).read(problems);
+    Settings daemon =
+        ConfigSources.of("", context.surroundings().environment(), Map.of()).read(problems);
     problems.forEach(context::warn);
     int dataPathPort = flags.value("data-path-port", Doctor::port).orElse(0);
     List<HostPort> managers = flags.values("manager", HostPort::manager);
@@ -92,6 +104,7 @@ final class Doctor {
   }
 
   private static Subnet subnet(String text) {
-    return Subnet.parse(text).orElseThrow(() -> new Unexpected("a subnet, as in 10.0.0.0/24", text));
+    return Subnet.parse(text)
+        .orElseThrow(() -> new Unexpected("a subnet, as in 10.0.0.0/24", text));
   }
 }

@@ -5,17 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.flag.Words;
-import dev.swarm.cli.http.DaemonRejection;
-import dev.swarm.cli.http.Target;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.client.render.DoctorPage;
 import dev.swarm.cli.doctor.DaemonReport;
+import dev.swarm.cli.http.DaemonRejection;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.Target;
+import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.doctor.ClockChecks;
 import dev.swarm.core.doctor.Finding;
-import dev.swarm.core.net.Subnet;
-import java.util.stream.Collectors;
-import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * {@code swarm node add}: makes a node of a machine that ssh reaches. What was done there is undone
@@ -130,7 +130,8 @@ final class NodeAdd {
 
   /** Prints the warnings of the machine's {@code swarm doctor}, and throws its failures. */
   private void requireFit(JsonNode report) throws IOException {
-    DoctorPage.lines(report, Finding.Status.WARNING).forEach(line -> context.warn("WARNING: " + target + ": " + line));
+    DoctorPage.lines(report, Finding.Status.WARNING)
+        .forEach(line -> context.warn("WARNING: " + target + ": " + line));
     List<String> failures = DoctorPage.lines(report, Finding.Status.FAILED);
     if (!failures.isEmpty()) {
       throw new IOException(target + ": " + String.join("; ", failures));
@@ -249,8 +250,7 @@ final class NodeAdd {
     static Machine current() {
       String processor = System.getProperty("os.arch", "");
       return new Machine(
-          System.getProperty("os.name", ""),
-          processor.equals("amd64") ? "x86_64" : processor);
+          System.getProperty("os.name", ""), processor.equals("amd64") ? "x86_64" : processor);
     }
 
     void requireLike(Machine own) throws IOException {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
-import dev.swarm.core.text.Printable;
 import dev.swarm.core.doctor.Finding;
 import dev.swarm.core.doctor.Finding.Status;
+import dev.swarm.core.text.Printable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,18 +19,25 @@ public final class DoctorPage {
   public static String render(List<Finding> findings) {
     StringBuilder page = new StringBuilder();
     for (Finding finding : findings) {
-      page.append("%-8s %-11s %s\n".formatted(word(finding.status()), finding.check(), Printable.of(finding.message())));
+      page.append(
+          "%-8s %-11s %s\n"
+              .formatted(word(finding.status()), finding.check(), Printable.of(finding.message())));
       if (!finding.remedy().isEmpty()) {
         page.repeat(' ', 21).append("Remedy: ").append(Printable.of(finding.remedy())).append('\n');
       }
     }
-    return page.append("\nFailures: %d, warnings: %d\n".formatted(count(findings, Status.FAILED), count(findings, Status.WARNING))).toString();
+    return page.append(
+            "\nFailures: %d, warnings: %d\n"
+                .formatted(count(findings, Status.FAILED), count(findings, Status.WARNING)))
+        .toString();
   }
 
   /** Returns the report for {@code --format}, whose status is that of the most severe finding. */
   public static JsonNode json(List<Finding> findings) {
     Status worst =
-        Stream.concat(Stream.of(Status.OK), findings.stream().map(Finding::status)).max(Comparator.naturalOrder()).orElseThrow();
+        Stream.concat(Stream.of(Status.OK), findings.stream().map(Finding::status))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
     ObjectNode report = Json.object().put("Status", word(worst));
     ArrayNode checks = report.putArray("Checks");
     for (Finding finding : findings) {
@@ -50,7 +57,10 @@ public final class DoctorPage {
         .path("Checks")
         .valueStream()
         .filter(check -> check.path("Status").asText().equals(word(status)))
-        .map(check -> new Finding("", status, check.path("Message").asText(), check.path("Remedy").asText()))
+        .map(
+            check ->
+                new Finding(
+                    "", status, check.path("Message").asText(), check.path("Remedy").asText()))
         .map(finding -> Printable.of(finding.text()))
         .toList();
   }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
 import dev.swarm.cli.FakeDaemon;
+import dev.swarm.cli.client.command.CommandRun.Outcome;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +29,8 @@ class DoctorTest {
          'Warnings':['WARNING: open UDP port 4789']}
         """
             .formatted(managerPort);
-    return new CommandRun(folder, request -> FakeDaemon.ok(request.toString().contains("/info") ? info : "[]"))
+    return new CommandRun(
+            folder, request -> FakeDaemon.ok(request.toString().contains("/info") ? info : "[]"))
         .run(words);
   }
 
@@ -48,19 +49,26 @@ class DoctorTest {
   void aFailureSetsTheExitCodeAndHasARemedyInJson() throws IOException {
     try (ServerSocket manager = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String engine = "unix://" + folder.resolve("absent.sock");
-      Outcome outcome = onWorker(manager.getLocalPort(), "doctor", "--engine", engine, "--format", "json");
+      Outcome outcome =
+          onWorker(manager.getLocalPort(), "doctor", "--engine", engine, "--format", "json");
 
       JsonNode report = Json.parse(outcome.out());
       JsonNode first = report.path("Checks").path(0);
       assertEquals(1, outcome.code());
       assertEquals("failed", report.path("Status").asText());
-      assertEquals("engine failed", first.path("Name").asText() + " " + first.path("Status").asText());
+      assertEquals(
+          "engine failed", first.path("Name").asText() + " " + first.path("Status").asText());
       assertTrue(first.path("Remedy").asText().startsWith("start Docker Engine"), outcome::out);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"--subnet, 10.0.0.0", "--data-path-port, 70000", "--engine, docker", "--manager, a:b"})
+  @CsvSource({
+    "--subnet, 10.0.0.0",
+    "--data-path-port, 70000",
+    "--engine, docker",
+    "--manager, a:b"
+  })
   void anInvalidValueIsRejectedBeforeAnyCheck(String flag, String value) throws IOException {
     Outcome outcome = onWorker(1, "doctor", flag, value);
 

@@ -149,9 +149,13 @@ final class ConnectionsKernelIT {
             new PublishedPort(Transport.UDP, PUBLISHED, OverlayNode.PORT));
     networks.put(
         NETWORKS.get(0),
-        network(0, new NetworkService(WEB, "web", Optional.empty(), published ? ports : List.of()), tasks));
+        network(
+            0,
+            new NetworkService(WEB, "web", Optional.empty(), published ? ports : List.of()),
+            tasks));
     networks.put(
-        NETWORKS.get(1), network(1, new NetworkService(WEB, "web", Optional.of(Ipv4.of(VIP)), List.of()), tasks));
+        NETWORKS.get(1),
+        network(1, new NetworkService(WEB, "web", Optional.of(Ipv4.of(VIP)), List.of()), tasks));
     return tombstones.addTo(new NetworkView(++index, networks));
   }
 
@@ -160,23 +164,35 @@ final class ConnectionsKernelIT {
     for (OverlayNode node : List.of(alpha, beta)) {
       nodes.put(
           node.id(),
-          new NetworkNode(node.id(), Ipv4.of(node.host().address()), Optional.of(ownAddress(node.id(), number))));
+          new NetworkNode(
+              node.id(),
+              Ipv4.of(node.host().address()),
+              Optional.of(ownAddress(node.id(), number))));
     }
-    Table.Builder<TaskId, NetworkEndpoint> endpoints = Table.<TaskId, NetworkEndpoint>empty().edit();
+    Table.Builder<TaskId, NetworkEndpoint> endpoints =
+        Table.<TaskId, NetworkEndpoint>empty().edit();
     for (Task task : tasks) {
       TaskId id = new TaskId(task.name());
       List<String> names = List.of("web.1." + task.name());
-      endpoints.put(id, new NetworkEndpoint(id, task.address(number), task.node(), WEB, names, List.of(), false, true));
+      endpoints.put(
+          id,
+          new NetworkEndpoint(
+              id, task.address(number), task.node(), WEB, names, List.of(), false, true));
     }
     if (number == 1) {
       TaskId id = new TaskId("client");
-      endpoints.put(id, new NetworkEndpoint(id, CLIENT, ALPHA, ServiceId.NONE, List.of(), List.of(), false, true));
+      endpoints.put(
+          id,
+          new NetworkEndpoint(
+              id, CLIENT, ALPHA, ServiceId.NONE, List.of(), List.of(), false, true));
     }
-    Table.Builder<ServiceId, NetworkService> services = Table.<ServiceId, NetworkService>empty().edit();
+    Table.Builder<ServiceId, NetworkService> services =
+        Table.<ServiceId, NetworkService>empty().edit();
     services.put(WEB, service);
     String id = NETWORKS.get(number);
     List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.of("10.20." + number + ".0/24"));
-    NetworkShape shape = new NetworkShape(id, id, subnets, 5000 + number, OptionalInt.empty(), number == 0, false);
+    NetworkShape shape =
+        new NetworkShape(id, id, subnets, 5000 + number, OptionalInt.empty(), number == 0, false);
     return new NetworkState(shape, endpoints.build(), services.build(), nodes.build());
   }
 
@@ -186,7 +202,8 @@ final class ConnectionsKernelIT {
   }
 
   /** Starts a script and returns its log. */
-  private Path client(String name, Host host, List<String> prefix, String script, String address, int port) {
+  private Path client(
+      String name, Host host, List<String> prefix, String script, String address, int port) {
     Path log = host.log(name);
     List<String> command = new ArrayList<>(prefix);
     command.addAll(List.of("bash", "-c", script, address, Integer.toString(port), log.toString()));
@@ -212,7 +229,10 @@ final class ConnectionsKernelIT {
   }
 
   private static void await(List<Path> logs, String text, long lines) {
-    logs.forEach(log -> Until.holds(log.getFileName() + " has " + text, LIMIT, () -> count(log, text) >= lines));
+    logs.forEach(
+        log ->
+            Until.holds(
+                log.getFileName() + " has " + text, LIMIT, () -> count(log, text) >= lines));
   }
 
   private static void send(List<Path> logs, String word) throws IOException {
@@ -236,7 +256,8 @@ final class ConnectionsKernelIT {
     awaitMore(senders, "sent", 5);
     applyOnBoth(view(true, REMOTE));
 
-    lab.journal().figure("UDP delivery resumes", awaitMore(senders, "remote ", 1), Duration.ofSeconds(1));
+    lab.journal()
+        .figure("UDP delivery resumes", awaitMore(senders, "remote ", 1), Duration.ofSeconds(1));
   }
 
   @Test
@@ -247,7 +268,13 @@ final class ConnectionsKernelIT {
         List.of(
             client("tcp-vip", alpha.host(), IN_CLIENT, CONNECTION, VIP, OverlayNode.PORT),
             client("tcp-direct", alpha.host(), IN_CLIENT, CONNECTION, direct, OverlayNode.PORT),
-            client("tcp-published", outside, List.of(), CONNECTION, alpha.host().address(), PUBLISHED));
+            client(
+                "tcp-published",
+                outside,
+                List.of(),
+                CONNECTION,
+                alpha.host().address(),
+                PUBLISHED));
     await(connections, "remote ", 1);
 
     beta.host().cut();
@@ -270,7 +297,8 @@ final class ConnectionsKernelIT {
   void aProbeIsAnsweredByTheKernelOfAReachableNodeOnly() throws Exception {
     applyOnBoth(view(true, LOCAL, REMOTE));
     try (ThreadEventLoop loop = new ThreadEventLoop("probe", Throwable::printStackTrace)) {
-      PathProbe probe = new TcpPathProbe(loop, id -> alpha.host().file("/run/netns/" + alpha.namespaceOf(id)));
+      PathProbe probe =
+          new TcpPathProbe(loop, id -> alpha.host().file("/run/netns/" + alpha.namespaceOf(id)));
       Target overIngress = new Target(BETA, NETWORKS.get(0), List.of(ownAddress(BETA, 0)));
       Target overBack = new Target(BETA, NETWORKS.get(1), List.of(ownAddress(BETA, 1)));
       Target toTask = new Target(BETA, NETWORKS.get(1), List.of(REMOTE.address(1)));
@@ -286,6 +314,9 @@ final class ConnectionsKernelIT {
   }
 
   private static Set<NodeId> unanswered(PathProbe probe, Target target) throws Exception {
-    return probe.unanswered(List.of(target)).toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    return probe
+        .unanswered(List.of(target))
+        .toCompletableFuture()
+        .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 }

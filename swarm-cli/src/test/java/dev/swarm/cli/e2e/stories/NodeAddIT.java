@@ -73,7 +73,8 @@ final class NodeAddIT {
           "somebody listens",
           Swarms.LIMIT,
           () -> bare.run("grep", "-q", ":0949 ", "/proc/net/tcp", "/proc/net/tcp6").succeeded());
-      run(manager, add(manager, there)).refused("port 2377 (tcp) is already in use: stop the program");
+      run(manager, add(manager, there))
+          .refused("port 2377 (tcp) is already in use: stop the program");
       other.children().forEach(ProcessHandle::destroyForcibly);
       assertEquals(List.of(), there.changes());
 
