@@ -47,6 +47,12 @@ final class StockManagersTest {
   private static final class Plane implements DataPlane {
     private NetworkView wanted = NetworkView.EMPTY;
     private String problem = "";
+    private String encryptionUnsupported = "the kernel has no ESP";
+
+    @Override
+    public String encryptionUnsupported() {
+      return encryptionUnsupported;
+    }
 
     @Override
     public String problem() {
@@ -264,6 +270,31 @@ final class StockManagersTest {
     assertEquals(TaskState.REJECTED, state());
     String why = manager.reports("t1").getLast().getErr();
     assertTrue(why.contains("network vault is encrypted"), why);
+    assertTrue(why.contains("the kernel has no ESP"), why);
     assertFalse(engine.boxes.containsKey("t1"));
+  }
+
+  @Test
+  void aCapableNodeStartsATaskOnlyAfterItsNetworkIsEncrypted() {
+    plane.encryptionUnsupported = "";
+    register();
+    assertTrue(
+        manager.registrations.getLast().getDescription().getEngine().getPluginsList().contains(plugin("swarm-ipsec")));
+    talk.say();
+    Task.Builder secret = task().toBuilder();
+    Network.Builder network = secret.getNetworksBuilder(0).getNetworkBuilder();
+    network.getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
+    manager.assign(secret.build());
+    loop.passMillis(5000);
+    assertEquals(TaskState.PREPARING, state(), "the node's copy of the network is not encrypted");
+
+    SessionMessage.Builder message = SessionMessage.newBuilder();
+    message
+        .getNodeBuilder()
+        .setId("n1")
+        .addAttachments(back("10.0.1.2").toBuilder().setNetwork(network));
+    manager.send(message.build());
+    loop.passMillis(5000);
+    assertEquals(TaskState.RUNNING, state());
   }
 }

@@ -71,7 +71,10 @@ public final class IpsecRules {
         chain(
             "prerouting",
             -300,
-            List.of("iifname " + tunnel + "meta priority != " + DECRYPTED + " counter drop")),
+            List.of(
+ // The VXLAN device itself answers ARP requests for remote containers.
+ "arp operation reply accept",
+ "iifname " + tunnel + "meta priority != " + DECRYPTED + " counter drop")),
         chain("postrouting", 300, List.of("oifname " + tunnel + "meta mark set " + Ipsec.MARK)));
   }
 

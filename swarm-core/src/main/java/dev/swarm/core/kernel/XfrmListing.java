@@ -10,8 +10,11 @@ import java.util.Set;
 
 /** Parses the kernel's IPsec databases from {@code ip xfrm}, which has no JSON output. */
 public final class XfrmListing {
-  /** Input for {@code ip -oneline -batch} that lists one object per line, without keys. */
-  public static final String COMMANDS = "xfrm state list nokeys\nxfrm policy list\n";
+  /** List one object per line, without keys. They cannot share a batch: a listing ends it. */
+  public static final List<List<String>> COMMANDS =
+      List.of(
+          List.of("ip", "-oneline", "xfrm", "state", "list", "nokeys"),
+          List.of("ip", "-oneline", "xfrm", "policy", "list"));
 
   private static final String DOCKER_REQUEST_ID = Integer.toString(0xd0c4e3);
 

@@ -24,21 +24,21 @@ public final class AssignedNetworks {
   private AssignedNetworks() {}
 
   /**
-   * By their ids. Until the node has an address of its own on a network it is not on it, and on one
-   * that is encrypted it never is.
+   * By their ids. Until the node has an address of its own on a network it is not on it.
    *
    * @param node as its managers have it
    * @param dataPath where others send frames for this node
    * @param tasks all of this node, each with the status it has here
+   * @param canEncrypt if false, encrypted networks are left out
    */
   public static SortedMap<String, NetworkState> of(
-      Node node, Ipv4 dataPath, Collection<Task> tasks) {
+      Node node, IpAddress dataPath, Collection<Task> tasks, boolean canEncrypt) {
     SortedMap<String, NetworkState> all = new TreeMap<>();
     for (NetworkAttachment attachment : node.getAttachmentsList()) {
       docker.swarmkit.v1.Network object = attachment.getNetwork();
       Network network = new Network(object.getId(), Meta.NONE, object);
       Optional<Ipv4> own = address(attachment);
-      if (own.isPresent() && !network.isEncrypted()) {
+      if (own.isPresent() && (!network.isEncrypted() || canEncrypt)) {
         NetworkNode self = new NetworkNode(new NodeId(node.getId()), dataPath, own);
         NetworkRecords.shape(network)
             .ifPresent(shape -> all.put(shape.id(), state(shape, node, self, tasks)));

@@ -62,7 +62,7 @@ class AssignedNetworksTest {
 
   private Map<String, NetworkState> assigned(NetworkAttachment... ofNode) {
     Node node = Node.newBuilder().setId("n1").addAllAttachments(List.of(ofNode)).build();
-    return AssignedNetworks.of(node, HERE, List.of(task.build()));
+    return AssignedNetworks.of(node, HERE, List.of(task.build()), false);
   }
 
   private NetworkState back() {
@@ -107,13 +107,20 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void aNodeIsOnNoNetworkWithoutAnAddressNorOnOneThatIsEncrypted() {
+  void aNodeNeedsAnAddressAndForAnEncryptedNetworkIpsecSupport() {
     assertEquals(Map.of(), assigned());
     assertEquals(
         Map.of(), assigned(NetworkAttachment.newBuilder().setNetwork(network("back")).build()));
     Network.Builder secret = network("back");
     secret.getSpecBuilder().getDriverConfigBuilder().putOptions("encrypted", "");
     assertEquals(Map.of(), assigned(on(secret, "10.0.1.2")));
+
+    Node.Builder capable = Node.newBuilder().setId("n1").addAttachments(on(secret, "10.0.1.2"));
+    assertEquals(
+        List.of(true),
+        AssignedNetworks.of(capable.build(), HERE, List.of(), true).values().stream()
+            .map(state -> state.shape().encrypted())
+            .toList());
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.swarm.v1.Prefix;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
@@ -45,6 +46,20 @@ class UpdateProperties {
     assertEquals(after.index(), made.index());
     assertTrue(ViewChange.between(made, after).networks().isEmpty());
     assertTrue(ViewChange.between(after, made).networks().isEmpty());
+  }
+
+  @Test
+  void anEncryptedNetworkIsReadAsEncrypted() {
+    NetworkShape shape =
+        new NetworkShape("id", "name", List.of(), 4097, OptionalInt.empty(), false, false, true);
+    NetworkView view = new NetworkView(1, new TreeMap<>(Map.of("id", NetworkState.of(shape))));
+
+    ViewChange got =
+        read(UpdateWriter.write(ViewChange.between(NetworkView.EMPTY, view))).orElseThrow();
+
+    assertEquals(
+        List.of(shape),
+        NetworkView.EMPTY.apply(got).networks().values().stream().map(NetworkState::shape).toList());
   }
 
   @Test

@@ -5,7 +5,7 @@ import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.network.AssignedNetworks;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.EventLoop;
@@ -134,14 +134,14 @@ public final class GossipedNetworks {
 
   private void follow() {
     pending = false;
-    Optional<Ipv4> here = Ipv4.parse(dataPath.get()).filter(Ipv4::isHost);
+    Optional<IpAddress> here = IpAddress.parse(dataPath.get()).filter(IpAddress::isHost);
     if (!listens || node.getId().isEmpty() || here.isEmpty()) {
       return;
     }
     NodeId self = new NodeId(node.getId());
     SortedMap<String, NetworkState> before = networks.told().networks();
     SortedMap<String, NetworkState> now =
-        new TreeMap<>(AssignedNetworks.of(node, here.get(), tasks.get()));
+        new TreeMap<>(AssignedNetworks.of(node, here.get(), tasks.get(), networks.plane().encryptionUnsupported().isEmpty()));
     made.keySet().retainAll(now.keySet());
     now.replaceAll(
         (id, own) -> {

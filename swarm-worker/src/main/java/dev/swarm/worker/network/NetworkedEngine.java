@@ -49,21 +49,26 @@ public final class NetworkedEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return engine.describe().thenApply(this::withGossip);
+    return engine.describe().thenApply(this::withNetworkPlugins);
   }
 
-  private EngineOffer withGossip(EngineOffer offer) {
+  private EngineOffer withNetworkPlugins(EngineOffer offer) {
     boolean carries =
         offer.engine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getName().equals(Node.OVERLAY_AS_TOLD));
-    if (!carries || !networks.tellsStock()) {
+    if (!carries) {
       return offer;
     }
     EngineDescription.Builder engine = offer.engine().toBuilder();
+    if (networks.tellsStock()) {
     engine
         .addPluginsBuilder()
         .setType(Node.NETWORK_PLUGIN)
         .setName(managersAreStock.getAsBoolean() ? Node.OVERLAY : Node.GOSSIP);
+    }
+    if (networks.plane().encryptionUnsupported().isEmpty()) {
+      engine.addPluginsBuilder().setType(Node.NETWORK_PLUGIN).setName(Node.OVERLAY_ENCRYPTION);
+    }
     return new EngineOffer(offer.platform(), offer.resources(), engine.build());
   }
 
@@ -75,13 +80,13 @@ public final class NetworkedEngine implements Engine {
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     Optional<String> encrypted = Places.encrypted(task);
-    if (encrypted.isPresent()) {
+    if (encrypted.isPresent() && !networks.plane().encryptionUnsupported().isEmpty()) {
       return CompletableFuture.failedFuture(
           new EngineException(
               "network "
                   + encrypted.get()
-                  + " is encrypted, which only Docker Engine nodes support so far: use a placement"
-                  + " constraint to keep the network's services off this node"));
+                  + " is encrypted, which this node cannot do: "
+                  + networks.plane().encryptionUnsupported()));
     }
     return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
   }

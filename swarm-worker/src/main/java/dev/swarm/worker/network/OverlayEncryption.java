@@ -125,11 +125,15 @@ public final class OverlayEncryption {
 
   /** A kernel without xfrm support has no objects to list. */
   private XfrmState read() throws KernelException {
-    Ran ran = programs.run(List.of("ip", "-oneline", "-batch", "-"), XfrmListing.COMMANDS);
+    StringBuilder listing = new StringBuilder();
+    for (List<String> command : XfrmListing.COMMANDS) {
+    Ran ran = programs.run(command, "");
     if (!ran.succeeded() && unsupported().isEmpty()) {
       throw new KernelException("'ip xfrm' failed with code " + ran.code() + ": " + ran.message());
     }
-    return XfrmListing.parse(ran.out());
+listing.append(ran.out());
+}
+    return XfrmListing.parse(listing.toString());
   }
 
   private void report(String current) {
