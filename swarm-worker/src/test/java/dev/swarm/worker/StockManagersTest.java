@@ -279,7 +279,13 @@ final class StockManagersTest {
     plane.encryptionUnsupported = "";
     register();
     assertTrue(
-        manager.registrations.getLast().getDescription().getEngine().getPluginsList().contains(plugin("swarm-ipsec")));
+        manager
+            .registrations
+            .getLast()
+            .getDescription()
+            .getEngine()
+            .getPluginsList()
+            .contains(plugin("swarm-ipsec")));
     talk.say();
     Task.Builder secret = task().toBuilder();
     Network.Builder network = secret.getNetworksBuilder(0).getNetworkBuilder();

@@ -72,9 +72,9 @@ public final class IpsecRules {
             "prerouting",
             -300,
             List.of(
- // The VXLAN device itself answers ARP requests for remote containers.
- "arp operation reply accept",
- "iifname " + tunnel + "meta priority != " + DECRYPTED + " counter drop")),
+                // The VXLAN device itself answers ARP requests for remote containers.
+                "arp operation reply accept",
+                "iifname " + tunnel + "meta priority != " + DECRYPTED + " counter drop")),
         chain("postrouting", 300, List.of("oifname " + tunnel + "meta mark set " + Ipsec.MARK)));
   }
 

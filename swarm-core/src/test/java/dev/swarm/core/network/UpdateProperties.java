@@ -59,7 +59,9 @@ class UpdateProperties {
 
     assertEquals(
         List.of(shape),
-        NetworkView.EMPTY.apply(got).networks().values().stream().map(NetworkState::shape).toList());
+        NetworkView.EMPTY.apply(got).networks().values().stream()
+            .map(NetworkState::shape)
+            .toList());
   }
 
   @Test

@@ -141,7 +141,9 @@ public final class GossipedNetworks {
     NodeId self = new NodeId(node.getId());
     SortedMap<String, NetworkState> before = networks.told().networks();
     SortedMap<String, NetworkState> now =
-        new TreeMap<>(AssignedNetworks.of(node, here.get(), tasks.get(), networks.plane().encryptionUnsupported().isEmpty()));
+        new TreeMap<>(
+            AssignedNetworks.of(
+                node, here.get(), tasks.get(), networks.plane().encryptionUnsupported().isEmpty()));
     made.keySet().retainAll(now.keySet());
     now.replaceAll(
         (id, own) -> {

@@ -61,10 +61,10 @@ public final class NetworkedEngine implements Engine {
     }
     EngineDescription.Builder engine = offer.engine().toBuilder();
     if (networks.tellsStock()) {
-    engine
-        .addPluginsBuilder()
-        .setType(Node.NETWORK_PLUGIN)
-        .setName(managersAreStock.getAsBoolean() ? Node.OVERLAY : Node.GOSSIP);
+      engine
+          .addPluginsBuilder()
+          .setType(Node.NETWORK_PLUGIN)
+          .setName(managersAreStock.getAsBoolean() ? Node.OVERLAY : Node.GOSSIP);
     }
     if (networks.plane().encryptionUnsupported().isEmpty()) {
       engine.addPluginsBuilder().setType(Node.NETWORK_PLUGIN).setName(Node.OVERLAY_ENCRYPTION);

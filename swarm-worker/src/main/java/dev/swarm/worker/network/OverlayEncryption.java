@@ -127,12 +127,13 @@ public final class OverlayEncryption {
   private XfrmState read() throws KernelException {
     StringBuilder listing = new StringBuilder();
     for (List<String> command : XfrmListing.COMMANDS) {
-    Ran ran = programs.run(command, "");
-    if (!ran.succeeded() && unsupported().isEmpty()) {
-      throw new KernelException("'ip xfrm' failed with code " + ran.code() + ": " + ran.message());
+      Ran ran = programs.run(command, "");
+      if (!ran.succeeded() && unsupported().isEmpty()) {
+        throw new KernelException(
+            "'ip xfrm' failed with code " + ran.code() + ": " + ran.message());
+      }
+      listing.append(ran.out());
     }
-listing.append(ran.out());
-}
     return XfrmListing.parse(listing.toString());
   }
 

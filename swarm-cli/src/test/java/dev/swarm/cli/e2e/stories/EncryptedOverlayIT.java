@@ -1,0 +1,436 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.cli.e2e.lab.NeedsVirtualMachine;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.VirtualMachine;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkService;
+import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.store.Table;
+import docker.swarmkit.v1.EncryptionKey;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * Encrypted overlays under Debian's kernel, checked by a packet capture between the nodes. The
+ * worker's data plane configures the nodes alpha and beta, which run the containers "one" and
+ * "two". A third node has the xfrm objects that a Docker Engine installed for the same keys.
+ *
+ * <p>The tests run in order, because the last ones change keys and addresses permanently.
+ */
+@NeedsVirtualMachine
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class EncryptedOverlayIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String SECRET = "secret";
+  private static final String PLAIN = "plain";
+  private static final int FIRST_KEY = 24832;
+  private static final ServiceId WEB = new ServiceId("web");
+  private static final String ONE = "10.20.1.5";
+  private static final String TWO = "10.20.1.6";
+  private static final String DOCKER_TASK = "10.20.1.7";
+  private static final String VIP = "10.20.1.100";
+  private static final String DOCKER_MARK =
+      "nft add rule ip docker out udp dport 4789 meta mark set 0xd0c4e3";
+
+  private static final String HOSTS =
+      """
+      modprobe -a bridge br_netfilter vxlan veth
+      ip link add wire up type bridge
+      ip address add 10.74.0.254/24 dev wire
+      number=0
+      for host in alpha docker beta; do
+        number=$((number + 1))
+        ip netns add $host
+        ip link add $host up master wire type veth peer name eth0 netns $host
+        ip -n $host -batch - <<END
+      link set lo up
+      link set eth0 up
+      address add 10.74.0.$number/24 dev eth0
+      address add fd74::$number/64 dev eth0 nodad
+      END
+      done
+      tcpdump -i wire -Z root -nlt --immediate-mode -s 200 -B 16384 'ip or (ip6 and not icmp6 and not ip6 multicast)' \\
+        >>/tmp/capture 2>/tmp/tcpdump &
+      until grep -q listening /tmp/tcpdump; do sleep 0.1; done
+      """;
+
+  private VirtualMachine guest;
+  private GuestNode alpha;
+  private GuestNode beta;
+  private int captures;
+
+  @BeforeAll
+  void startNodes() throws Exception {
+    guest = new VirtualMachine("encrypted-overlay");
+    guest.run(HOSTS).ok();
+    alpha = new GuestNode(guest, "alpha", Ipv4.of("10.74.0.1"));
+    beta = new GuestNode(guest, "beta", Ipv4.of("10.74.0.3"));
+    alpha.expect("one", SECRET, Ipv4.of(ONE));
+    beta.expect("two", SECRET, Ipv4.of(TWO));
+    rotateTo(FIRST_KEY, alpha);
+    rotateTo(FIRST_KEY, beta);
+    alpha.start("one", Ipv4.of(ONE));
+    beta.start("two", Ipv4.of(TWO));
+    configureDockerNode();
+    guest.run("mkdir /www; head -c 300000 /dev/zero >/www/file").ok();
+    in("two", "httpd -h /www").ok();
+  }
+
+  @AfterAll
+  void stopGuest() {
+    guest.close();
+  }
+
+  /** The SPIs were recorded from Docker Engine 20.10 and 28.5. */
+  private void configureDockerNode() {
+    String outgoing = "src 10.74.0.2 dst 10.74.0.1";
+    String incoming = "src 10.74.0.1 dst 10.74.0.2";
+    String commands =
+        dockerState(incoming, "31a1da0d", FIRST_KEY)
+            + dockerState(incoming, "a336352e", FIRST_KEY + 1)
+            + dockerState(incoming, "2420c28b", FIRST_KEY + 2)
+            + dockerState(outgoing, "a5b8ee8e", FIRST_KEY + 1)
+            + """
+            xfrm policy add %1$s proto udp dport 4789 dir out mark 0xd0c4e3 mask 0xffffffff \
+            tmpl %1$s proto esp spi 0xa5b8ee8e reqid 0xd0c4e3 mode transport
+            link add vx address 02:42:0a:14:01:07 mtu 1424 up type vxlan id 5001 dstport 4789
+            address add 10.20.1.7/24 dev vx
+            neighbour add 10.20.1.5 lladdr 02:42:0a:14:01:05 dev vx
+            """
+                .formatted(outgoing);
+    in("docker", "ip -batch - <<END\n" + commands + "END").ok();
+    in("docker", "bridge fdb add 02:42:0a:14:01:05 dev vx dst 10.74.0.1").ok();
+    String chain = "add chain ip docker out { type route hook output priority mangle; }";
+    in("docker", "nft 'add table ip docker; " + chain + "'").ok();
+    in("docker", DOCKER_MARK).ok();
+  }
+
+  private static String dockerState(String addresses, String spi, int time) {
+    return ("xfrm state add %s proto esp spi 0x%s reqid 0xd0c4e3 mode transport"
+            + " aead rfc4106(gcm(aes)) 0x%s%s 64\n")
+        .formatted(addresses, spi, HexFormat.of().formatHex(secret(time).toByteArray()), spi);
+  }
+
+  @Test
+  @Order(1)
+  void trafficIsEncryptedAndFullSizePacketsAreNotFragmented() {
+    assertEquals("", alpha.encryption().unsupported());
+    assertTrue(in("one", "ip link show eth0").ok().contains(" mtu 1424 "));
+
+    List<String> packets =
+        capture(
+            () -> {
+              assertReaches("one", "-s 1396 " + TWO);
+              assertReaches("two", "10.20.1.201");
+              assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
+            });
+
+    assertOnlyEsp(packets);
+    assertTrue(packets.stream().anyMatch(line -> line.endsWith("length 1480")), packets::toString);
+  }
+
+  @Test
+  @Order(2)
+  void aPlainNetworkBetweenTheSameNodesStaysPlain() {
+    List<String> packets =
+        capture(() -> assertReaches(alpha.facts().namespaceOf(PLAIN), "10.20.2.203"));
+
+    assertTrue(String.join("\n", packets).contains("vni 5002"), packets::toString);
+    assertEquals(List.of(), esp(packets));
+  }
+
+  @Test
+  @Order(3)
+  void aPeerWithDockersConfigurationIsReachable() {
+    assertOnlyEsp(capture(() -> assertReaches("one", DOCKER_TASK)));
+  }
+
+  @Test
+  @Order(4)
+  void nothingIsSentWithoutAPolicyWhileEitherGuardRemains() {
+    alpha.run("ip xfrm policy flush").ok();
+    assertEquals(List.of(), capture(() -> assertLost("one", TWO)), "with only the nftables rules");
+    alpha.audit();
+    assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
+
+    alpha.run("ip xfrm policy deleteall dst 10.74.0.3/32; nft flush ruleset").ok();
+    assertEquals(List.of(), capture(() -> assertLost("one", TWO)), "with only the block policy");
+    alpha.audit();
+    assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
+  }
+
+  @Test
+  @Order(5)
+  void clearTextIsNeitherAcceptedNorSentEvenAfterTheHostsRulesAreFlushed() {
+    in("docker", "nft flush chain ip docker out").ok();
+    String before = icmpCounters("one");
+    assertLost("docker", ONE);
+    alpha.run("nft flush ruleset").ok();
+    assertLost("docker", ONE);
+    assertEquals(before, icmpCounters("one"));
+    assertOnlyEsp(capture(() -> assertLost("one", TWO)));
+
+    // Without the last guard, the same packets do arrive.
+    in(alpha.facts().namespaceOf(SECRET), "nft delete table bridge swarm-ipsec").ok();
+    String unguarded = icmpCounters("one");
+    var _ = in("docker", "ping -c 1 -W 1 " + ONE);
+    assertNotEquals(unguarded, icmpCounters("one"));
+
+    in("docker", DOCKER_MARK).ok();
+    alpha.audit();
+    assertOnlyEsp(capture(() -> assertReaches("docker", ONE)));
+  }
+
+  @Test
+  @Order(6)
+  void aDatagramFromAHostProcessIsNeverEncrypted() {
+    // A VXLAN header with the encrypted network's ID.
+    String send = "printf \"\\x08\\0\\0\\0\\0\\x13\\x89\\0%064d\" 0 >/dev/udp/10.74.0.3/4789";
+    alpha.run("nft delete table ip swarm").ok();
+    assertEquals(List.of(), capture(() -> alpha.run(send + " || true").ok()));
+
+    alpha.run("nft flush ruleset").ok();
+    List<String> packets = capture(() -> alpha.run(send).ok());
+    assertTrue(String.join("\n", packets).contains("vni 5001"), packets::toString);
+    assertEquals(List.of(), esp(packets));
+    alpha.audit();
+  }
+
+  @Test
+  @Order(7)
+  void trafficContinuesAfterADaemonRestartWithoutKeys() {
+    alpha.restartDaemon();
+    alpha.apply(view());
+    assertEquals("", alpha.encryption().problem());
+    assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
+  }
+
+  @Test
+  @Order(8)
+  void trafficStaysEncryptedDuringKeyRotation() {
+    List<String> packets =
+        capture(
+            () -> {
+              String ping = in("one", "ping -i 0.1 " + TWO + " >/dev/null 2>&1 & echo $!").line();
+              rotateTo(FIRST_KEY + 1, alpha);
+              assertReaches("one", TWO);
+              assertReaches("one", DOCKER_TASK);
+              rotateTo(FIRST_KEY + 1, beta);
+              rotateTo(FIRST_KEY + 2, beta);
+              assertReaches("one", TWO);
+              rotateTo(FIRST_KEY + 2, alpha);
+              assertReaches("one", TWO);
+              guest.run("kill " + ping).ok();
+            });
+
+    assertOnlyEsp(packets);
+    assertTrue(packets.toString().contains("spi=0x2420c28b"), "alpha sent with the third key");
+    assertEquals("8", alpha.run("ip xfrm state count | tr -dc 0-9").line(), "four for each peer");
+  }
+
+  @Test
+  @Order(9)
+  void aNodeBehindNatIsReachable() {
+    guest
+        .run(
+            """
+            ip link set beta nomaster
+            ip address add 192.168.74.254/24 dev beta
+            ip address add 10.74.0.3/24 dev wire
+            ip -n beta address del 10.74.0.3/24 dev eth0
+            ip -n beta address add 192.168.74.3/24 dev eth0
+            ip -n beta route add default via 192.168.74.254
+            ip -n alpha neighbour flush dev eth0
+            sysctl -q net.ipv4.ip_forward=1
+            nft -f - <<END
+            table ip nat {
+              chain in { type nat hook prerouting priority -100; ip daddr 10.74.0.3 dnat to 192.168.74.3; }
+              chain out { type nat hook postrouting priority 100; ip saddr 192.168.74.3 snat to 10.74.0.3; }
+            }
+            END
+            """)
+        .ok();
+    beta.setAddresses(Ipv4.of("10.74.0.3"), Ipv4.of("192.168.74.3"));
+    beta.apply(view());
+
+    assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
+  }
+
+  @Test
+  @Order(10)
+  void nodesWithIpv6AddressesEncrypt() {
+    guest.run("ip link set beta master wire").ok();
+    IpAddress first = IpAddress.parse("fd74::1").orElseThrow();
+    IpAddress second = IpAddress.parse("fd74::3").orElseThrow();
+    alpha.setAddresses(first, first);
+    beta.setAddresses(second, second);
+    alpha.apply(view());
+    beta.apply(view());
+
+    List<String> packets = capture(() -> assertReaches("one", "-s 1376 " + TWO));
+
+    assertOnlyEsp(packets);
+    assertTrue(packets.stream().allMatch(line -> line.startsWith("IP6 ")), packets::toString);
+  }
+
+  @Test
+  @Order(11)
+  void leavingRemovesEverythingExceptTheObjectsOfOtherPrograms() {
+    alpha.run("ip xfrm policy add src 192.0.2.1 dst 192.0.2.2 dir out").ok();
+    alpha.restartDaemon();
+    alpha.apply(NetworkView.EMPTY);
+
+    String left = alpha.run("ip -o xfrm state; ip -o xfrm policy; nft list tables").line();
+    assertEquals(1, left.lines().count(), left);
+    assertTrue(left.startsWith("src 192.0.2.1/32"), left);
+  }
+
+  private static ByteString secret(int time) {
+    return ByteString.copyFromUtf8("secret key " + time);
+  }
+
+  private void rotateTo(int oldest, GuestNode node) {
+    node.encryption()
+        .keys(
+            IntStream.range(oldest, oldest + 3)
+                .mapToObj(
+                    time ->
+                        EncryptionKey.newBuilder()
+                            .setSubsystem("networking:ipsec")
+                            .setLamportTime(time)
+                            .setKey(secret(time))
+                            .build())
+                .toList());
+    node.apply(view());
+    assertEquals("", node.encryption().problem());
+  }
+
+  private NetworkView view() {
+    return new NetworkView(
+        1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
+  }
+
+  private NetworkState network(String id, int number) {
+    boolean encrypted = id.equals(SECRET);
+    String subnet = "10.20." + number + ".";
+    NodeId docker = new NodeId("docker");
+    Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
+    nodes.put(alpha.id(), node(alpha.id(), alpha.advertised(), subnet + 201));
+    nodes.put(docker, node(docker, Ipv4.of("10.74.0.2"), subnet + 202));
+    nodes.put(beta.id(), node(beta.id(), beta.advertised(), subnet + 203));
+    Table.Builder<TaskId, NetworkEndpoint> tasks = Table.<TaskId, NetworkEndpoint>empty().edit();
+    Table.Builder<ServiceId, NetworkService> services =
+        Table.<ServiceId, NetworkService>empty().edit();
+    if (encrypted) {
+      List.of(
+              task(ONE, alpha.id(), false),
+              task(TWO, beta.id(), true),
+              task(DOCKER_TASK, docker, false))
+          .forEach(task -> tasks.put(task.task(), task));
+      services.put(WEB, new NetworkService(WEB, "web", Optional.of(Ipv4.of(VIP)), List.of()));
+    }
+    List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.of(subnet + "0/24"));
+    return new NetworkState(
+        new NetworkShape(
+            id, id, subnets, 5000 + number, OptionalInt.empty(), false, false, encrypted),
+        tasks.build(),
+        services.build(),
+        nodes.build());
+  }
+
+  private static NetworkNode node(NodeId id, IpAddress advertised, String onOverlay) {
+    return new NetworkNode(id, advertised, Optional.of(Ipv4.of(onOverlay)), false);
+  }
+
+  private static NetworkEndpoint task(String address, NodeId node, boolean backend) {
+    return new NetworkEndpoint(
+        new TaskId(address), Ipv4.of(address), node, WEB, List.of(), List.of(), false, backend);
+  }
+
+  private Output in(String namespace, String command) {
+    return guest.run("nsenter --net=/run/netns/" + namespace + " " + command);
+  }
+
+  private void assertReaches(String namespace, String target) {
+    Until.holds(
+        namespace + " reaches " + target,
+        LIMIT,
+        () -> !in(namespace, "ping -c 1 -W 3 " + target).ok().isEmpty());
+  }
+
+  private void assertLost(String namespace, String target) {
+    Output ping = in(namespace, "ping -c 1 -W 1 " + target);
+    assertTrue(ping.out().contains("1 packets transmitted, 0 packets received"), ping::toString);
+  }
+
+  private String icmpCounters(String namespace) {
+    return in(namespace, "grep ^Icmp: /proc/net/snmp").ok();
+  }
+
+  /** The packets between the nodes while {@code action} runs, as tcpdump prints them. */
+  private List<String> capture(Runnable action) {
+    String start = delimit();
+    action.run();
+    String end = delimit();
+    return guest
+        .run("cat /tmp/capture")
+        .ok()
+        .lines()
+        .dropWhile(line -> !line.contains(start))
+        .takeWhile(line -> !line.contains(end))
+        .filter(line -> !line.contains("10.74.0.254") && !line.contains("igmp"))
+        .toList();
+  }
+
+  /** Sends a unique datagram, and returns text that identifies it once it has been captured. */
+  private String delimit() {
+    int port = 20_000 + captures++;
+    String text = "10.74.0.2." + port + ":";
+    guest
+        .run(
+            "echo >/dev/udp/10.74.0.2/%d; until grep -qF %s /tmp/capture; do sleep 0.05; done"
+                .formatted(port, text))
+        .ok();
+    return text;
+  }
+
+  private static List<String> esp(List<String> packets) {
+    return packets.stream().filter(line -> line.matches("IP6? \\S+ > \\S+ ESP\\(.*")).toList();
+  }
+
+  private static void assertOnlyEsp(List<String> packets) {
+    assertFalse(packets.isEmpty(), "no packets were captured");
+    assertEquals(esp(packets), packets);
+  }
+}
