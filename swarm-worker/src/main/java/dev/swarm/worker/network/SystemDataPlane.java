@@ -219,6 +219,12 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   @Override
+  public Optional<PathProbe> probe() {
+    return Optional.of(
+        new TcpPathProbe(loop, network -> Path.of("/run/netns", facts().namespaceOf(network))));
+  }
+
+  @Override
   public String unavailable() {
     return keeper.availability().reason();
   }
