@@ -21,6 +21,10 @@
       <artifactId>swarm-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.swarm</groupId>
+      <artifactId>swarm-worker</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -39,13 +40,14 @@ class ArchitectureTest {
               "dev.swarm.host",
               "dev.swarm.manager",
               "dev.swarm.worker",
+              "dev.swarm.node",
               "dev.swarm.cli");
 
   /** Packages of core, and those among them that each may use besides itself. */
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
           Map.entry("constraint", Set.of()),
-          Map.entry("spec", Set.of("constraint")),
+          Map.entry("spec", Set.of("constraint", "net")),
           Map.entry("model", Set.of("constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
@@ -55,7 +57,7 @@ class ArchitectureTest {
           Map.entry("gossip", Set.of("model", "network", "store")),
           Map.entry("names", Set.of("model", "network", "store")),
           Map.entry("plan", Set.of("model", "port", "store")),
-          Map.entry("wire", Set.of("model", "spec")),
+          Map.entry("wire", Set.of("model", "net", "spec")),
           Map.entry("codec", Set.of("model", "store", "wire")),
           Map.entry("allocator", Set.of("model", "net", "plan", "port", "spec", "store")),
           Map.entry("placement", Set.of("allocator", "constraint", "model", "spec", "store")),
@@ -145,17 +147,19 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
           "dev.swarm.worker.engine.docker.EngineApi", // a call that hangs is broken off
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
+          "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.Interrupt", // a shutdown hook
           // composition roots
           "dev.swarm.manager.Manager",
           "dev.swarm.worker.Worker",
+          "dev.swarm.worker.lifecycle.NodeLifecycle",
           "dev.swarm.cli.node.daemon.Daemon",
           "dev.swarm.cli.node.daemon.DashboardCommand",
           "dev.swarm.cli.node.daemon.Front",
-          "dev.swarm.cli.node.daemon.Membership",
-          "dev.swarm.cli.node.daemon.OwnNetworks",
-          "dev.swarm.cli.node.daemon.SwarmNode",
+          "dev.swarm.worker.lifecycle.Membership",
+          "dev.swarm.worker.runtime.OverlayNetworking",
+          "dev.swarm.node.SwarmNode",
           "dev.swarm.cli.node.demo.Demo",
           "dev.swarm.cli.node.demo.WebServer");
 
@@ -256,7 +260,7 @@ class ArchitectureTest {
   void everyPackageOfCoreIsKnownHere() {
     classes()
         .that()
-        .resideInAPackage("dev.swarm.core..")
+        .resideInAPackage("dev.swarm.core.*..")
         .should()
         .resideInAnyPackage(
             Stream.concat(
@@ -286,6 +290,72 @@ class ArchitectureTest {
                             && !CONTROL.getOrDefault(kind, Set.of()).contains(other))
                 .map(other -> "dev.swarm.core.control." + other)
                 .toArray(String[]::new))
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheNodePackageAndTheDaemonCombineManagerAndWorker() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("dev.swarm.node..", "dev.swarm.cli..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.swarm.node..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void theNodeApiDoesNotDependOnTheEngineApiOrTheDaemon() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.swarm.node..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("dev.swarm.cli..", "org.eclipse.jetty..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void theDaemonUsesTheLifecycleOnlyThroughTheNodeApi() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.swarm.cli..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.swarm.worker.lifecycle")
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.swarm.cli.node.engineapi..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.swarm.cli.node.daemon")
+        .because("a request flows from the routes to the node API, and never back to the daemon")
+        .check(CLASSES);
+  }
+
+  @Test
+  void theLibraryLeavesTheJvmAlone() {
+    Map<String, Set<String>> forbidden =
+        Map.of(
+            "java.lang.System", Set.of("exit", "setProperty", "setProperties", "setOut", "setErr"),
+            "java.lang.Runtime", Set.of("exit", "halt", "addShutdownHook"),
+            "java.lang.Thread", Set.of("setDefaultUncaughtExceptionHandler"),
+            "java.security.Security", Set.of("addProvider", "insertProviderAt", "setProperty"),
+            "javax.net.ssl.SSLContext", Set.of("setDefault"),
+            "java.util.Locale", Set.of("setDefault"),
+            "java.util.TimeZone", Set.of("setDefault"));
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.swarm.cli..")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "it ends the JVM or changes a JVM-wide setting",
+                access ->
+                    forbidden
+                        .getOrDefault(access.getTargetOwner().getName(), Set.of())
+                        .contains(access.getName())))
         .check(CLASSES);
   }
 

@@ -2,7 +2,6 @@ package dev.swarm.manager;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.codec.ImageWriter;
-import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
@@ -167,8 +166,7 @@ final class ManagerLog implements AutoCloseable {
         .founding()
         .map(ClusterBootstrap::cluster)
         .or(() -> options.restored().flatMap(Snapshot::cluster))
-        .flatMap(cluster -> UnlockKeys.of(cluster.object()))
-        .map(key -> new UnlockKey(key.toByteArray()));
+        .flatMap(UnlockKey::of);
   }
 
   private static ManagedChannel dial(ManagerChannels channels, Peer to) {

@@ -1,6 +1,5 @@
 package dev.swarm.manager.members;
 
-import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
@@ -75,7 +74,7 @@ public final class UnlockKeySync implements CommitListener {
   private void want(Cluster cluster) {
     if (cluster.meta().version() >= wantedVersion) {
       wantedVersion = cluster.meta().version();
-      wanted = UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
+      wanted = UnlockKey.of(cluster);
     }
   }
 

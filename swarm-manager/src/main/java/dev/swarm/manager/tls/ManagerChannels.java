@@ -4,6 +4,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;

@@ -2,6 +2,7 @@ package dev.swarm.manager.tls;
 
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;

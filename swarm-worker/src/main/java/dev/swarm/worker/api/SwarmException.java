@@ -1,11 +1,13 @@
 package dev.swarm.worker.api;
 
+import dev.swarm.core.PublicApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operation on a node or a cluster failed. A subclass gives the kind of failure; this class
  * itself means a local failure, such as an I/O error. The message is suitable for users.
  */
+@PublicApi
 public class SwarmException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,5 @@
 package dev.swarm.cli.node.bootstrap;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.identity.Pause;
 import dev.swarm.core.bootstrap.Ballot;
 import dev.swarm.core.bootstrap.Question;
 import dev.swarm.core.bootstrap.Try;
@@ -10,6 +8,8 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -99,7 +99,7 @@ public final class Bootstrap implements Closeable {
       while (!memory.isSettled() || memory.isCandidate()) {
         try {
           step();
-        } catch (IOException | ApiRejection e) {
+        } catch (IOException | SwarmException e) {
           say("bootstrap is not complete yet: " + Reason.of(e));
         }
         if (!memory.isSettled() || memory.isCandidate()) {

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.bootstrap;
 
-import dev.swarm.cli.node.identity.Pause;
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapQuestion;
+import dev.swarm.worker.identity.Pause;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -1,24 +1,20 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.bootstrap.Bootstrap;
+import dev.swarm.cli.node.bootstrap.BootstrappedNode;
 import dev.swarm.cli.node.metrics.MetricsServer;
-import dev.swarm.cli.node.plugin.EnginePlugin;
+import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.node.SwarmNode;
+import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,31 +24,20 @@ import org.slf4j.LoggerFactory;
 /** One running daemon: the node, and the socket by which clients reach it. */
 final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
-  private static final Set<StandardOpenOption> LOCK_FILE =
-      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   private final DaemonEnd end = new DaemonEnd();
-  private final FileChannel lock;
+  private final ThreadEventLoop timers =
+      new ThreadEventLoop(
+          "swarm-daemon-timers", fault -> LOG.error("internal error in a timer", fault));
   private final SwarmNode node;
   private final Front front;
-  private final Optional<EnginePlugin> plugin;
-  private final Optional<OwnNetworks> networks;
+
   private final Optional<MetricsServer> metrics;
   private final Optional<Bootstrap> bootstrap;
 
   private Daemon(
-      FileChannel lock,
-      SwarmNode node,
-      Front front,
-      Optional<EnginePlugin> plugin,
-      Optional<OwnNetworks> networks,
-      Optional<MetricsServer> metrics,
-      Optional<Bootstrap> bootstrap) {
-    this.lock = lock;
-    this.plugin = plugin;
-    this.networks = networks;
+      SwarmNode node, Front front, Optional<MetricsServer> metrics, Optional<Bootstrap> bootstrap) {
+
     this.node = node;
     this.front = front;
     this.metrics = metrics;
@@ -65,35 +50,28 @@ final class Daemon implements AutoCloseable {
    * @param handedIn answers the engine already, where the service manager holds its socket
    */
   static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn) throws IOException {
-    FileChannel lock = lock(options.dataDir());
-    Optional<EnginePlugin> plugin = handedIn.or(() -> plugin(options));
-    Optional<OwnNetworks> networks = OwnNetworks.open(options, plugin);
-    SwarmNode node = new SwarmNode(options, networks);
+    SwarmNode node = NodeSetup.builder(options, handedIn).open();
     @Nullable Front front = null;
     Optional<MetricsServer> metrics = Optional.empty();
     Optional<Bootstrap> bootstrap = Optional.empty();
     try {
-      if (plugin.isPresent()) {
-        plugin.get().keepNetworksIn(options.dataDir());
-      }
+
       metrics = serveMetrics(options, node);
       prepareTaskSocket(options);
-      node.restore();
+      node.resume();
       bootstrap = bootstrap(options, node);
       front = Front.open(options, node);
     } finally {
       if (front == null) {
         metrics.ifPresent(MetricsServer::close);
         bootstrap.ifPresent(Bootstrap::close);
-        node.close();
-        networks.ifPresent(OwnNetworks::close);
         options.taskSocket().ifPresent(Daemon::discard);
-        close(plugin);
-        lock.close();
+        node.close();
       }
     }
     options.engine().ifPresent(Daemon::warnOfMissing);
-    Daemon daemon = new Daemon(lock, node, front, plugin, networks, metrics, bootstrap);
+    Daemon daemon = new Daemon(node, front, metrics, bootstrap);
+    TestSwitches.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("serving on {}", options.listen());
     ServiceManager.ready();
@@ -142,7 +120,7 @@ final class Daemon implements AutoCloseable {
             new RandomIds(random).next(),
             new BootstrappedNode(node, options.defaultAdvertiseAddr()),
             Executors.newVirtualThreadPerTaskExecutor(),
-            Membership::sleep,
+            Thread::sleep,
             random));
   }
 
@@ -152,27 +130,13 @@ final class Daemon implements AutoCloseable {
       return Optional.empty();
     }
     DaemonOptions.ServedMetrics served = options.metrics().get();
-    served.figures().watch(node::place);
+    served
+        .figures()
+        .watch(
+            () ->
+                new NodeMetrics.Place(
+                    node.clusterId().orElse(""), node.status().nodeId(), node.manager()));
     return Optional.of(MetricsServer.start(served.address(), served.figures()));
-  }
-
-  /** Without it the node has no networks that span nodes, and everything else. */
-  private static Optional<EnginePlugin> plugin(DaemonOptions options) {
-    if (options.enginePlugins().isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(EnginePlugin.in(options.enginePlugins().get()));
-    } catch (IOException e) {
-      LOG.warn("overlay networks are unavailable on this node: {}", Reason.of(e));
-      return Optional.empty();
-    }
-  }
-
-  private static void close(Optional<EnginePlugin> plugin) throws IOException {
-    if (plugin.isPresent()) {
-      plugin.get().close();
-    }
   }
 
   private static void warnOfMissing(Path engine) {
@@ -181,36 +145,6 @@ final class Daemon implements AutoCloseable {
           "no container engine found at {}: this node accepts tasks once the engine is available;"
               + " use --engine to set another socket, or --engine none",
           engine);
-    }
-  }
-
-  /** Two daemons on one directory would destroy each other's state. */
-  private static FileChannel lock(Path dataDir) throws IOException {
-    FileChannel channel = openLock(dataDir);
-    @Nullable FileLock held = null;
-    try {
-      held = channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      // Held by this very process; the message below fits.
-    }
-    if (held == null) {
-      channel.close();
-      throw new IOException(
-          "another daemon uses " + dataDir + ": start this daemon with a different --data-dir");
-    }
-    return channel;
-  }
-
-  private static FileChannel openLock(Path dataDir) throws IOException {
-    Path file = dataDir.resolve("daemon.lock");
-    try {
-      Files.createDirectories(dataDir);
-      FileChannel channel = FileChannel.open(file, LOCK_FILE, OWNER_ONLY);
-      // Whoever may read a file can lock it; one that an older daemon made may be open to all.
-      Files.setPosixFilePermissions(file, OWNER_ONLY.value());
-      return channel;
-    } catch (IOException e) {
-      throw new IOException("--data-dir " + dataDir + " cannot be used: " + Reason.of(e), e);
     }
   }
 
@@ -231,7 +165,7 @@ final class Daemon implements AutoCloseable {
    */
   void reload(DaemonOptions options) throws IOException {
     front.reloadCertificates();
-    node.useAddresses(options.listenAddr(), options.defaultAdvertiseAddr());
+    node.setDefaultAddresses(options.listenAddr(), options.defaultAdvertiseAddr());
   }
 
   private void shutDown() {
@@ -243,16 +177,9 @@ final class Daemon implements AutoCloseable {
   public void close() throws IOException {
     metrics.ifPresent(MetricsServer::close);
     bootstrap.ifPresent(Bootstrap::close);
-    try {
+    timers.close();
+    try (node) {
       front.close();
-    } finally {
-      try {
-        node.close();
-      } finally {
-        networks.ifPresent(OwnNetworks::close);
-        close(plugin);
-        lock.close();
-      }
     }
     LOG.info("the swarm daemon stopped; tasks keep running");
   }

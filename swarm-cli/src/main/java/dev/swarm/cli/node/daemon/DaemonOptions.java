@@ -4,7 +4,6 @@ import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
-import dev.swarm.core.net.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -71,26 +70,4 @@ record DaemonOptions(
   Optional<TaskSocket> taskSocket() {
     return engine.filter(_ -> servesTasks).map(socket -> TaskSocket.of(dataDir, socket));
   }
-
-  /** The same with other addresses for the next init or join. */
-  DaemonOptions withAddresses(String listen, String advertise) {
-    return new DaemonOptions(
-        dataDir,
-        this.listen,
-        engine,
-        enginePlugins,
-        servesTasks,
-        registryConfig,
-        gossips,
-        processes,
-        listen,
-        advertise,
-        hostname,
-        metrics,
-        dashboard,
-        bootstrap);
-  }
-
-  /** What a manager listens on where nobody says anything; clients say this then. */
-  static final String LISTEN_DEFAULT = HostPort.SWARM_DEFAULT.toString();
 }

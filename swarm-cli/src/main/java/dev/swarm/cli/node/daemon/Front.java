@@ -3,11 +3,13 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.proxy.SocketEngine;
+import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
 import dev.swarm.cli.node.tasksocket.SocketMounts;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.node.SwarmNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -57,6 +59,7 @@ final class Front implements AutoCloseable {
    * @throws IOException in a sentence for the user
    */
   static Front open(DaemonOptions options, SwarmNode node) throws IOException {
+    SwarmNodeAdapter adapter = new SwarmNodeAdapter(node);
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
         EngineApiServer.start(
@@ -66,8 +69,8 @@ final class Front implements AutoCloseable {
                 .map(options.listen()::withTaskSocket)
                 .orElse(options.listen()),
             HostFacts.identity(options.hostname()),
-            node,
-            node::leader,
+            adapter,
+            adapter::leader,
             ids,
             new SystemClock(),
             options.engine().map(socket -> new SocketEngine(socket, new SystemClock())));

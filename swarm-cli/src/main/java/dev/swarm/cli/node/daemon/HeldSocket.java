@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
-import dev.swarm.cli.node.plugin.EnginePlugin;
 import dev.swarm.core.port.Reason;
+import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

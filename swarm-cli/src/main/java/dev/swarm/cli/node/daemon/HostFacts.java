@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.worker.api.SwarmVersion;
 import java.lang.management.ManagementFactory;
 
 /** Facts about this machine that the daemon reports. */
@@ -15,7 +16,7 @@ final class HostFacts {
             : 0;
     String arch = System.getProperty("os.arch", "amd64");
     return new ServerIdentity(
-        Version.PROGRAM,
+        SwarmVersion.CURRENT,
         ServerIdentity.API_MINOR_MIN,
         ServerIdentity.API_MINOR_MAX,
         hostname,

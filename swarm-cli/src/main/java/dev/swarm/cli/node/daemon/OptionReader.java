@@ -27,12 +27,11 @@ import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.Settings;
 import dev.swarm.cli.node.daemon.DaemonOptions.ServedMetrics;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.metrics.MetricsAddress;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,7 +90,7 @@ final class OptionReader {
         processes(),
         address("--listen-addr", settings.text(LISTEN_ADDR)),
         advertised(),
-        hostname.isEmpty() ? machineName() : hostname,
+        hostname.isEmpty() ? NodeAddresses.hostname() : hostname,
         Optional.of(settings.text(METRICS_ADDR))
             .filter(address -> !address.isEmpty())
             .map(
@@ -168,12 +167,12 @@ final class OptionReader {
     try {
       NodeAddresses.check(value);
       return value;
-    } catch (ApiRejection e) {
+    } catch (SwarmException e) {
       throw wrong(
           flag
               + " must be a local address or an interface name, with an optional port (like"
               + " 10.0.0.7:2377 or eth0): "
-              + e.sentence());
+              + e.getMessage());
     }
   }
 
@@ -195,17 +194,5 @@ final class OptionReader {
 
   private static IllegalArgumentException wrong(String sentence) {
     return new IllegalArgumentException(sentence);
-  }
-
-  private static String machineName() {
-    try {
-      return Files.readString(Path.of("/proc/sys/kernel/hostname")).trim();
-    } catch (IOException notLinux) {
-      try {
-        return InetAddress.getLocalHost().getHostName();
-      } catch (UnknownHostException e) {
-        return "localhost";
-      }
-    }
   }
 }

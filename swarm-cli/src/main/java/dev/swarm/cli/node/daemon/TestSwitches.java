@@ -6,6 +6,8 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Change;
+import dev.swarm.manager.Manager;
+import dev.swarm.node.SwarmNode;
 import docker.swarmkit.v1.IssuanceStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,25 +37,28 @@ final class TestSwitches {
         .map(parts -> new Validity(Duration.parse(parts[0]), Duration.parse(parts[1])));
   }
 
-  /** Begins to rotate certificates if the environment says so; ends with {@code loop}. */
-  static void rotateCertificates(Requests requests, EventLoop loop) {
+  /** Starts the periodic renewal requests if the environment asks for them. */
+  static void rotateCertificates(SwarmNode node, EventLoop loop) {
     String period = System.getenv(ROTATION);
     if (period != null) {
-      rotateEvery(Duration.parse(period), requests, loop);
+      rotateEvery(Duration.parse(period), node, loop);
     }
   }
 
-  private static void rotateEvery(Duration period, Requests requests, EventLoop loop) {
+  private static void rotateEvery(Duration period, SwarmNode node, EventLoop loop) {
     loop.schedule(
         period,
         () -> {
-          requests
-              .submit((draft, context) -> Verdict.accept(rotation(draft.nodes().values()), s -> s))
-              .whenComplete(
-                  (done, failure) ->
-                      LOG.info("requested certificate renewal on all nodes", failure));
-          rotateEvery(period, requests, loop);
+          node.manager().map(Manager::requests).ifPresent(TestSwitches::requestRenewals);
+          rotateEvery(period, node, loop);
         });
+  }
+
+  private static void requestRenewals(Requests requests) {
+    requests
+        .submit((draft, context) -> Verdict.accept(rotation(draft.nodes().values()), s -> s))
+        .whenComplete(
+            (done, failure) -> LOG.info("requested certificate renewal on all nodes", failure));
   }
 
   private static List<Change> rotation(Iterable<Node> nodes) {

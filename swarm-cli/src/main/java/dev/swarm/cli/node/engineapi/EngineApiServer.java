@@ -5,9 +5,7 @@ import dev.swarm.cli.node.engineapi.http.ErrorReply;
 import dev.swarm.cli.node.engineapi.http.HeadTimeout;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
-import dev.swarm.cli.node.engineapi.http.SocketFile;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
-import dev.swarm.cli.node.engineapi.proxy.ClientConnections;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
 import dev.swarm.cli.node.engineapi.proxy.Versions;
 import dev.swarm.cli.node.engineapi.proxy.WithoutEngine;
@@ -18,6 +16,8 @@ import dev.swarm.cli.node.engineapi.routes.SwarmEvents;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.host.SocketFile;
+import dev.swarm.worker.http.ClientConnections;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.io.IOException;
@@ -56,6 +56,9 @@ public final class EngineApiServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineApiServer.class);
   private static final int HEADER_BYTES_MAX = 64 << 10;
   private static final int SELECTORS = 1;
+
+  /** A connection that returns from the engine may bring a full tunnel buffer. */
+  private static final int CONNECTION_BUFFER_BYTES = 32 << 10;
 
   /** For TLS and the head of the first request; a client sends it at once. */
   private static final long HEAD_MILLIS_MAX = 60_000;
@@ -282,6 +285,6 @@ public final class EngineApiServer implements AutoCloseable {
     configuration.setUriCompliance(UriCompliance.UNSAFE);
     // Jetty would refuse a Host that is not in our certificate; whose it is, the client checks.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
-    return new ClientConnections(configuration);
+    return new ClientConnections(configuration, CONNECTION_BUFFER_BYTES);
   }
 }

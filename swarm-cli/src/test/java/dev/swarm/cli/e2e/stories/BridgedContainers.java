@@ -1,11 +1,11 @@
 package dev.swarm.cli.e2e.stories;
 
-import dev.swarm.cli.node.plugin.EnginePlugin;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

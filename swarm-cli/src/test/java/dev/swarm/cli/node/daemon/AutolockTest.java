@@ -8,16 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.routes.InitRequest;
-import dev.swarm.cli.node.engineapi.routes.LocalBackup;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
-import dev.swarm.cli.node.engineapi.routes.RestoreRequest;
-import dev.swarm.cli.node.identity.IdentityFiles;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.manager.raft.storage.DataKeysFile;
 import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.node.Backup;
+import dev.swarm.node.InitRequest;
+import dev.swarm.node.RestoreRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.identity.IdentityFiles;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.MembershipFiles;
+import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import java.io.ByteArrayInputStream;
@@ -73,7 +76,7 @@ class AutolockTest {
   }
 
   private NodeDirectory directory(One node) {
-    return new NodeDirectory(node.options.dataDir(), random);
+    return new NodeDirectory(node.dataDir, random);
   }
 
   private DataKeysFile logKeys(One node) {
@@ -102,7 +105,7 @@ class AutolockTest {
 
     first.restart();
 
-    assertEquals(LocalNode.State.LOCKED, first.node().status().state());
+    assertEquals(LocalNodeStatus.State.LOCKED, first.node().status().state());
     first.node().unlock(key);
     assertEquals(key, first.node().unlockKey());
   }
@@ -111,13 +114,13 @@ class AutolockTest {
   void plainInitAfterLeavingALockedSwarmIsNotLocked() throws Exception {
     One node = lockedManager();
     node.node().leave(true);
-    assertFalse(Files.exists(node.options.dataDir().resolve("swarm")));
+    assertFalse(Files.exists(node.dataDir.resolve("swarm")));
 
     String id = node.init();
 
     assertClearText(node);
     node.restart();
-    assertEquals(LocalNode.State.ACTIVE, node.node().status().state());
+    assertEquals(LocalNodeStatus.State.ACTIVE, node.node().status().state());
     assertEquals(id, node.id());
   }
 
@@ -150,9 +153,9 @@ class AutolockTest {
   void restoreOfALockedSwarmEncryptsTheKeys() throws Exception {
     One lost = lockedManager();
     String key = lost.node().unlockKey();
-    LocalBackup backup = lost.node().backup("");
+    Backup backup = lost.node().backup("");
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    backup.writer().write(file);
+    backup.writeTo(file);
     lost.close();
     One next = nodes.node("next");
 
@@ -217,14 +220,14 @@ class AutolockTest {
     One node = nodes.founded("first");
     node.close();
     NodeIdentity identity = directory(node).identity().load().orElseThrow();
-    UnlockKey key = new UnlockKey(new byte[UnlockKeyText.KEY_BYTES]);
+    KeyPassphrase key = new KeyPassphrase(new byte[UnlockKeyText.KEY_BYTES]);
 
     try (var files = new MembershipFiles(directory(node), identity, Optional.empty())) {
       files.storeRenewed(identity, _ -> Optional.of(key));
     }
 
     node.restart();
-    assertEquals(LocalNode.State.LOCKED, node.node().status().state());
+    assertEquals(LocalNodeStatus.State.LOCKED, node.node().status().state());
   }
 
   @Test

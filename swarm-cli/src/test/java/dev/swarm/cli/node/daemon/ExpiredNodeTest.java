@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;
@@ -16,6 +15,9 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.v1.ReadmitNodeRequest;
 import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RootCA;
@@ -37,12 +39,11 @@ class ExpiredNodeTest {
 
   /** Leaves a certificate on the disk of {@code one}, which is off, that ended last year. */
   private static void expire(One one, One manager) throws IOException, CredentialException {
-    var files = new NodeDirectory(one.options.dataDir(), RANDOM).identity();
+    var files = new NodeDirectory(one.dataDir, RANDOM).identity();
     NodeIdentity now = files.load().orElseThrow();
     RootCA root =
         manager
             .node()
-            .place()
             .manager()
             .orElseThrow()
             .requests()
@@ -64,7 +65,7 @@ class ExpiredNodeTest {
   }
 
   private static String readmit(One manager, String node) {
-    return RecoveryGrpc.newBlockingStub(manager.node().leader())
+    return RecoveryGrpc.newBlockingStub(manager.node().channel())
         .readmitNode(ReadmitNodeRequest.newBuilder().setNodeId(node).build())
         .getToken();
   }
@@ -90,16 +91,18 @@ class ExpiredNodeTest {
 
       List<String> there = List.of(manager.address());
       String wrong = manager.token(NodeRole.WORKER);
-      ApiRejection refused =
-          assertThrows(ApiRejection.class, () -> worker.node().rejoin(there, wrong));
-      assertTrue(refused.sentence().contains("invalid readmission token"), refused.sentence());
+      SwarmException refused =
+          assertThrows(InvalidRequestException.class, () -> worker.node().rejoin(there, wrong));
+      assertTrue(
+          String.valueOf(refused.getMessage()).contains("invalid readmission token"),
+          String.valueOf(refused.getMessage()));
       assertEquals(error, worker.node().status().error());
 
       String token = readmit(manager, id);
       worker.node().rejoin(there, token);
       assertEquals(id, worker.id());
       assertTrue(isHere(manager, id));
-      assertThrows(ApiRejection.class, () -> worker.node().rejoin(there, token));
+      assertThrows(InvalidRequestException.class, () -> worker.node().rejoin(there, token));
       assertTrue(isHere(manager, id));
       worker.restart();
       assertEquals("", worker.node().status().error());

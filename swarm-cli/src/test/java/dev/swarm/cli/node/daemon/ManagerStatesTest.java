@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
@@ -113,7 +113,7 @@ class ManagerStatesTest {
         NodesInOneProcess.await(
             "the root is another", () -> !one.cluster().getRootCa().getCaCert().equals(root));
         assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNode.inactive(), one.node().status());
+        assertEquals(LocalNodeStatus.inactive(), one.node().status());
       }
     }
   }
@@ -169,7 +169,7 @@ class ManagerStatesTest {
       try (ServedNode node = new ServedNode(one)) {
         NodesInOneProcess.await("nobody leads", () -> node.says("GET /nodes").contains(NO_LEADER));
         assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNode.inactive(), one.node().status());
+        assertEquals(LocalNodeStatus.inactive(), one.node().status());
         assertEquals("", node.says(FORCE), "outside it is an ordinary init");
       }
     }

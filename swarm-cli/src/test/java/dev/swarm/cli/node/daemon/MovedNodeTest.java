@@ -20,7 +20,7 @@ class MovedNodeTest {
 
   private static void move(One one, String to) {
     String id = one.id();
-    one.node().move(to, to);
+    one.node().changeAddress(to, to);
     assertEquals(id, one.id());
   }
 

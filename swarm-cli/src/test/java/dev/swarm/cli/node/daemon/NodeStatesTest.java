@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.http.OwnWords;
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class NodeStatesTest {
             "it says why", () -> one.node().status().error().contains("cannot be reached"));
         node.refuses(table);
         assertEquals("", node.says(LEAVE));
-        assertEquals(LocalNode.inactive(), one.node().status());
+        assertEquals(LocalNodeStatus.inactive(), one.node().status());
         assertEquals(List.of(), node.files());
       }
     }
@@ -101,7 +101,7 @@ class NodeStatesTest {
         table.put(UNLOCK, "503 " + WORKER);
         node.refuses(table);
         assertEquals("", node.says(LEAVE));
-        assertEquals(LocalNode.inactive(), one.node().status());
+        assertEquals(LocalNodeStatus.inactive(), one.node().status());
       }
     }
   }
@@ -133,9 +133,9 @@ class NodeStatesTest {
         assertEquals(key, one.node().unlockKey());
       }
       one.restart();
-      assertEquals(LocalNode.State.LOCKED, one.node().status().state());
+      assertEquals(LocalNodeStatus.State.LOCKED, one.node().status().state());
       one.node().leave(true);
-      assertEquals(LocalNode.inactive(), one.node().status());
+      assertEquals(LocalNodeStatus.inactive(), one.node().status());
     }
   }
 
@@ -144,8 +144,7 @@ class NodeStatesTest {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("broken");
       one.close();
-      Files.writeString(
-          one.options.dataDir().resolve("swarm/certificates/swarm-node.crt"), "nonsense");
+      Files.writeString(one.dataDir.resolve("swarm/certificates/swarm-node.crt"), "nonsense");
       one.restart();
       try (ServedNode node = new ServedNode(one)) {
         Map<String, String> table = table(BROKEN);
@@ -156,7 +155,7 @@ class NodeStatesTest {
         table.put(LEAVE, "503 this node's certificate cannot be used");
         node.refuses(table);
         assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNode.inactive(), one.node().status());
+        assertEquals(LocalNodeStatus.inactive(), one.node().status());
       }
     }
   }

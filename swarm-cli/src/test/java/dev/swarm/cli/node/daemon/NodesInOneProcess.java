@@ -1,9 +1,10 @@
 package dev.swarm.cli.node.daemon;
 
-import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
-import dev.swarm.cli.node.engineapi.routes.InitRequest;
-import dev.swarm.cli.node.engineapi.routes.JoinRequest;
-import dev.swarm.cli.node.identity.IdentityFiles;
+import dev.swarm.node.InitRequest;
+import dev.swarm.node.SwarmNode;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.identity.IdentityFiles;
+import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.ControlGrpc;
@@ -31,7 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /** Real nodes of real swarms, without engines, on ports of the loopback interface. */
-final class NodesInOneProcess implements AutoCloseable {
+public final class NodesInOneProcess implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration LOOK_EVERY = Duration.ofMillis(20);
   private static final int CALL_SECONDS_MAX = 20;
@@ -52,23 +53,7 @@ final class NodesInOneProcess implements AutoCloseable {
   }
 
   One node(String name, String address) throws IOException {
-    DaemonOptions options =
-        new DaemonOptions(
-            disk.resolve(name),
-            new Listen(List.of(), List.of()),
-            Optional.empty(),
-            Optional.empty(),
-            false,
-            Optional.empty(),
-            false,
-            Optional.empty(),
-            address,
-            "",
-            name,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
-    One one = new One(options, new SwarmNode(options, Optional.empty()));
+    One one = new One(disk.resolve(name), name, address);
     open.add(one);
     return one;
   }
@@ -94,12 +79,20 @@ final class NodesInOneProcess implements AutoCloseable {
 
   /** One daemon's node, which can be ended and started again on the same disk. */
   static final class One implements AutoCloseable {
-    final DaemonOptions options;
+    final Path dataDir;
+    final String name;
+    private final String address;
     private SwarmNode node;
 
-    private One(DaemonOptions options, SwarmNode node) {
-      this.options = options;
-      this.node = node;
+    private One(Path dataDir, String name, String address) throws IOException {
+      this.dataDir = dataDir;
+      this.name = name;
+      this.address = address;
+      node = start();
+    }
+
+    private SwarmNode start() throws IOException {
+      return SwarmNode.builder(dataDir).hostname(name).listen(address).start();
     }
 
     SwarmNode node() {
@@ -107,7 +100,7 @@ final class NodesInOneProcess implements AutoCloseable {
     }
 
     String address() {
-      return options.listenAddr();
+      return address;
     }
 
     String id() {
@@ -148,10 +141,10 @@ final class NodesInOneProcess implements AutoCloseable {
 
     /** As after a restart in the middle of it. */
     void beginsToJoin(String manager, String token) throws IOException {
-      NodeDirectory directory = new NodeDirectory(options.dataDir(), new SecureRandom());
+      NodeDirectory directory = new NodeDirectory(dataDir, new SecureRandom());
       directory.create();
       directory.storeJoin(joinRequest(manager, token));
-      node.restore();
+      restart();
     }
 
     /** As {@code swarm update --autolock} does it, and the key on its disk is sealed. */
@@ -167,7 +160,7 @@ final class NodesInOneProcess implements AutoCloseable {
                       .setClusterVersion(now.getMeta().getVersion())
                       .setSpec(spec)
                       .build());
-      IdentityFiles files = new NodeDirectory(options.dataDir(), new SecureRandom()).identity();
+      IdentityFiles files = new NodeDirectory(dataDir, new SecureRandom()).identity();
       await("its key is sealed", files::isLocked);
     }
 
@@ -181,7 +174,7 @@ final class NodesInOneProcess implements AutoCloseable {
     }
 
     ControlBlockingStub control() {
-      return ControlGrpc.newBlockingStub(node.leader())
+      return ControlGrpc.newBlockingStub(node.channel())
           .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
@@ -239,8 +232,7 @@ final class NodesInOneProcess implements AutoCloseable {
     /** As when the program ends and is started again. */
     void restart() throws IOException {
       node.close();
-      node = new SwarmNode(options, Optional.empty());
-      node.restore();
+      node = start();
     }
 
     @Override
@@ -250,7 +242,7 @@ final class NodesInOneProcess implements AutoCloseable {
   }
 
   /** Waits for what other threads do; ends in success or with the last reason. */
-  static void await(String what, Callable<Boolean> condition) {
+  public static void await(String what, Callable<Boolean> condition) {
     long start = System.nanoTime();
     Optional<Throwable> last = Optional.empty();
     while (System.nanoTime() - start < LIMIT.toNanos()) {

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.routes.LocalBackup;
-import dev.swarm.cli.node.engineapi.routes.RestoreRequest;
+import dev.swarm.node.Backup;
+import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
@@ -40,9 +43,9 @@ class RestoreTest {
 
   private record Kept(String key, byte[] file) {
     static Kept of(One manager) throws IOException {
-      LocalBackup backup = manager.node().backup("");
+      Backup backup = manager.node().backup("");
       ByteArrayOutputStream file = new ByteArrayOutputStream();
-      backup.writer().write(file);
+      backup.writeTo(file);
       return new Kept(backup.key(), file.toByteArray());
     }
 
@@ -59,7 +62,7 @@ class RestoreTest {
 
   private static void finish(One manager) {
     var _ =
-        RecoveryGrpc.newBlockingStub(manager.node().leader())
+        RecoveryGrpc.newBlockingStub(manager.node().channel())
             .finishRestore(FinishRestoreRequest.getDefaultInstance());
   }
 
@@ -92,9 +95,7 @@ class RestoreTest {
     int all = found.nodes().size();
     await(
         "the second has it all",
-        () ->
-            second.node().place().manager().orElseThrow().requests().snapshot().nodes().size()
-                == all);
+        () -> second.node().manager().orElseThrow().requests().snapshot().nodes().size() == all);
   }
 
   @Test
@@ -105,8 +106,11 @@ class RestoreTest {
     long version = first.cluster().getMeta().getVersion().getIndex();
     Kept backup = Kept.of(second);
     first.close();
-    ApiRejection refused = assertThrows(ApiRejection.class, () -> second.node().backup(""));
-    assertTrue(refused.sentence().contains("without a leader"), refused.sentence());
+    SwarmException refused =
+        assertThrows(UnavailableException.class, () -> second.node().backup(""));
+    assertTrue(
+        String.valueOf(refused.getMessage()).contains("without a leader"),
+        String.valueOf(refused.getMessage()));
     second.close();
     One found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
@@ -141,9 +145,12 @@ class RestoreTest {
     // What was left over of the old swarm is not listened to any more.
     lost.restart();
     await("the old manager leads its own swarm", () -> !lost.nodes().isEmpty());
-    ApiRejection refused =
-        assertThrows(ApiRejection.class, () -> worker.node().rejoin(List.of(lost.address()), ""));
-    assertTrue(refused.sentence().contains("left over"), refused.sentence());
+    SwarmException refused =
+        assertThrows(
+            UnavailableException.class, () -> worker.node().rejoin(List.of(lost.address()), ""));
+    assertTrue(
+        String.valueOf(refused.getMessage()).contains("left over"),
+        String.valueOf(refused.getMessage()));
     await("the worker is where it was", () -> isReady(found, worker.id()));
     await("and nowhere else", () -> !isReady(lost, worker.id()));
   }
@@ -161,11 +168,11 @@ class RestoreTest {
     await(
         "its key is sealed",
         () ->
-            new NodeDirectory(found.options.dataDir(), new java.security.SecureRandom())
+            new NodeDirectory(found.dataDir, new java.security.SecureRandom())
                 .identity()
                 .isLocked());
     found.restart();
-    assertThrows(ApiRejection.class, () -> found.node().backup(""));
+    assertThrows(NodeStateException.class, () -> found.node().backup(""));
     found.node().unlock(unlock);
     assertNotEquals("", found.cluster().getId());
   }
@@ -184,11 +191,13 @@ class RestoreTest {
     byte[] damaged = backup.file().clone();
     damaged[damaged.length / 2]++;
     assertTrue(refusal(outside, new Kept(backup.key(), damaged)).contains("damaged"));
-    assertThrows(ApiRejection.class, () -> outside.node().backup(""));
+    assertThrows(NodeStateException.class, () -> outside.node().backup(""));
     assertEquals("", outside.id());
   }
 
   private static String refusal(One node, Kept backup) {
-    return assertThrows(ApiRejection.class, () -> node.node().restore(backup.at(node))).sentence();
+    return String.valueOf(
+        assertThrows(SwarmException.class, () -> node.node().restore(backup.at(node)))
+            .getMessage());
   }
 }

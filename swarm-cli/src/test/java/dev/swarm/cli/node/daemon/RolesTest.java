@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import io.grpc.StatusRuntimeException;
@@ -61,7 +61,8 @@ class RolesTest {
       One third = nodes.joined("third", first, NodeRole.MANAGER);
       for (One one : List.of(second, first, third)) {
         one.restart();
-        NodesInOneProcess.await("it serves", () -> one.node().managerStatus().controlAvailable());
+        NodesInOneProcess.await(
+            "it serves", () -> one.node().awaitManagerStatus().controlAvailable());
         assertEquals(3, one.nodes().size());
       }
     }
@@ -108,9 +109,10 @@ class RolesTest {
                               + " leader.*|.*closed.*|.*[Ss]hutdown.*"),
                   e.getStatus().toString());
               return false;
-            } catch (ApiRejection e) {
-              assertTrue(e.sentence().startsWith("This node is not a swarm manager."));
-              return e.sentence().contains("Worker nodes");
+            } catch (SwarmException e) {
+              assertTrue(
+                  String.valueOf(e.getMessage()).startsWith("This node is not a swarm manager."));
+              return String.valueOf(e.getMessage()).contains("Worker nodes");
             }
           });
       assertEquals(3, first.nodes().size());

@@ -11,9 +11,10 @@ import dev.swarm.cli.http.Target;
 import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
+import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.worker.api.LocalNodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,13 +76,14 @@ final class ServedNode implements AutoCloseable {
 
   ServedNode(One one) throws IOException {
     this.one = one;
-    socket = one.options.dataDir().resolveSibling(one.options.hostname() + ".sock");
+    socket = one.dataDir.resolveSibling(one.name + ".sock");
+    SwarmNodeAdapter node = new SwarmNodeAdapter(one.node());
     server =
         EngineApiServer.start(
             new Listen(List.of(socket), List.of()),
             HostFacts.identity("here"),
-            one.node(),
-            one.node()::leader,
+            node,
+            node::leader,
             new RandomIds(new SecureRandom()),
             new SystemClock(),
             Optional.empty());
@@ -132,7 +134,7 @@ final class ServedNode implements AutoCloseable {
 
   /** Every command is refused as the table says, and nothing of the node has changed by it. */
   void refuses(Map<String, String> table) throws IOException {
-    LocalNode before = one.node().status();
+    LocalNodeStatus before = one.node().status();
     List<String> files = files();
     List<String> wrong = new ArrayList<>();
     for (Map.Entry<String, String> row : table.entrySet()) {
@@ -145,7 +147,7 @@ final class ServedNode implements AutoCloseable {
 
   /** The same for what only a leader answers: while nobody leads, each is held for seconds. */
   void refusesAtOnce(Map<String, String> table) throws Exception {
-    LocalNode before = one.node().status();
+    LocalNodeStatus before = one.node().status();
     List<Callable<String>> commands =
         table.keySet().stream().<Callable<String>>map(command -> () -> says(command)).toList();
     List<String> wrong = new ArrayList<>();
@@ -167,7 +169,7 @@ final class ServedNode implements AutoCloseable {
 
   /** Their names, and what is in those that change only when the membership does. */
   List<String> files() throws IOException {
-    Path swarm = one.options.dataDir().resolve("swarm");
+    Path swarm = one.dataDir.resolve("swarm");
     if (!Files.exists(swarm)) {
       return List.of();
     }

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.Body;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
-import dev.swarm.cli.node.engineapi.routes.InitRequest;
-import dev.swarm.cli.node.engineapi.routes.JoinRequest;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
 import dev.swarm.host.SystemClock;
+import dev.swarm.node.InitRequest;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.ListNodesRequest;
@@ -93,7 +93,7 @@ class EngineApiServerTest {
     assertEquals("false", reply.headers().get("docker-experimental"));
     assertEquals("active/manager", reply.headers().get("swarm"));
     assertEquals("Swarm/0.1.0 (linux)", reply.headers().get("server"));
-    node.status = LocalNode.inactive();
+    node.status = LocalNodeStatus.inactive();
     RawClient.Reply head = client.send("HEAD", "/v1.30/_ping", "", new byte[0]);
     assertEquals(200, head.status());
     assertEquals("inactive", head.headers().get("swarm"));
@@ -116,7 +116,7 @@ class EngineApiServerTest {
     assertEquals("c1", swarm.at("/Cluster/ID").textValue());
     assertFalse(swarm.path("Cluster").has("JoinTokens"));
     assertEquals("10.0.0.1:2377", swarm.at("/RemoteManagers/0/Addr").textValue());
-    node.status = LocalNode.inactive();
+    node.status = LocalNodeStatus.inactive();
     assertEquals("inactive", client.get("/info").json().at("/Swarm/LocalNodeState").textValue());
   }
 
@@ -354,7 +354,7 @@ class EngineApiServerTest {
     RawClient.Reply worker = client.get("/nodes");
     assertEquals(503, worker.status());
     assertTrue(worker.message().startsWith("This node is not a swarm manager. Worker nodes can't"));
-    node.status = LocalNode.inactive();
+    node.status = LocalNodeStatus.inactive();
     assertEquals(
         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
             + " connect this node to swarm and try again.",
@@ -364,7 +364,7 @@ class EngineApiServerTest {
 
   @Test
   void initCarriesWhatTheUserAskedFor() throws IOException {
-    node.status = LocalNode.inactive();
+    node.status = LocalNodeStatus.inactive();
     RawClient.Reply reply =
         client.post(
             "/swarm/init",

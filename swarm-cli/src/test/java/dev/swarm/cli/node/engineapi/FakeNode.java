@@ -1,17 +1,17 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.routes.InitRequest;
-import dev.swarm.cli.node.engineapi.routes.JoinRequest;
-import dev.swarm.cli.node.engineapi.routes.LocalBackup;
 import dev.swarm.cli.node.engineapi.routes.LocalMembership;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
-import dev.swarm.cli.node.engineapi.routes.LocalPlace;
-import dev.swarm.cli.node.engineapi.routes.PlaceRequest;
-import dev.swarm.cli.node.engineapi.routes.RestoreRequest;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
+import dev.swarm.node.Backup;
+import dev.swarm.node.InitRequest;
+import dev.swarm.node.RestoreRequest;
+import dev.swarm.worker.api.AttachmentRequest;
+import dev.swarm.worker.api.ContainerAttachment;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,25 +20,26 @@ import java.util.concurrent.LinkedBlockingQueue;
 
 /** A node whose state the test sets, and that remembers what it was asked. */
 final class FakeNode implements LocalMembership {
-  static final LocalNode MANAGER =
-      new LocalNode(
-          LocalNode.State.ACTIVE,
+  static final LocalNodeStatus MANAGER =
+      new LocalNodeStatus(
+          LocalNodeStatus.State.ACTIVE,
           "n1",
           "10.0.0.1",
           true,
           true,
           "",
-          List.of(new LocalNode.Peer("n1", "10.0.0.1:2377")));
-  static final LocalNode WORKER =
-      new LocalNode(LocalNode.State.ACTIVE, "n2", "10.0.0.2", false, false, "", List.of());
+          List.of(new LocalNodeStatus.Peer("n1", "10.0.0.1:2377")));
+  static final LocalNodeStatus WORKER =
+      new LocalNodeStatus(
+          LocalNodeStatus.State.ACTIVE, "n2", "10.0.0.2", false, false, "", List.of());
 
   static final byte[] BACKUP = {1, 2, 3};
 
   final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
-  volatile LocalNode status = MANAGER;
+  volatile LocalNodeStatus status = MANAGER;
 
   @Override
-  public LocalNode status() {
+  public LocalNodeStatus status() {
     return status;
   }
 
@@ -62,7 +63,7 @@ final class FakeNode implements LocalMembership {
 
   @Override
   public String init(InitRequest request) {
-    if (status.state() != LocalNode.State.INACTIVE) {
+    if (status.state() != LocalNodeStatus.State.INACTIVE) {
       throw ApiRejection.unavailable(
           "This node is already part of a swarm. Use \"swarm leave\" to leave this swarm and join"
               + " another one.");
@@ -77,12 +78,12 @@ final class FakeNode implements LocalMembership {
   }
 
   @Override
-  public LocalBackup backup(String key) {
+  public Backup backup(String key) {
     if (!status.controlAvailable()) {
       throw ApiRejection.unavailable(status.whyNoManager());
     }
     requests.add(key);
-    return new LocalBackup("SWMBKP-1-x", out -> out.write(BACKUP));
+    return new Backup("SWMBKP-1-x", out -> out.write(BACKUP));
   }
 
   @Override
@@ -110,14 +111,14 @@ final class FakeNode implements LocalMembership {
   static final String ATTACHABLE = "attachable";
 
   /** What its places were taken for. */
-  final BlockingQueue<PlaceRequest> asked = new LinkedBlockingQueue<>();
+  final BlockingQueue<AttachmentRequest> asked = new LinkedBlockingQueue<>();
 
   @Override
-  public Optional<LocalPlace> takePlace(PlaceRequest request) {
+  public Optional<ContainerAttachment> takePlace(AttachmentRequest request) {
     asked.add(request);
     return request.network().equals(ATTACHABLE)
         ? Optional.of(
-            new LocalPlace(
+            new ContainerAttachment(
                 "place1",
                 "attachable-here",
                 request.address().isEmpty() ? "10.0.1.7" : request.address(),
@@ -125,10 +126,10 @@ final class FakeNode implements LocalMembership {
         : Optional.empty();
   }
 
-  final BlockingQueue<LocalPlace> returned = new LinkedBlockingQueue<>();
+  final BlockingQueue<ContainerAttachment> returned = new LinkedBlockingQueue<>();
 
   @Override
-  public void returnPlace(LocalPlace place) {
+  public void returnPlace(ContainerAttachment place) {
     returned.add(place);
   }
 

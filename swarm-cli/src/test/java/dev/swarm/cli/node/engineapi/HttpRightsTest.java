@@ -3,11 +3,11 @@ package dev.swarm.cli.node.engineapi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
-import dev.swarm.cli.node.engineapi.routes.LocalNode;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.WatchRequest;
 import java.io.IOException;
@@ -148,16 +148,16 @@ class HttpRightsTest {
 
   @Test
   void aNodeThatIsNoManagerAsksTheSwarmNothing() throws IOException {
-    List<LocalNode> nodes =
+    List<LocalNodeStatus> nodes =
         List.of(
             FakeNode.WORKER,
-            LocalNode.locked(),
-            LocalNode.inactive(),
-            LocalNode.pending(""),
-            LocalNode.failed("its certificate has expired"));
+            LocalNodeStatus.locked(),
+            LocalNodeStatus.inactive(),
+            LocalNodeStatus.pending(""),
+            LocalNodeStatus.failed("its certificate has expired"));
     Map<String, Integer> letIn = new TreeMap<>();
     try (Front front = new Front(directory)) {
-      for (LocalNode node : nodes) {
+      for (LocalNodeStatus node : nodes) {
         front.node.status = node;
         for (String operation : THROUGH_MANAGERS) {
           RawClient.Reply reply =

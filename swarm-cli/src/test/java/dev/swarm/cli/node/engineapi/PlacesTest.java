@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.node.engineapi.http.Body;
-import dev.swarm.cli.node.engineapi.routes.LocalPlace;
+import dev.swarm.worker.api.ContainerAttachment;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ class PlacesTest {
       assertTrue(told.startsWith("HTTP/1.1 404 ") && told.contains("No such image: b"), told);
     }
     assertEquals(
-        new LocalPlace("place1", "attachable-here", "10.0.1.7", Optional.of("10.0.1.2")),
+        new ContainerAttachment("place1", "attachable-here", "10.0.1.7", Optional.of("10.0.1.2")),
         front.node.returned.poll());
   }
 

@@ -1,5 +1,7 @@
 package dev.swarm.manager.raft.storage;
 
+import dev.swarm.core.control.cluster.UnlockKeys;
+import dev.swarm.core.model.Cluster;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -22,6 +24,11 @@ public class UnlockKey {
    */
   public UnlockKey(byte[] key) {
     this.key = new DataKey(ID, key);
+  }
+
+  /** The unlock key of {@code cluster}; empty if autolock is off. */
+  public static Optional<UnlockKey> of(Cluster cluster) {
+    return UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
   }
 
   /** The key itself: secret. */

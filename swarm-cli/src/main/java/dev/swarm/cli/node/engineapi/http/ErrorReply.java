@@ -2,6 +2,7 @@ package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.cli.node.engineapi.json.BadJson;
+import dev.swarm.worker.api.SwarmException;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ public final class ErrorReply extends ErrorHandler {
       case HttpException http ->
           new ApiRejection(http.getCode(), "bad request: " + http.getReason());
       case ApiRejection rejection -> rejection;
+      case SwarmException node -> NodeErrors.rejection(node);
       case BadJson bad -> ApiRejection.badRequest(String.valueOf(bad.getMessage()));
       case StatusRuntimeException grpc -> GrpcErrors.rejection(grpc);
       default -> {

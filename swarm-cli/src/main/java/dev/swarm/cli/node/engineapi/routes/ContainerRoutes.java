@@ -7,6 +7,7 @@ import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.worker.api.LocalNodeStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class ContainerRoutes {
   }
 
   private NetworkIds networkIds() {
-    return engine.isEmpty() || node.status().state() == LocalNode.State.INACTIVE
+    return engine.isEmpty() || node.status().state() == LocalNodeStatus.State.INACTIVE
         ? NetworkIds.NONE
         : new NetworkIds(new LocalNetworks(engine.get()).swarmInstances());
   }

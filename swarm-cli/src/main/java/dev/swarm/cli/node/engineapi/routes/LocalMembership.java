@@ -2,6 +2,13 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.core.health.HealthReport;
+import dev.swarm.node.Backup;
+import dev.swarm.node.InitRequest;
+import dev.swarm.node.RestoreRequest;
+import dev.swarm.worker.api.AttachmentRequest;
+import dev.swarm.worker.api.ContainerAttachment;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,14 +18,24 @@ import java.util.Optional;
  */
 public interface LocalMembership {
   /** Where this node stands now; never blocks for long, as every ping asks it. */
-  LocalNode status();
+  LocalNodeStatus status();
 
   /**
    * Where this node stands, for a call that only a manager answers: one that has just started is
    * waited for a few seconds.
    */
-  default LocalNode managerStatus() {
+  default LocalNodeStatus managerStatus() {
     return status();
+  }
+
+  /**
+   * @throws ApiRejection if this node cannot send requests to the leader
+   */
+  default void requireManager() {
+    LocalNodeStatus status = managerStatus();
+    if (!status.controlAvailable()) {
+      throw ApiRejection.unavailable(status.whyNoManager());
+    }
   }
 
   /**
@@ -44,7 +61,7 @@ public interface LocalMembership {
    *
    * @param key to seal it with; empty for a new one
    */
-  LocalBackup backup(String key);
+  Backup backup(String key);
 
   /**
    * Has a swarm go on from a backup, with this node as its only manager.
@@ -79,10 +96,10 @@ public interface LocalMembership {
    *
    * @return nothing if the swarm has no such network
    */
-  Optional<LocalPlace> takePlace(PlaceRequest request);
+  Optional<ContainerAttachment> takePlace(AttachmentRequest request);
 
   /** Gives a place back that no container has come to; as far as that works, for it expires too. */
-  void returnPlace(LocalPlace place);
+  void returnPlace(ContainerAttachment place);
 
   /** The key that unlocks managers after a restart, readable form; empty if auto-lock is off. */
   String unlockKey();

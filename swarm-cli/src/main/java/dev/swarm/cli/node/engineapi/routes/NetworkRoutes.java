@@ -11,6 +11,7 @@ import dev.swarm.cli.node.engineapi.json.NetworkShapes;
 import dev.swarm.cli.node.engineapi.json.NetworkUsers;
 import dev.swarm.cli.node.engineapi.json.Scalar;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.ListNetworksRequest;
 import docker.swarmkit.v1.ListNodesRequest;
@@ -130,7 +131,7 @@ final class NetworkRoutes {
 
   private void inspectLocal(Exchange exchange) throws IOException {
     Optional<JsonNode> here =
-        node.status().state() == LocalNode.State.ACTIVE && !node.status().controlAvailable()
+        node.status().state() == LocalNodeStatus.State.ACTIVE && !node.status().controlAvailable()
             ? engine.flatMap(inner -> new LocalNetworks(inner).find(exchange.variable("id")))
             : Optional.empty();
     if (here.flatMap(LocalNetworks::swarmId).isPresent()) {
@@ -221,7 +222,12 @@ final class NetworkRoutes {
             .createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build())
             .getNetwork()
             .getId();
-    exchange.reply(201, JsonNodeFactory.instance.objectNode().put("Id", id).put("Warning", ""));
+    exchange.reply(
+        201,
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("Id", id)
+            .put("Warning", NetworkCreateWarnings.report(body.members(), spec)));
   }
 
   /**
@@ -231,7 +237,7 @@ final class NetworkRoutes {
   private void createLocal(Exchange exchange, String driver) throws IOException {
     if (engine.isEmpty()
         || BUILT_IN.contains(driver)
-        || node.status().state() != LocalNode.State.ACTIVE) {
+        || node.status().state() != LocalNodeStatus.State.ACTIVE) {
       exchange.passOn();
       return;
     }

@@ -8,6 +8,9 @@ import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
 import dev.swarm.core.names.ContainerDns;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.api.AttachmentRequest;
+import dev.swarm.worker.api.ContainerAttachment;
+import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,14 +52,15 @@ final class PlaceRoutes {
     }
     ObjectNode request = body.get();
     String container = exchange.parameter("name").orElse("a new container");
-    List<LocalPlace> taken = new ArrayList<>();
+    List<ContainerAttachment> taken = new ArrayList<>();
     JsonNode created =
         orGiveBack(
             taken,
             () -> {
               for (String network : networks(request)) {
                 JsonNode endpoint = request.at(ENDPOINTS).path(network);
-                take(new PlaceRequest(network, container, address(endpoint), aliases(endpoint)))
+                take(new AttachmentRequest(
+                        network, container, address(endpoint), aliases(endpoint)))
                     .ifPresent(
                         place -> {
                           taken.add(place);
@@ -75,7 +79,8 @@ final class PlaceRoutes {
 
   void connect(Exchange exchange) throws IOException {
     Optional<ObjectNode> body = readIfMember(exchange).filter(PlaceRoutes::namesContainer);
-    Optional<LocalPlace> place = body.flatMap(request -> place(exchange.variable("id"), request));
+    Optional<ContainerAttachment> place =
+        body.flatMap(request -> place(exchange.variable("id"), request));
     if (place.isEmpty()) {
       exchange.passOn();
       return;
@@ -91,7 +96,7 @@ final class PlaceRoutes {
    * What the swarm gave goes back when nothing came of it. While it is unknown what the engine did,
    * the place is left to expire.
    */
-  private JsonNode orGiveBack(List<LocalPlace> taken, Supplier<JsonNode> use) {
+  private JsonNode orGiveBack(List<ContainerAttachment> taken, Supplier<JsonNode> use) {
     try {
       return use.get();
     } catch (RuntimeException e) {
@@ -121,7 +126,7 @@ final class PlaceRoutes {
 
   /** The body if this can concern the swarm at all; what is no JSON the engine shall refuse. */
   private Optional<ObjectNode> readIfMember(Exchange exchange) throws IOException {
-    if (local.isEmpty() || node.status().state() != LocalNode.State.ACTIVE) {
+    if (local.isEmpty() || node.status().state() != LocalNodeStatus.State.ACTIVE) {
       return Optional.empty();
     }
     return exchange.bodyToPassOn();
@@ -136,7 +141,7 @@ final class PlaceRoutes {
    * A new place for a container to be connected. One that it waits with is given up first: the
    * engine would keep what that one was described as.
    */
-  private Optional<LocalPlace> place(String network, ObjectNode request) {
+  private Optional<ContainerAttachment> place(String network, ObjectNode request) {
     LocalNetworks networks = local.orElseThrow();
     String container = request.path("Container").asText();
     String asked = address(request.path("EndpointConfig"));
@@ -150,14 +155,14 @@ final class PlaceRoutes {
             403, "%s is already attached to network %s".formatted(container, name));
       }
       if (endpoint.isObject() && asked.equals(address(endpoint))) {
-        return Optional.of(new LocalPlace("", name, asked, Optional.empty()));
+        return Optional.of(new ContainerAttachment("", name, asked, Optional.empty()));
       }
       if (endpoint.isObject()) {
         networks.disconnect(name, container);
       }
     }
     return take(
-        new PlaceRequest(
+        new AttachmentRequest(
             network, named(container), asked, aliases(request.path("EndpointConfig"))));
   }
 
@@ -168,7 +173,7 @@ final class PlaceRoutes {
         : container;
   }
 
-  private Optional<LocalPlace> take(PlaceRequest request) {
+  private Optional<ContainerAttachment> take(AttachmentRequest request) {
     Optional<JsonNode> here = local.orElseThrow().find(request.network());
     return here.isPresent() && LocalNetworks.swarmId(here.get()).isEmpty()
         ? Optional.empty()
@@ -192,7 +197,7 @@ final class PlaceRoutes {
   }
 
   /** Has the request name the place instead of the network as the client called it. */
-  private static void name(ObjectNode request, String network, LocalPlace place) {
+  private static void name(ObjectNode request, String network, ContainerAttachment place) {
     ObjectNode host = object(request, "HostConfig");
     if (host.path("NetworkMode").asText().equals(network)) {
       host.put("NetworkMode", place.network());
@@ -208,12 +213,12 @@ final class PlaceRoutes {
    * Puts the container at its place. Aliases are the swarm's to know: the engine would answer them
    * with its own containers alone.
    */
-  private static void fix(ObjectNode endpoint, LocalPlace place) {
+  private static void fix(ObjectNode endpoint, ContainerAttachment place) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
     endpoint.remove("NetworkID");
     object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
     if (place.resolver().isPresent()) {
-      endpoint.remove("Aliases");
+      EndpointAliases.hide(endpoint);
     }
   }
 
@@ -221,7 +226,7 @@ final class PlaceRoutes {
    * Has the container ask the swarm for names. What its user named instead goes with its places, to
    * be asked for all others.
    */
-  private static void resolve(ObjectNode request, List<LocalPlace> places) {
+  private static void resolve(ObjectNode request, List<ContainerAttachment> places) {
     List<Ipv4> resolvers =
         places.stream().flatMap(place -> place.resolver().stream()).map(Ipv4::of).toList();
     if (resolvers.isEmpty()) {
@@ -230,7 +235,7 @@ final class PlaceRoutes {
     ObjectNode host = object(request, "HostConfig");
     List<String> own = texts(host.path("Dns"));
     JsonNode endpoints = request.at(ENDPOINTS);
-    for (LocalPlace place : places) {
+    for (ContainerAttachment place : places) {
       if (endpoints.get(place.network()) instanceof ObjectNode endpoint) {
         EngineEndpoint.putNameservers(endpoint, own);
       }

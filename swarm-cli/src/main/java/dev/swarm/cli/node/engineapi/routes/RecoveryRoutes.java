@@ -8,10 +8,14 @@ import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.json.JsonIn;
 import dev.swarm.cli.node.engineapi.json.Scalar;
+import dev.swarm.node.Backup;
+import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.DescribeRestoreRequest;
 import dev.swarm.v1.DescribeRestoreResponse;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.UnknownTask;
+import dev.swarm.worker.address.AddressRules;
+import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,12 +41,12 @@ final class RecoveryRoutes {
   void backup(Exchange exchange) throws IOException {
     JsonIn.Members in = exchange.body().members();
     String given = in.get("Key").map(value -> (String) Scalar.STRING.read(value)).orElse("");
-    LocalBackup backup = node.backup(given);
+    Backup backup = node.backup(given);
     if (given.isEmpty()) {
       exchange.setHeader(KEY, backup.key());
     }
     try (OutputStream out = exchange.stream("application/octet-stream")) {
-      backup.writer().write(out);
+      backup.writeTo(out);
     }
   }
 
@@ -51,7 +55,7 @@ final class RecoveryRoutes {
       try {
         String id = node.restore(request(exchange, backup));
         exchange.reply(200, TextNode.valueOf(id));
-      } catch (ApiRejection e) {
+      } catch (ApiRejection | SwarmException e) {
         // Whoever is still sending hears nothing.
         backup.transferTo(OutputStream.nullOutputStream());
         throw e;

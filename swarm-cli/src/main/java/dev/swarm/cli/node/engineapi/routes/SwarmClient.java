@@ -52,7 +52,7 @@ final class SwarmClient {
    * @throws ApiRejection 503 if this node cannot ask for the swarm's state
    */
   ControlBlockingStub control() {
-    node.managerStatus().requireManager();
+    node.requireManager();
     return ControlGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
@@ -61,7 +61,7 @@ final class SwarmClient {
 
   /** For a swarm that was restored from a backup, and nodes that were away for too long. */
   RecoveryBlockingStub recovery() {
-    node.managerStatus().requireManager();
+    node.requireManager();
     return RecoveryGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
@@ -69,14 +69,14 @@ final class SwarmClient {
 
   /** For join tokens with limits. */
   InvitationsBlockingStub invitations() {
-    node.managerStatus().requireManager();
+    node.requireManager();
     return InvitationsGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Without a deadline: a followed log ends when the client leaves. */
   LogsBlockingStub logs() {
-    node.managerStatus().requireManager();
+    node.requireManager();
     return LogsGrpc.newBlockingStub(leader.get());
   }
 

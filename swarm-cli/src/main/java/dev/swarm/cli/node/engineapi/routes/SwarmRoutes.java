@@ -11,6 +11,9 @@ import dev.swarm.cli.node.engineapi.json.JsonIn;
 import dev.swarm.cli.node.engineapi.json.Scalar;
 import dev.swarm.cli.node.engineapi.json.Times;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.node.InitRequest;
+import dev.swarm.worker.address.AddressRules;
+import dev.swarm.worker.api.JoinRequest;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.KeyRotation;
@@ -191,7 +194,7 @@ final class SwarmRoutes {
   }
 
   void unlockKey(Exchange exchange) throws IOException {
-    node.managerStatus().requireManager();
+    node.requireManager();
     exchange.reply(200, JsonNodeFactory.instance.objectNode().put("UnlockKey", node.unlockKey()));
   }
 

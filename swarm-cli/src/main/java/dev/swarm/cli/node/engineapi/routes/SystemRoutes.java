@@ -12,6 +12,7 @@ import dev.swarm.cli.node.engineapi.json.ClusterShapes;
 import dev.swarm.cli.node.engineapi.proxy.EngineFacts;
 import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
 import dev.swarm.cli.node.engineapi.proxy.Versions;
+import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
@@ -75,9 +76,9 @@ final class SystemRoutes {
     }
   }
 
-  private static String swarmStatus(LocalNode status) {
+  private static String swarmStatus(LocalNodeStatus status) {
     String state = status.state().name().toLowerCase(Locale.ROOT);
-    if (status.state() != LocalNode.State.ACTIVE) {
+    if (status.state() != LocalNodeStatus.State.ACTIVE) {
       return state;
     }
     return state + (status.manager() ? "/manager" : "/worker");
@@ -127,7 +128,7 @@ final class SystemRoutes {
   }
 
   void info(Exchange exchange) throws IOException {
-    LocalNode status = node.status();
+    LocalNodeStatus status = node.status();
     ObjectNode out =
         engine.map(inner -> engineInfo(inner, exchange)).orElseGet(() -> bareInfo(status));
     ObjectNode swarmBlock = swarmInfo(status);
@@ -161,7 +162,7 @@ final class SystemRoutes {
   }
 
   /** Enough of an engine's info that clients which expect one can print it. */
-  private ObjectNode bareInfo(LocalNode status) {
+  private ObjectNode bareInfo(LocalNodeStatus status) {
     ServerIdentity identity = versions.advertised();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", status.nodeId());
@@ -187,7 +188,7 @@ final class SystemRoutes {
     return out;
   }
 
-  private ObjectNode swarmInfo(LocalNode status) {
+  private ObjectNode swarmInfo(LocalNodeStatus status) {
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("NodeID", status.nodeId());
     out.put("NodeAddr", status.nodeAddr());
@@ -207,7 +208,7 @@ final class SystemRoutes {
     return out;
   }
 
-  private static void peers(LocalNode status, ObjectNode out) {
+  private static void peers(LocalNodeStatus status, ObjectNode out) {
     if (status.remoteManagers().isEmpty()) {
       out.putNull("RemoteManagers");
       return;

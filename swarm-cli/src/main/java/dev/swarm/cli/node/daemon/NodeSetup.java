@@ -1,0 +1,64 @@
+package dev.swarm.cli.node.daemon;
+
+import dev.swarm.cli.node.tasksocket.TaskSocketEngine;
+import dev.swarm.host.SystemClock;
+import dev.swarm.node.SwarmNode;
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.engine.process.ProcessEngine;
+import dev.swarm.worker.engine.process.ProcessSettings;
+import dev.swarm.worker.runtime.DockerRuntime;
+import dev.swarm.worker.runtime.EnginePlugin;
+import java.util.Optional;
+
+/** Translates the daemon's options to those of a {@link SwarmNode}. */
+final class NodeSetup {
+  private NodeSetup() {}
+
+  /**
+   * @param inherited the network plugin on a socket from the service manager, if there is one
+   */
+  static SwarmNode.Builder builder(DaemonOptions options, Optional<EnginePlugin> inherited) {
+    SwarmNode.Builder node =
+        SwarmNode.builder(options.dataDir())
+            .hostname(options.hostname())
+            .listen(options.listenAddr())
+            .advertise(options.defaultAdvertiseAddr())
+            .docker(docker(options, inherited));
+    options.processes().map(NodeSetup::processEngine).ifPresent(node::engineFactory);
+    options.metrics().ifPresent(served -> node.measures(served.figures().manager()));
+    TestSwitches.certificateValidity().ifPresent(node::certificateValidity);
+    return node;
+  }
+
+  private static DockerRuntime docker(DaemonOptions options, Optional<EnginePlugin> inherited) {
+    DockerRuntime.Builder docker =
+        options
+            .engine()
+            .map(DockerRuntime::builder)
+            .orElseGet(DockerRuntime::withoutEngine)
+            .gossip(options.gossips())
+            .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));
+    inherited.ifPresent(docker::inheritedPlugin);
+    options.enginePlugins().ifPresent(docker::overlayNetworks);
+    options.registryConfig().ifPresent(docker::registryConfig);
+    options.metrics().ifPresent(served -> docker.imagePulls(served.figures().pulls()));
+    options
+        .taskSocket()
+        .ifPresent(socket -> docker.decorator(engine -> new TaskSocketEngine(engine, socket)));
+    return docker.build();
+  }
+
+  private static EngineFactory processEngine(ProcessSetup setup) {
+    return (_, stateDirectory) ->
+        new ProcessEngine(
+            new ProcessSettings(
+                stateDirectory.resolve("processes"),
+                setup.users(),
+                setup.programs(),
+                SwarmVersion.CURRENT,
+                ProcessSettings.LOG_BYTES_DEFAULT),
+            new SystemClock());
+  }
+}

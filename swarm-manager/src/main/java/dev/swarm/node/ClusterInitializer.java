@@ -1,0 +1,136 @@
+package dev.swarm.node;
+
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.Clock;
+import dev.swarm.manager.ManagerOptions;
+import dev.swarm.manager.RandomIds;
+import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.manager.ca.RestoredCluster;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.worker.address.AddressRules;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.AddressDefaults;
+import dev.swarm.worker.lifecycle.Membership;
+import dev.swarm.worker.lifecycle.NodeLifecycle;
+import dev.swarm.worker.lifecycle.Startup;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Makes a node the only manager of a cluster: a new one, a restored one, or its current one. */
+final class ClusterInitializer {
+  private final NodeLifecycle lifecycle;
+  private final LocalManager.Settings managers;
+  private final Backups backups;
+  private final Clock clock;
+  private final SecureRandom random;
+
+  ClusterInitializer(
+      NodeLifecycle lifecycle,
+      LocalManager.Settings managers,
+      Backups backups,
+      Clock clock,
+      SecureRandom random) {
+    this.lifecycle = lifecycle;
+    this.managers = managers;
+    this.backups = backups;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  String init(InitRequest request) {
+    AddressRules.requirePool(request.defaultAddrPool(), request.subnetSize());
+    AddressRules.requireDataPathPort(request.dataPathPort());
+    return lifecycle.exclusively(
+        () -> {
+          if (lifecycle.phase() == NodePhase.INACTIVE) {
+            return create(request);
+          }
+          if (!request.forceNewCluster()) {
+            throw NodeLifecycle.alreadyMember();
+          }
+          return force(
+              request,
+              lifecycle
+                  .membership()
+                  .filter(Membership::isManager)
+                  .orElseThrow(lifecycle::notManager));
+        });
+  }
+
+  private String create(InitRequest request) {
+    NodeDirectory.State addresses =
+        lifecycle
+            .defaults()
+            .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
+    ClusterBootstrap cluster =
+        new ClusterSettings(request)
+            .bootstrap(managers.certificateValidity(), new RandomIds(random), random, clock.now());
+    return bootstrap(
+        cluster.identity(),
+        addresses,
+        UnlockKey.of(cluster.cluster()),
+        options -> options.withFounding(cluster));
+  }
+
+  String restore(RestoreRequest request) {
+    return lifecycle.exclusively(
+        () -> {
+          if (lifecycle.phase() != NodePhase.INACTIVE) {
+            throw new NodeStateException(
+                "Cannot restore on a node that is already part of a swarm. Use \"docker swarm"
+                    + " leave\" first, which stops its tasks, or restore on another machine.");
+          }
+          NodeDirectory.State addresses =
+              lifecycle
+                  .defaults()
+                  .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
+          RestoredCluster restored = backups.open(request.backup(), request.key());
+          return bootstrap(
+              restored.identity(),
+              addresses,
+              restored.state().cluster().flatMap(UnlockKey::of),
+              options -> options.withRestored(restored.state()));
+        });
+  }
+
+  private String bootstrap(
+      NodeIdentity identity,
+      NodeDirectory.State addresses,
+      Optional<UnlockKey> unlock,
+      UnaryOperator<ManagerOptions> firstStart) {
+    lifecycle.bootstrap(
+        identity,
+        addresses,
+        new Startup(
+            Startup.Kind.BOOTSTRAP, LocalManager.passphrase(unlock), managers.factory(firstStart)));
+    return identity.nodeId();
+  }
+
+  private String force(InitRequest request, Membership now) {
+    ClusterSettings settings = new ClusterSettings(request);
+    // The request is validated before the manager is stopped.
+    var _ =
+        settings.spec(
+            LocalManager.of(now)
+                .running()
+                .flatMap(manager -> manager.requests().snapshot().cluster())
+                .map(cluster -> cluster.object().getSpec())
+                .orElseGet(ClusterBootstrap::defaultSpec));
+    NodeDirectory.State addresses =
+        AddressDefaults.change(
+            now.state(),
+            AddressDefaults.listenOr(request.listenAddr(), now.state().listen()),
+            request.advertiseAddr(),
+            request.dataPathAddr());
+    Membership alone =
+        lifecycle.forceNewCluster(addresses, managers.factory(ManagerOptions::withForceNewCluster));
+    LocalManager.of(alone)
+        .running()
+        .ifPresent(manager -> ForcedClusterUpdate.apply(manager, settings, alone.nodeId()));
+    alone.awaitRegistered();
+    return alone.nodeId();
+  }
+}

@@ -1,0 +1,54 @@
+package dev.swarm.node;
+
+import dev.swarm.manager.tls.Authority;
+import dev.swarm.worker.api.LocalNodeStatus;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+
+/**
+ * Detects that the leader no longer accepts this node as a manager, possibly before the node has
+ * learned of its demotion. The caller then gets the same error as on a worker.
+ */
+final class DemotionInterceptor implements ClientInterceptor {
+  private final Runnable noticed;
+
+  /**
+   * @param noticed run on gRPC's threads; must not block
+   */
+  DemotionInterceptor(Runnable noticed) {
+    this.noticed = noticed;
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> interceptCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      @Override
+      public void start(Listener<R> listener, Metadata headers) {
+        super.start(
+            new SimpleForwardingClientCallListener<>(listener) {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                super.onClose(translate(status), trailers);
+              }
+            },
+            headers);
+      }
+    };
+  }
+
+  private Status translate(Status status) {
+    if (!Authority.NONE_ANY_MORE.equals(status.getDescription())) {
+      return status;
+    }
+    noticed.run();
+    return Status.UNAVAILABLE.withDescription(LocalNodeStatus.NOT_A_MANAGER);
+  }
+}

@@ -1,0 +1,19 @@
+package dev.swarm.node;
+
+import dev.swarm.core.PublicApi;
+import java.io.InputStream;
+
+/**
+ * The options of {@code swarm restore}. The addresses are as in {@link InitRequest}.
+ *
+ * @param key the backup's secret key
+ * @param backup the backup file; the caller closes the stream
+ */
+@PublicApi
+public record RestoreRequest(
+    String listenAddr, String advertiseAddr, String dataPathAddr, String key, InputStream backup) {
+  @Override
+  public String toString() {
+    return "RestoreRequest[listenAddr=" + listenAddr + ", advertiseAddr=" + advertiseAddr + "]";
+  }
+}

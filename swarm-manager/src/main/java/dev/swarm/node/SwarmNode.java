@@ -1,0 +1,446 @@
+package dev.swarm.node;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.pki.UnlockKeyText;
+import dev.swarm.core.pki.Validity;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.SystemClock;
+import dev.swarm.manager.Manager;
+import dev.swarm.manager.metrics.Measures;
+import dev.swarm.node.client.SwarmClient;
+import dev.swarm.worker.api.AttachmentRequest;
+import dev.swarm.worker.api.ContainerAttachment;
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.InvalidUnlockKeyException;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.lifecycle.AddressDefaults;
+import dev.swarm.worker.lifecycle.GrpcFailures;
+import dev.swarm.worker.lifecycle.Membership;
+import dev.swarm.worker.lifecycle.NodeConfig;
+import dev.swarm.worker.lifecycle.NodeLifecycle;
+import dev.swarm.worker.lifecycle.Waits;
+import dev.swarm.worker.runtime.DockerRuntime;
+import docker.swarmkit.v1.CAGrpc;
+import docker.swarmkit.v1.GetUnlockKeyRequest;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/**
+ * A node of a swarm, as a worker or a manager. The node resumes from its directory, renews its
+ * certificate, and starts or stops its manager after a promotion or a demotion.
+ *
+ * <pre>{@code
+ * try (SwarmNode node = SwarmNode.builder(directory).engine(engine).start()) {
+ *   if (node.phase() == NodePhase.INACTIVE) {
+ *     node.init("10.0.0.1:2377");
+ *   }
+ *   node.client().services().create(container("web", "nginx").replicas(3));
+ * }
+ * }</pre>
+ *
+ * <p>All methods are thread-safe, and report failures as {@link SwarmException}s. Only one
+ * operation that changes the membership runs at a time; a concurrent one fails with an {@link
+ * UnavailableException}. Several nodes can run in one JVM, each with its own directory and port.
+ */
+@PublicApi
+public final class SwarmNode implements AutoCloseable {
+  private static final int CALL_SECONDS_MAX = 5;
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
+
+  private final NodeLifecycle lifecycle;
+  private final ClusterInitializer initializer;
+  private final Backups backups;
+
+  private SwarmNode(NodeConfig config, LocalManager.Settings settings) throws IOException {
+    Clock clock = new SystemClock();
+    SecureRandom random = new SecureRandom();
+    lifecycle = new NodeLifecycle(config, settings.factory(UnaryOperator.identity()));
+    backups = new Backups(clock, random);
+    initializer = new ClusterInitializer(lifecycle, settings, backups, clock, random);
+  }
+
+  /**
+   * @param dataDir holds the node's certificate, task records and Raft log; created if it is
+   *     missing. The layout is that of the daemon's {@code --data-dir}.
+   */
+  public static Builder builder(Path dataDir) {
+    return new Builder(dataDir);
+  }
+
+  /**
+   * Resumes the membership in the directory of a node from {@link Builder#open}. If the membership
+   * cannot be resumed, {@link #status} reports the reason.
+   */
+  public void resume() throws IOException {
+    lifecycle.resume();
+  }
+
+  /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
+  public String init(String advertiseAddr) {
+    return init(InitRequest.of(advertiseAddr));
+  }
+
+  /**
+   * Creates a swarm with this node as its first manager, and returns when the manager is ready.
+   *
+   * @return the node's ID
+   * @throws InvalidRequestException if an address or a setting is invalid
+   * @throws NodeStateException if the node is already in a swarm
+   */
+  public String init(InitRequest request) {
+    return initializer.init(request);
+  }
+
+  /**
+   * The node's ID.
+   *
+   * @throws NodeStateException if the node is not a member of a swarm
+   */
+  public String id() {
+    return lifecycle.id();
+  }
+
+  /** The current state of the node's lifecycle. */
+  public NodePhase phase() {
+    return lifecycle.phase();
+  }
+
+  /** The node's role, address, known managers and error, if any. Does not block. */
+  public LocalNodeStatus status() {
+    return lifecycle.status();
+  }
+
+  /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
+  public void join(String token, String... managers) {
+    join(JoinRequest.of(token, managers));
+  }
+
+  /**
+   * Joins a swarm, and returns when the node has registered with the managers.
+   *
+   * @throws InvalidRequestException if the token or an address is invalid
+   * @throws NodeStateException if the node is already in a swarm
+   * @throws UnavailableException after 20 seconds; the node then keeps trying in the background,
+   *     even after a restart, until {@link #leave} is called
+   */
+  public void join(JoinRequest request) {
+    lifecycle.join(request);
+  }
+
+  /**
+   * Reconnects the node to its own swarm, after a restore or after its certificate has expired.
+   *
+   * @param token a token from {@code swarm node readmit}; a worker with a valid certificate may
+   *     pass an empty string
+   */
+  public void rejoin(List<String> managers, String token) {
+    lifecycle.rejoin(managers, token);
+  }
+
+  /**
+   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm.
+   *
+   * @param force required on a manager, and on a node that is locked or in an error state
+   */
+  public void leave(boolean force) {
+    lifecycle.leave(force);
+  }
+
+  /**
+   * Resumes a node that is {@link NodePhase#LOCKED}.
+   *
+   * @param key the cluster's unlock key, {@code SWMKEY-1-…}
+   * @throws InvalidUnlockKeyException if the key does not decrypt the node's keys
+   */
+  public void unlock(String key) {
+    lifecycle.unlock(key);
+  }
+
+  /**
+   * A client for the cluster's objects, which works through this node's manager and across leader
+   * changes. Its calls throw {@link NodeStateException} while this node is not a manager.
+   */
+  public SwarmClient client() {
+    return SwarmClient.of(this::clientChannel);
+  }
+
+  /** The client retries an UNAVAILABLE status, so it outlasts a restart of the local manager. */
+  private Channel clientChannel() {
+    Membership member =
+        lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
+    return LocalManager.of(member)
+        .channel()
+        .orElseThrow(
+            () -> Status.UNAVAILABLE.withDescription(status().whyNoManager()).asRuntimeException());
+  }
+
+  /**
+   * Changes the node's advertise address, and returns when the managers have recorded it.
+   *
+   * @param listen the manager's new listen address; empty to keep the current one
+   */
+  public void changeAddress(String advertise, String listen) {
+    lifecycle.changeAddress(advertise, listen);
+  }
+
+  /** Replaces the builder's listen and advertise addresses, for a later init, restore or join. */
+  public void setDefaultAddresses(String listen, String advertise) {
+    lifecycle.setDefaults(new AddressDefaults(listen, advertise));
+  }
+
+  /** Creates a backup with a new key; see {@link #backup(String)}. */
+  public Backup backup() {
+    return backup("");
+  }
+
+  /**
+   * Creates a backup that contains every acknowledged change. Requires a manager and a leader.
+   *
+   * @param key the key of an earlier backup, or empty for a new key
+   */
+  public Backup backup(String key) {
+    try {
+      return backups.create(
+          Waits.await(
+              requireManager().upToDate(), READ_TIMEOUT, "cannot read the latest swarm state"),
+          key);
+    } catch (IOException e) {
+      throw new UnavailableException(
+          "cannot create a backup without a leader, because only the leader has the latest state"
+              + " (run 'swarm health' for advice): "
+              + Reason.of(e),
+          e);
+    }
+  }
+
+  /** Restores a swarm with the default options; see {@link #restore(RestoreRequest)}. */
+  public String restore(InputStream backup, String key, String advertiseAddr) {
+    return restore(new RestoreRequest("", advertiseAddr, "", key, backup));
+  }
+
+  /**
+   * Restores a swarm from a backup, with this node as its only manager.
+   *
+   * @return the node's ID
+   * @throws InvalidRequestException if the key is wrong or the backup is damaged
+   * @throws NodeStateException if the node is already in a swarm
+   */
+  public String restore(RestoreRequest request) {
+    return initializer.restore(request);
+  }
+
+  /**
+   * The key that unlocks managers after a restart; empty if autolock is off. Requires a manager.
+   */
+  public String unlockKey() {
+    try {
+      ByteString key =
+          CAGrpc.newBlockingStub(channel())
+              .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
+              .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
+              .getUnlockKey();
+      return key.isEmpty() ? "" : UnlockKeyText.of(key.toByteArray());
+    } catch (StatusRuntimeException e) {
+      throw GrpcFailures.translate(e);
+    }
+  }
+
+  /**
+   * Waits until this manager has stored its keys with the autolock settings of the given version of
+   * the cluster object, or of a later version. Returns immediately on a worker.
+   */
+  public void awaitKeysStored(long clusterVersion) {
+    Optional<LocalManager> local = localManager();
+    try {
+      if (local.isPresent()) {
+        local.get().awaitKeysStored(clusterVersion);
+      }
+    } catch (IOException e) {
+      throw new SwarmException(
+          "the swarm was updated, but %s. The manager keeps retrying: keep the previous unlock key, and run 'swarm unlock-key' to show the current key"
+              .formatted(e.getMessage()),
+          e);
+    }
+  }
+
+  /** Like {@link #status}, but waits up to 3 seconds for a manager that has just started. */
+  public LocalNodeStatus awaitManagerStatus() {
+    localManager().ifPresent(LocalManager::awaitFirstLeader);
+    return status();
+  }
+
+  /** The health of the cluster. Requires a running manager, but no leader. */
+  public HealthReport health() {
+    try {
+      return Waits.await(
+          requireManager().health(), READ_TIMEOUT, "the manager did not report the swarm's health");
+    } catch (IOException e) {
+      throw new UnavailableException(Reason.of(e), e);
+    }
+  }
+
+  /** The problems of this node's overlay networks and Raft log. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>(lifecycle.networkWarnings());
+    try {
+      Manager.dropped(lifecycle.directory().manager()).ifPresent(warnings::add);
+    } catch (IOException e) {
+      warnings.add(
+          "cannot check whether this manager discarded damaged Raft log entries: " + Reason.of(e));
+    }
+    return warnings;
+  }
+
+  /**
+   * A channel to the leader's gRPC services through the local manager. The channel is valid until
+   * that manager stops, so request it again for each call.
+   *
+   * @throws NodeStateException if no manager runs on this node
+   */
+  public Channel channel() {
+    return localManager().flatMap(LocalManager::channel).orElseThrow(lifecycle::notManager);
+  }
+
+  /** The manager that currently runs on this node, for metrics. The caller must not close it. */
+  public Optional<Manager> manager() {
+    return localManager().flatMap(LocalManager::running);
+  }
+
+  /** The cluster's ID, if the node is a member. */
+  public Optional<String> clusterId() {
+    return lifecycle.membership().map(member -> member.identity().clusterId());
+  }
+
+  /**
+   * Allocates an attachment to a swarm network for a standalone container on this node.
+   *
+   * @return empty if the node is not in a swarm, has no Docker Engine, or finds no such network
+   */
+  public Optional<ContainerAttachment> attachContainer(AttachmentRequest request) {
+    return lifecycle.membership().flatMap(member -> member.attachments().attach(request));
+  }
+
+  /** Releases an attachment that no container uses. Such an attachment also expires by itself. */
+  public void releaseAttachment(ContainerAttachment attachment) {
+    lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
+  }
+
+  private Optional<LocalManager> localManager() {
+    return lifecycle.membership().map(LocalManager::of);
+  }
+
+  private Manager requireManager() {
+    return manager().orElseThrow(lifecycle::notManager);
+  }
+
+  /**
+   * Stops the node and releases its data directory. The node stays a member of its swarm and its
+   * tasks keep running, so a later node on the same directory resumes them.
+   */
+  @Override
+  public void close() {
+    lifecycle.close();
+  }
+
+  /** Collects the options of a {@link SwarmNode}. */
+  public static final class Builder {
+    private final NodeConfig config;
+    private Measures measures = Measures.NONE;
+    private Optional<Validity> certificateValidity = Optional.empty();
+
+    private Builder(Path dataDir) {
+      config = new NodeConfig(dataDir);
+    }
+
+    /**
+     * Adds an engine that runs tasks. Each task goes to the first engine that supports its runtime.
+     * The node does not close the engine. A node without engines gets no tasks.
+     */
+    public Builder engine(Engine engine) {
+      config.addEngine(engine);
+      return this;
+    }
+
+    /** Adds an engine that the node opens and closes for each membership. */
+    public Builder engineFactory(EngineFactory factory) {
+      config.addEngineFactory(factory);
+      return this;
+    }
+
+    /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
+    public Builder docker(DockerRuntime runtime) {
+      config.setDocker(runtime);
+      return this;
+    }
+
+    /** The address that other nodes use if a request sets none. By default the node chooses one. */
+    public Builder advertise(String address) {
+      config.setAdvertise(address);
+      return this;
+    }
+
+    /** The node's host name in the cluster. The default is the name of the machine. */
+    public Builder hostname(String name) {
+      config.setHostname(name);
+      return this;
+    }
+
+    /** Where the node listens while it is a manager. The default is {@code 0.0.0.0:2377}. */
+    public Builder listen(String address) {
+      config.setListen(address);
+      return this;
+    }
+
+    /** Receives the manager's metrics. */
+    public Builder measures(Measures receiver) {
+      measures = receiver;
+      return this;
+    }
+
+    /** Overrides the cluster's certificate lifetime for the certificates that this node issues. */
+    public Builder certificateValidity(Validity validity) {
+      certificateValidity = Optional.of(validity);
+      return this;
+    }
+
+    /**
+     * Starts the node, and resumes the membership in its directory if there is one.
+     *
+     * @throws IOException if the directory cannot be read, or another node uses it
+     */
+    public SwarmNode start() throws IOException {
+      SwarmNode node = open();
+      node.lifecycle.resumeOrClose();
+      return node;
+    }
+
+    /**
+     * Locks the directory, but starts neither the manager nor tasks until {@link #resume} is
+     * called. For a program that must prepare other resources in between.
+     */
+    public SwarmNode open() throws IOException {
+      return new SwarmNode(config, new LocalManager.Settings(measures, certificateValidity));
+    }
+  }
+}

@@ -1,0 +1,7 @@
+/** The entry point for a program that embeds a swarm node. All public types here are supported. */
+@NullMarked
+@PublicApi
+package dev.swarm.node;
+
+import dev.swarm.core.PublicApi;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,174 @@
+package dev.swarm.worker.address;
+
+import dev.swarm.core.net.HostPort;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.UnavailableException;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Resolves addresses that are given as a host or an interface name, with an optional port. */
+public final class NodeAddresses {
+  private NodeAddresses() {}
+
+  /** The host name of this machine. */
+  public static String hostname() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).trim();
+    } catch (IOException notLinux) {
+      try {
+        return InetAddress.getLocalHost().getHostName();
+      } catch (UnknownHostException e) {
+        return "localhost";
+      }
+    }
+  }
+
+  /** Resolves a listen address. */
+  public static InetSocketAddress listen(String text) {
+    HostPort parts = parse(text, HostPort.SWARM_PORT);
+    InetAddress address = parts.host().isEmpty() ? any() : resolve(parts.host());
+    return new InetSocketAddress(address, parts.port());
+  }
+
+  /**
+   * Rejects text that is neither an address nor an interface. An interface need not have an address
+   * yet.
+   *
+   * @param text empty to choose later
+   */
+  public static void check(String text) {
+    if (text.isEmpty()) {
+      return;
+    }
+    String host = parse(text, HostPort.SWARM_PORT).host();
+    if (!host.isEmpty() && !isInterface(host)) {
+      var _ = resolve(host);
+    }
+  }
+
+  private static boolean isInterface(String name) {
+    try {
+      return NetworkInterface.getByName(name) != null;
+    } catch (SocketException e) {
+      return false;
+    }
+  }
+
+  private static InetAddress any() {
+    return new InetSocketAddress(0).getAddress();
+  }
+
+  /**
+   * Resolves the advertise address to host:port.
+   *
+   * @param text empty to choose
+   */
+  public static String advertise(String text, InetSocketAddress listen) {
+    if (!text.isEmpty()) {
+      HostPort parts = parse(text, listen.getPort());
+      return format(resolve(parts.host()), parts.port());
+    }
+    if (!listen.getAddress().isAnyLocalAddress()) {
+      return format(listen.getAddress(), listen.getPort());
+    }
+    return format(onlyAddress(), listen.getPort());
+  }
+
+  /**
+   * Resolves the address to which other nodes send overlay traffic.
+   *
+   * @param text an address or an interface; empty for the advertised one
+   * @param advertise host:port, or empty if that is not known yet
+   */
+  public static String dataPath(String text, String advertise) {
+    if (!text.isEmpty()) {
+      return resolve(text).getHostAddress();
+    }
+    return advertise.isEmpty() ? "" : HostPort.manager(advertise).host();
+  }
+
+  private static HostPort parse(String text, int otherwise) {
+    try {
+      return HostPort.parse(text, otherwise);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRequestException("'" + HostPort.excerpt(text) + "' " + e.getMessage());
+    }
+  }
+
+  private static String format(InetAddress address, int port) {
+    return new HostPort(address.getHostAddress(), port).toString();
+  }
+
+  private static InetAddress resolve(String host) {
+    try {
+      NetworkInterface byName = NetworkInterface.getByName(host);
+      if (byName != null) {
+        return onlyAddress(byName);
+      }
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      throw new InvalidRequestException(
+          "'" + host + "' is neither an address of this machine nor the name of an interface");
+    } catch (SocketException e) {
+      throw new UnavailableException("cannot list the network interfaces: " + e.getMessage());
+    }
+  }
+
+  private static InetAddress onlyAddress(NetworkInterface of) {
+    List<InetAddress> found =
+        Collections.list(of.getInetAddresses()).stream()
+            .filter(Inet4Address.class::isInstance)
+            .toList();
+    if (found.size() != 1) {
+      throw new InvalidRequestException(
+          "interface "
+              + of.getName()
+              + " has "
+              + found.size()
+              + " IPv4 addresses: specify an IP address instead");
+    }
+    return found.getFirst();
+  }
+
+  private static InetAddress onlyAddress() {
+    List<String> named = new ArrayList<>();
+    List<InetAddress> found = new ArrayList<>();
+    try {
+      for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+        if (!each.isUp() || each.isLoopback() || each.getName().startsWith("docker")) {
+          continue;
+        }
+        for (InetAddress address : Collections.list(each.getInetAddresses())) {
+          if (address instanceof Inet4Address && !address.isLinkLocalAddress()) {
+            found.add(address);
+            named.add(address.getHostAddress() + " on interface " + each.getName());
+          }
+        }
+      }
+    } catch (SocketException e) {
+      throw new UnavailableException("cannot list the network interfaces: " + e.getMessage());
+    }
+    return switch (found.size()) {
+      case 1 -> found.getFirst();
+      case 0 ->
+          throw new InvalidRequestException(
+              "could not find the system's IP address - specify one with --advertise-addr");
+      default ->
+          throw new InvalidRequestException(
+              "could not choose an IP address to advertise since this system has multiple addresses"
+                  + " ("
+                  + String.join(", ", named)
+                  + ") - specify one with --advertise-addr");
+    };
+  }
+}

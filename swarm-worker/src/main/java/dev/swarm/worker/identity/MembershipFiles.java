@@ -1,0 +1,100 @@
+package dev.swarm.worker.identity;
+
+import dev.swarm.core.pki.NodeIdentity;
+import docker.swarmkit.v1.NodeRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+
+/**
+ * Writes the identity and the state of one running membership. After {@link #close} nothing is
+ * written, so late background work cannot change the files of the next membership. Thread-safe.
+ */
+public final class MembershipFiles implements AutoCloseable {
+  private final NodeDirectory directory;
+  private NodeIdentity stored;
+  private Optional<KeyPassphrase> unlock;
+  private boolean closed;
+
+  /** Asks the managers for the cluster's unlock key, which is empty when autolock is off. */
+  @FunctionalInterface
+  public interface UnlockKeySource {
+    Optional<KeyPassphrase> fetch(NodeIdentity manager) throws IOException;
+  }
+
+  /**
+   * @param stored the identity on disk
+   * @param unlock the key that encrypts the keys on disk
+   */
+  public MembershipFiles(
+      NodeDirectory directory, NodeIdentity stored, Optional<KeyPassphrase> unlock) {
+    this.directory = directory;
+    this.stored = stored;
+    this.unlock = unlock;
+  }
+
+  /** The key that encrypts this manager's keys on disk. */
+  public synchronized Optional<KeyPassphrase> unlockKey() {
+    return unlock;
+  }
+
+  /** Rewrites the private key, encrypted with {@code key} or in clear text. */
+  public synchronized void encryptWith(Optional<KeyPassphrase> key) throws IOException {
+    write(stored, key);
+  }
+
+  /** Stores an identity whose private key is already on disk. */
+  public synchronized void store(NodeIdentity identity) throws IOException {
+    write(identity, unlock);
+  }
+
+  /** Stores an identity with a new private key, which is encrypted first if autolock is on. */
+  public void storeRenewed(NodeIdentity renewed, UnlockKeySource source) throws IOException {
+    if (!needsClusterKey(renewed)) {
+      store(renewed);
+      return;
+    }
+    Optional<KeyPassphrase> fetched = source.fetch(renewed);
+    synchronized (this) {
+      // The running manager may have applied a lock change during the call.
+      write(renewed, needsClusterKey(renewed) ? fetched : unlock);
+    }
+  }
+
+  /** An encrypted Raft log keeps its key: only the manager can change both files together. */
+  private synchronized boolean needsClusterKey(NodeIdentity renewed) {
+    return renewed.role() == NodeRole.MANAGER
+        && (unlock.isEmpty() || !Files.exists(directory.manager()));
+  }
+
+  private void write(NodeIdentity identity, Optional<KeyPassphrase> key) throws IOException {
+    if (closed) {
+      throw new IOException(
+          "cannot save this node's TLS key: the node has left the swarm, or its swarm services are"
+              + " stopping or restarting");
+    }
+    directory.storeIdentity(identity, key);
+    stored = identity;
+    unlock = key;
+  }
+
+  /** Stores the addresses, unless the membership has ended. */
+  public synchronized void store(NodeDirectory.State state) throws IOException {
+    if (!closed) {
+      directory.store(state);
+    }
+  }
+
+  /** Deletes the Raft log and its keys after a demotion. */
+  public synchronized void deleteManager() throws IOException {
+    if (!closed) {
+      directory.deleteManager();
+    }
+  }
+
+  /** Waits for a write in progress. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+  }
+}

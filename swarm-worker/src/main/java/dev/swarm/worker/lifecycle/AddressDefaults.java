@@ -1,0 +1,69 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.net.HostPort;
+import dev.swarm.worker.address.AddressRules;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.identity.NodeDirectory;
+import java.net.InetSocketAddress;
+import java.util.List;
+
+/**
+ * The addresses that a node uses if a request to init, restore or join does not set them.
+ *
+ * @param advertise empty to choose an address automatically
+ */
+public record AddressDefaults(String listen, String advertise) {
+  /** Docker's clients send this value even if the user set none, so it counts as unset. */
+  static final String STANDARD_LISTEN = HostPort.SWARM_DEFAULT.toString();
+
+  public AddressDefaults {
+    var _ = AddressRules.require("ListenAddr", listen);
+    var _ = AddressRules.specific("AdvertiseAddr", "advertise address", advertise);
+  }
+
+  /** The requested listen address, or {@code fallback} if the request leaves it unset. */
+  public static String listenOr(String requested, String fallback) {
+    return requested.isEmpty() || requested.equals(STANDARD_LISTEN) ? fallback : requested;
+  }
+
+  String listenFor(String requested) {
+    return listenOr(requested, listen);
+  }
+
+  String advertiseFor(String requested) {
+    return requested.isEmpty() ? advertise : requested;
+  }
+
+  /** Resolves the addresses of a request. The result has no managers yet. */
+  public NodeDirectory.State resolve(String listenAddr, String advertiseAddr, String dataPathAddr) {
+    requireSpecific(advertiseAddr, dataPathAddr);
+    String listenText = listenFor(listenAddr);
+    String advertised =
+        NodeAddresses.advertise(advertiseFor(advertiseAddr), NodeAddresses.listen(listenText));
+    return new NodeDirectory.State(
+        listenText, advertised, NodeAddresses.dataPath(dataPathAddr, advertised), List.of());
+  }
+
+  /** Changes the addresses of a member. An empty advertise or data path address keeps its value. */
+  public static NodeDirectory.State change(
+      NodeDirectory.State before, String listenText, String advertiseAddr, String dataPathAddr) {
+    requireSpecific(advertiseAddr, dataPathAddr);
+    InetSocketAddress listen = NodeAddresses.listen(listenText);
+    String advertise =
+        advertiseAddr.isEmpty()
+            ? before.advertise()
+            : NodeAddresses.advertise(advertiseAddr, listen);
+    return new NodeDirectory.State(
+        listenText,
+        advertise,
+        dataPathAddr.isEmpty() && advertise.equals(before.advertise())
+            ? before.dataPath()
+            : NodeAddresses.dataPath(dataPathAddr, advertise),
+        before.managers());
+  }
+
+  static void requireSpecific(String advertiseAddr, String dataPathAddr) {
+    var _ = AddressRules.specific("AdvertiseAddr", "advertise address", advertiseAddr);
+    var _ = AddressRules.specific("DataPathAddr", "data path address", dataPathAddr);
+  }
+}

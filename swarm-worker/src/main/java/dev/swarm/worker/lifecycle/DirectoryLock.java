@@ -1,0 +1,92 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.api.SwarmException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The exclusive use of a data directory. Two nodes in one directory would destroy its state. */
+final class DirectoryLock implements AutoCloseable {
+  private static final Set<StandardOpenOption> OPEN_OPTIONS =
+      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  /**
+   * The directories that this JVM has locked. A second node must not even open the lock file:
+   * closing any descriptor of a file releases all of the process's POSIX locks on it.
+   */
+  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+
+  private final Path directory;
+  private final FileChannel channel;
+
+  private DirectoryLock(Path directory, FileChannel channel) {
+    this.directory = directory;
+    this.channel = channel;
+  }
+
+  /** Creates the directory if it is missing, and locks it. */
+  static DirectoryLock acquire(Path dataDir) throws IOException {
+    Optional<DirectoryLock> lock;
+    try {
+      Files.createDirectories(dataDir);
+      lock = tryAcquire(dataDir.toRealPath());
+    } catch (IOException e) {
+      throw new IOException("--data-dir " + dataDir + " cannot be used: " + Reason.of(e), e);
+    }
+    return lock.orElseThrow(
+        () ->
+            new IOException(
+                "another daemon uses "
+                    + dataDir
+                    + ": start this daemon with a different --data-dir"));
+  }
+
+  private static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {
+    if (!HELD.add(directory)) {
+      return Optional.empty();
+    }
+    Path file = directory.resolve("daemon.lock");
+    @Nullable FileChannel channel = null;
+    boolean locked = false;
+    try {
+      channel = FileChannel.open(file, OPEN_OPTIONS, OWNER_ONLY);
+      // Any user who can read the file can lock it, and older versions made it world-readable.
+      Files.setPosixFilePermissions(file, OWNER_ONLY.value());
+      locked = channel.tryLock() != null;
+      return locked ? Optional.of(new DirectoryLock(directory, channel)) : Optional.empty();
+    } catch (OverlappingFileLockException heldByOtherCodeInThisJvm) {
+      return Optional.empty();
+    } finally {
+      if (!locked) {
+        if (channel != null) {
+          channel.close();
+        }
+        HELD.remove(directory);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      throw new SwarmException("cannot unlock " + directory + ": " + Reason.of(e), e);
+    } finally {
+      HELD.remove(directory);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.PermissionDeniedException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Objects;
+
+/** Converts the failure of a lifecycle operation's gRPC call to an exception of the node API. */
+public final class GrpcFailures {
+  private GrpcFailures() {}
+
+  /** The result has {@code failure} as its direct cause, for callers that need the status code. */
+  public static SwarmException translate(StatusRuntimeException failure) {
+    Status status = failure.getStatus();
+    String message = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+    return switch (status.getCode()) {
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE ->
+          new InvalidRequestException(message, failure);
+      case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED ->
+          new UnavailableException(message, failure);
+      case UNAUTHENTICATED, PERMISSION_DENIED -> new PermissionDeniedException(message, failure);
+      default -> new SwarmException(message, failure);
+    };
+  }
+}

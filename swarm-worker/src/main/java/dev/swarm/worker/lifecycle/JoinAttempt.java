@@ -1,0 +1,155 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.retry.Backoff;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.JoinException;
+import dev.swarm.worker.identity.Pause;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries to join a swarm, with exponential backoff, until a manager accepts or refuses the node or
+ * the attempt is cancelled. A permanent error ends the attempt immediately.
+ */
+final class JoinAttempt {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinAttempt.class);
+  private static final String CANCELLED =
+      "The join was cancelled because this node left the swarm.";
+  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
+
+  /** One exchange with the managers; blocks. */
+  @FunctionalInterface
+  interface Ask {
+    TokenExchange.Granted ask() throws JoinException, InterruptedException;
+  }
+
+  /** Makes this node a member with what was granted; blocks. */
+  @FunctionalInterface
+  interface Enter {
+    void enter(TokenExchange.Granted granted) throws InterruptedException;
+  }
+
+  private final Ask ask;
+  private final Enter enter;
+  private final Pause pause;
+  private final CompletableFuture<Void> entered = new CompletableFuture<>();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private volatile String lastError = "";
+  private Optional<Thread> thread = Optional.empty(); // guarded by this
+  private boolean cancelled; // guarded by this
+
+  JoinAttempt(Ask ask, Enter enter, Pause pause) {
+    this.ask = ask;
+    this.enter = enter;
+    this.pause = pause;
+  }
+
+  /** Starts the attempt on a thread of {@code blocking}. */
+  void start(Executor blocking) {
+    blocking.execute(this::run);
+  }
+
+  private void run() {
+    synchronized (this) {
+      if (cancelled) {
+        failed(new UnavailableException(CANCELLED));
+        return;
+      }
+      thread = Optional.of(Thread.currentThread());
+    }
+    try {
+      enter.enter(granted());
+      entered.complete(null);
+    } catch (JoinException e) {
+      failed(TokenExchange.rejection(e));
+    } catch (SwarmException e) {
+      failed(e);
+    } catch (InterruptedException e) {
+      failed(new UnavailableException(CANCELLED));
+    } catch (RuntimeException e) {
+      LOG.error("this node failed to join the swarm", e);
+      failed(new SwarmException("this node failed to join the swarm: " + e.getMessage()));
+    } finally {
+      synchronized (this) {
+        thread = Optional.empty();
+      }
+      over.complete(null);
+    }
+  }
+
+  private void failed(SwarmException why) {
+    lastError = String.valueOf(why.getMessage());
+    entered.completeExceptionally(why);
+  }
+
+  private TokenExchange.Granted granted() throws JoinException, InterruptedException {
+    Duration wait = PAUSES.first();
+    while (true) {
+      try {
+        return ask.ask();
+      } catch (JoinException e) {
+        if (!e.kind().mayPass()) {
+          throw e;
+        }
+        if (!e.getMessage().equals(lastError)) {
+          LOG.warn("cannot join the swarm yet, retrying: {}", e.getMessage());
+        }
+        lastError = e.getMessage();
+      }
+      pause.pause(wait);
+      wait = PAUSES.after(wait);
+    }
+  }
+
+  /** The error of the last try; empty before the first failure. */
+  String lastError() {
+    return lastError;
+  }
+
+  /** Whether it ended without this node in the swarm. */
+  boolean isRefused() {
+    return entered.isCompletedExceptionally();
+  }
+
+  /**
+   * Waits until the node is a member.
+   *
+   * @return false after the timeout; the attempt then continues
+   * @throws SwarmException if the attempt has failed permanently
+   */
+  boolean await(Duration within) {
+    try {
+      entered.get(within.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof SwarmException rejection
+          ? rejection
+          : new SwarmException(String.valueOf(e.getMessage()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Cancels the attempt and waits until it has ended. */
+  void giveUp() {
+    synchronized (this) {
+      cancelled = true;
+      thread.ifPresent(Thread::interrupt);
+      if (thread.isEmpty()) {
+        return;
+      }
+    }
+    over.join();
+  }
+}

@@ -1,0 +1,84 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.identity.MembershipFiles;
+import dev.swarm.worker.identity.NodeDirectory;
+import docker.swarmkit.v1.NodeRole;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The part of a membership that runs a manager while the node's certificate has the manager role.
+ * The manager module implements it, so that the lifecycle does not depend on that module.
+ */
+public interface ManagerRole extends AutoCloseable {
+  /** Creates the manager role of one membership. */
+  @FunctionalInterface
+  interface Factory {
+    ManagerRole create(Context context);
+  }
+
+  /**
+   * The parts of the membership that a manager uses. The callbacks do not block.
+   *
+   * @param blocking runs work that may block
+   * @param reconnectAgent must be called after the manager has started or stopped
+   * @param renewCertificate requests a new certificate, which shows the node's current role
+   */
+  record Context(
+      NodeDirectory directory,
+      IdentityHolder identity,
+      Supplier<NodeDirectory.State> state,
+      MembershipFiles files,
+      EventLoop loop,
+      Executor blocking,
+      Runnable reconnectAgent,
+      Runnable renewCertificate) {
+    /** Whether the node's current certificate has the manager role. */
+    public boolean hasManagerCertificate() {
+      return identity.current().role() == NodeRole.MANAGER;
+    }
+  }
+
+  /** Starts the manager of a membership that begins with a manager certificate. Blocks. */
+  void start(Startup.Kind kind) throws IOException;
+
+  /** Starts or stops the manager to match the current certificate. Does not block. */
+  void reconcile();
+
+  /** Whether the manager was removed from the Raft group and no certificate has arrived since. */
+  boolean awaitsRole();
+
+  /** Whether the manager runs and has known a leader. */
+  boolean isReady();
+
+  /** The reason why the manager does not run although it should; empty if there is none. */
+  String problem();
+
+  /** A link for the node's agent without the network, if the manager is the leader. */
+  Optional<AgentLink> linkIfLeader();
+
+  /** Whether the manager can forward the agent's calls to the leader. */
+  boolean forwardsToLeader();
+
+  /** Completes when a running manager is ready and lists its node as ready; else immediately. */
+  CompletionStage<?> settled();
+
+  /** Waits until the Raft group has recorded the manager's address. Requires the manager role. */
+  void awaitRaftMembership(Duration timeout) throws IOException;
+
+  /** The error message for a manager that leaves without force. */
+  String leaveWarning();
+
+  /** Tries to leave the Raft group, so that the node no longer counts for the quorum. */
+  void leaveRaftGroup();
+
+  @Override
+  void close();
+}

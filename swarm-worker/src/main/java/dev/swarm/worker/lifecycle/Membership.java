@@ -1,0 +1,401 @@
+package dev.swarm.worker.lifecycle;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.SystemClock;
+import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.worker.Worker;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.disk.FileDisk;
+import dev.swarm.worker.identity.DispatcherChannels;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.MembershipFiles;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.runtime.FormerIdentities;
+import dev.swarm.worker.runtime.NodeEngines;
+import dev.swarm.worker.runtime.NodeRuntime;
+import dev.swarm.worker.runtime.OverlayNetworking;
+import dev.swarm.worker.session.AgentListener;
+import dev.swarm.worker.session.GrpcAgentLink;
+import docker.swarmkit.v1.EncryptionKey;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.WeightedPeer;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node while it is in a swarm: assembles and runs its agent, engines and manager role. */
+public final class Membership implements AutoCloseable {
+  static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+  private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TASKS_STOP_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The parts of a node that outlive its memberships. */
+  record Host(NodeDirectory directory, NodeRuntime runtime, String hostname) {}
+
+  private final SystemClock clock = new SystemClock();
+  private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final ThreadEventLoop loop =
+      new ThreadEventLoop(
+          "swarm-agent",
+          fault ->
+              LOG.error(
+                  "internal error in this node's swarm agent; the agent keeps running; please"
+                      + " report this bug",
+                  fault));
+  private final CompletableFuture<Void> registered = new CompletableFuture<>();
+  private final Object closing = new Object();
+  private final Startup.Kind kind;
+  private final NodeDirectory directory;
+  private final MembershipFiles files;
+  private final IdentityHolder identity;
+  private final DispatcherChannels channels;
+  private final Optional<OverlayNetworking> networks;
+  private final NodeEngines engines;
+  private final Optional<FormerIdentities> former;
+  private final ManagerRole manager;
+  private final NodeCertificate certificate;
+  private final NetworkAttachments attachments;
+  private final Worker worker;
+  private volatile NodeDirectory.State state;
+  private volatile String problem = "";
+  private volatile boolean closed;
+
+  private Membership(Host host, NodeIdentity initial, NodeDirectory.State state, Startup startup)
+      throws IOException {
+    SecureRandom random = new SecureRandom();
+    this.state = state;
+    kind = startup.kind();
+    directory = host.directory();
+    files = new MembershipFiles(directory, initial, startup.unlock());
+    identity = new IdentityHolder(initial, clock);
+    networks = host.runtime().networks();
+    networks.ifPresent(own -> own.join(new NodeId(initial.nodeId()), advertisedHost()));
+    FileDisk disk = new FileDisk(directory.worker());
+    engines = host.runtime().openEngines(initial.nodeId(), directory, clock);
+    channels = new DispatcherChannels(blocking, clock);
+    former =
+        host.runtime()
+            .formerIdentities(
+                initial.nodeId(), random, Thread.ofVirtual().name("swarm-cleanup").factory());
+    ManagerRole.Context context =
+        new ManagerRole.Context(
+            directory,
+            identity,
+            this::state,
+            files,
+            loop,
+            blocking,
+            () -> reconnectAgent("the swarm manager on this node started or stopped"),
+            this::renewCertificate);
+    manager = startup.manager().create(context);
+    certificate =
+        new NodeCertificate(
+            context, channels, clock, random, manager::reconcile, this::reconnectAgent);
+    attachments = new NetworkAttachments(engines.attachments(), context, channels);
+    Worker.Builder agent =
+        Worker.builder()
+            .nodeId(initial::nodeId)
+            .hostname(host.hostname())
+            .engine(engines.all())
+            .disk(disk)
+            .eventLoop(loop)
+            .clock(clock)
+            .random(random)
+            .links(this::connect)
+            .managers(state.managerAddresses())
+            .tlsInfo(certificate::tlsInfo)
+            .listener(new SessionListener())
+            .dataPathAddr(() -> this.state.dataPath())
+            .program(SwarmVersion.CURRENT);
+    networks.ifPresent(
+        own -> agent.dataPlane(own.plane()).hearsay(own.hearsay(), this::dataPathHost));
+    worker = agent.build();
+  }
+
+  /** Starts a membership. Does not wait for the node to register with the managers. */
+  static Membership start(
+      Host host, NodeIdentity identity, NodeDirectory.State state, Startup startup)
+      throws IOException {
+    Membership membership = new Membership(host, identity, state, startup);
+    try {
+      membership.startParts();
+      return membership;
+    } catch (IOException | RuntimeException e) {
+      membership.close();
+      throw e;
+    }
+  }
+
+  private void startParts() throws IOException {
+    if (isManager()) {
+      manager.start(kind);
+    } else {
+      // The node may have stopped between a demotion and the removal of the manager's files.
+      directory.deleteManager();
+    }
+    if (former.isPresent()) {
+      former.get().start();
+      // A restart must not wait, because the engine may itself be waiting for this node.
+      if (kind != Startup.Kind.RESUME) {
+        former.get().awaitFirstAttempt();
+      }
+    }
+    Waits.await(worker.start(), AGENT_START_TIMEOUT, "this node's swarm agent did not start");
+    certificate.schedule().start();
+  }
+
+  private String advertisedHost() {
+    return HostPort.manager(state.advertise()).host();
+  }
+
+  private String dataPathHost() {
+    return state.dataPath().isEmpty() ? advertisedHost() : state.dataPath();
+  }
+
+  private void reconnectAgent(String reason) {
+    worker.reconnect(reason);
+  }
+
+  private void renewCertificate() {
+    certificate.schedule().renewNow();
+  }
+
+  private AgentLink connect(String address) {
+    Optional<AgentLink> local = manager.linkIfLeader();
+    if (local.isPresent()) {
+      return local.get();
+    }
+    // The local manager learns of a new leader first, and then ends the calls that it forwards.
+    HostPort to =
+        HostPort.manager(manager.forwardsToLeader() ? state.advertise() : preferRemote(address));
+    return new GrpcAgentLink(() -> channels.open(to, identity), () -> channels.open(to, identity));
+  }
+
+  /** Replaces this node's own address with that of another manager, if there is one. */
+  private String preferRemote(String address) {
+    return address.equals(state.advertise())
+        ? state.managerAddresses().stream()
+            .filter(other -> !other.equals(address))
+            .findFirst()
+            .orElse(address)
+        : address;
+  }
+
+  /** Handles session messages, on the agent's event loop. */
+  private final class SessionListener implements AgentListener {
+    @Override
+    public void registered(String sessionId) {
+      registered.complete(null);
+      if (manager.awaitsRole()) {
+        Membership.this.renewCertificate();
+      }
+    }
+
+    @Override
+    public void managers(List<WeightedPeer> peers) {
+      List<LocalNodeStatus.Peer> known =
+          peers.stream()
+              .map(p -> new LocalNodeStatus.Peer(p.getPeer().getNodeId(), p.getPeer().getAddr()))
+              .toList();
+      if (!known.equals(state.managers())) {
+        state = state.withManagers(known);
+        blocking.execute(Membership.this::storeState);
+      }
+    }
+
+    @Override
+    public void rootCertificates(ByteString pem) {
+      certificate.rootReported(pem);
+    }
+
+    @Override
+    public void networkKeys(List<EncryptionKey> keys) {
+      networks.ifPresent(own -> own.keys(keys));
+    }
+
+    @Override
+    public void node(Node node) {
+      if (node.getVXLANUDPPort() != 0) {
+        networks.ifPresent(own -> own.plane().vxlanPort(node.getVXLANUDPPort()));
+      }
+      certificate.roleReported(node.getRole());
+    }
+
+    @Override
+    public void renewCertificate() {
+      Membership.this.renewCertificate();
+    }
+  }
+
+  private synchronized void storeState() {
+    try {
+      files.store(state);
+    } catch (IOException e) {
+      problem =
+          "cannot save the list of manager addresses to the data directory: " + e.getMessage();
+      LOG.error(problem);
+    }
+  }
+
+  /** Waits for the node's registration. After a timeout, the agent keeps trying. */
+  public void awaitRegistered() {
+    var _ = awaitRegistered(REGISTRATION_TIMEOUT);
+  }
+
+  /** Waits until the agent has registered and the local manager, if any, is ready for requests. */
+  boolean awaitRegistered(Duration timeout) {
+    try {
+      Waits.await(
+          manager.settled().thenCompose(_ -> registered),
+          timeout,
+          "registration continues in the background (see 'swarm info'): this node did not register"
+              + " with the managers");
+      return true;
+    } catch (IOException e) {
+      LOG.warn(e.getMessage());
+      return false;
+    }
+  }
+
+  /** Connects the agent to the managers at {@code addresses}, or else to the previous managers. */
+  void reconnect(List<String> addresses) throws IOException {
+    List<String> before = state.managerAddresses();
+    try {
+      // The manager that accepts the node sends the new manager list, which is then stored.
+      Waits.await(
+          worker.seek(addresses),
+          REGISTRATION_TIMEOUT,
+          "no manager at the given address accepted this node");
+    } catch (IOException e) {
+      var _ = worker.seek(before);
+      throw e;
+    }
+  }
+
+  public ManagerRole manager() {
+    return manager;
+  }
+
+  public NetworkAttachments attachments() {
+    return attachments;
+  }
+
+  /** The key that currently encrypts this manager's keys on disk. */
+  Optional<KeyPassphrase> unlockKey() {
+    return files.unlockKey();
+  }
+
+  public NodeIdentity identity() {
+    return identity.current();
+  }
+
+  public String nodeId() {
+    return identity.current().nodeId();
+  }
+
+  public NodeDirectory.State state() {
+    return state;
+  }
+
+  /** Whether the certificate has the manager role. The manager itself need not be running. */
+  public boolean isManager() {
+    return identity.current().role() == NodeRole.MANAGER;
+  }
+
+  LocalNodeStatus status() {
+    String error = problem.isEmpty() ? manager.problem() : problem;
+    LocalNodeStatus.State now = LocalNodeStatus.State.ACTIVE;
+    if (!error.isEmpty()) {
+      now = LocalNodeStatus.State.ERROR;
+    } else if (kind == Startup.Kind.JOIN && !registered.isDone()) {
+      now = LocalNodeStatus.State.PENDING;
+    }
+    return new LocalNodeStatus(
+        now,
+        nodeId(),
+        advertisedHost(),
+        isManager(),
+        manager.isReady() && error.isEmpty(),
+        error,
+        state.managers());
+  }
+
+  /** Leaves the Raft group, removes all tasks and closes this membership. */
+  void leave(boolean force) {
+    if (isManager() && !force) {
+      throw new NodeStateException(manager.leaveWarning());
+    }
+    manager.leaveRaftGroup();
+    try {
+      Waits.await(worker.leave(), TASKS_STOP_TIMEOUT, "the node's tasks did not stop");
+    } catch (IOException e) {
+      if (!force) {
+        throw new SwarmException(e.getMessage() + "; use --force to leave anyway", e);
+      }
+      LOG.warn("leaving the swarm because of --force, despite this error: {}", e.getMessage());
+    }
+    close();
+  }
+
+  /** Notifies the managers of a graceful stop, so that they do not reschedule the node's tasks. */
+  void announceRestart() {
+    try {
+      Waits.await(
+          worker.takeBreak(),
+          RESTART_NOTICE_TIMEOUT,
+          "no manager acknowledged that this daemon is restarting");
+    } catch (IOException e) {
+      LOG.info(
+          "the managers may mark this node Down while its daemon is stopped: {}", Reason.of(e));
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (closing) {
+      if (!closed) {
+        closed = true;
+        stopParts();
+      }
+    }
+  }
+
+  private void stopParts() {
+    registered.completeExceptionally(new IllegalStateException("the membership has ended"));
+    former.ifPresent(cleanup -> cleanup.close());
+    certificate.schedule().close();
+    worker.close();
+    manager.close();
+    files.close();
+    engines.all().close();
+    channels.close();
+    // The calls above queued their last steps on the loop.
+    loop.execute(loop::close);
+    if (!loop.awaitTermination(LOOP_STOP_TIMEOUT)) {
+      LOG.warn("this node's swarm agent did not stop within {} s", LOOP_STOP_TIMEOUT.toSeconds());
+      loop.close();
+    }
+    blocking.shutdownNow();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.worker.api.InvalidRequestException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The manager role of a program that has no manager module: it reports a promotion as an error. */
+public record NoManager(ManagerRole.Context context) implements ManagerRole {
+  private static final String PROMOTED =
+      "this node has the manager role, but its program can only run a worker: demote the node, or"
+          + " run it as a SwarmNode";
+
+  @Override
+  public void start(Startup.Kind kind) {
+    if (kind == Startup.Kind.JOIN) {
+      throw new InvalidRequestException(
+          "cannot join with a manager token, because this program can only run a worker: use the"
+              + " worker token, and remove the node that this attempt created");
+    }
+  }
+
+  @Override
+  public void reconcile() {}
+
+  @Override
+  public boolean awaitsRole() {
+    return false;
+  }
+
+  @Override
+  public boolean isReady() {
+    return false;
+  }
+
+  @Override
+  public String problem() {
+    return context.hasManagerCertificate() ? PROMOTED : "";
+  }
+
+  @Override
+  public Optional<AgentLink> linkIfLeader() {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean forwardsToLeader() {
+    return false;
+  }
+
+  @Override
+  public CompletionStage<?> settled() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void awaitRaftMembership(Duration timeout) throws IOException {
+    throw new IOException(PROMOTED);
+  }
+
+  @Override
+  public String leaveWarning() {
+    return PROMOTED + " (use force to leave anyway)";
+  }
+
+  @Override
+  public void leaveRaftGroup() {}
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,57 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.runtime.DockerRuntime;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The options that the builders of both node types collect. Not thread-safe. */
+public final class NodeConfig {
+  final Path dataDir;
+  final List<EngineFactory> engines = new ArrayList<>();
+  DockerRuntime docker = DockerRuntime.withoutEngine().build();
+  AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
+  Optional<String> hostname = Optional.empty();
+
+  public NodeConfig(Path dataDir) {
+    this.dataDir = dataDir.toAbsolutePath();
+  }
+
+  /** Adds an engine that outlives each membership, and that the node therefore never closes. */
+  public void addEngine(Engine engine) {
+    engines.add(
+        (_, _) ->
+            new ForwardingEngine(engine) {
+              @Override
+              public void close() {}
+            });
+  }
+
+  public void addEngineFactory(EngineFactory factory) {
+    engines.add(factory);
+  }
+
+  public void setDocker(DockerRuntime runtime) {
+    docker = runtime;
+  }
+
+  public void setListen(String address) {
+    addresses = new AddressDefaults(address, addresses.advertise());
+  }
+
+  public void setAdvertise(String address) {
+    addresses = new AddressDefaults(addresses.listen(), address);
+  }
+
+  public void setHostname(String name) {
+    if (name.isBlank()) {
+      throw new InvalidRequestException("the node's host name must not be empty");
+    }
+    hostname = Optional.of(name);
+  }
+}

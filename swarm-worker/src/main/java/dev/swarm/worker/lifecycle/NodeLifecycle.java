@@ -1,0 +1,370 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.pki.UnlockKeyText;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.SystemClock;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.ConflictException;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.InvalidUnlockKeyException;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.runtime.NodeRuntime;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lifecycle of one node: the only implementation, behind {@code WorkerNode}, {@code SwarmNode}
+ * and the daemon. {@link NodePhase} lists the states. An operation that fails leaves the node
+ * unchanged: files are written after the cluster has accepted the node, and are deleted if the
+ * following start fails. Thread-safe.
+ */
+public final class NodeLifecycle implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+  private static final Duration OPERATION_END_TIMEOUT = Duration.ofSeconds(40);
+  private static final String NO_SWARM = "This node is not part of a swarm";
+
+  private final NodeStateMachine machine = new NodeStateMachine();
+  private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final DirectoryLock lock;
+  private final NodeRuntime runtime;
+  private final NodeDirectory directory;
+  private final Memberships memberships;
+  private final Joiner joiner;
+  private volatile AddressDefaults defaults;
+
+  /** Locks the data directory and opens the runtime. The node is then {@link NodePhase#OPENED}. */
+  public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
+    Clock clock = new SystemClock();
+    SecureRandom random = new SecureRandom();
+    defaults = config.addresses;
+    directory = new NodeDirectory(config.dataDir, random);
+    lock = DirectoryLock.acquire(config.dataDir);
+    try {
+      runtime = new NodeRuntime(config.dataDir, config.docker, config.engines);
+    } catch (IOException | RuntimeException | LinkageError e) {
+      lock.close();
+      throw e;
+    }
+    Membership.Host host =
+        new Membership.Host(directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname));
+    memberships = new Memberships(machine, host, managers, clock);
+    joiner = new Joiner(machine, memberships, directory, this::defaults, clock, random, blocking);
+  }
+
+  /** Resumes the membership or the unfinished join in the data directory, if there is one. */
+  public void resume() throws IOException {
+    Lock operation = machine.operationLock();
+    operation.lock();
+    try {
+      if (phase() != NodePhase.OPENED) {
+        throw new NodeStateException("this node has already resumed, or is closed");
+      }
+      if (directory.identity().isLocked()) {
+        machine.changeTo(new NodeState.Locked());
+        LOG.info("this manager is locked: run 'swarm unlock' on this node");
+      } else {
+        resume(Optional.empty());
+      }
+    } finally {
+      operation.unlock();
+    }
+  }
+
+  private void resume(Optional<KeyPassphrase> unlock) throws IOException {
+    if (!memberships.resumeStored(unlock)) {
+      directory
+          .join()
+          .ifPresentOrElse(joiner::startAttempt, () -> machine.changeTo(new NodeState.Inactive()));
+    }
+  }
+
+  /** Like {@link #resume()}, but closes the node if it throws. */
+  public void resumeOrClose() throws IOException {
+    try {
+      resume();
+    } catch (IOException | RuntimeException | LinkageError e) {
+      close();
+      throw e;
+    }
+  }
+
+  public NodePhase phase() {
+    return machine.current().phase();
+  }
+
+  public LocalNodeStatus status() {
+    return machine.current().status();
+  }
+
+  /** The node's ID, which exists only while the node is a member. */
+  public String id() {
+    return requireMembership().nodeId();
+  }
+
+  public Optional<Membership> membership() {
+    return machine.membership();
+  }
+
+  private Membership requireMembership() {
+    return membership()
+        .orElseThrow(
+            () -> new NodeStateException(machine.isClosed() ? NodeStateMachine.CLOSED : NO_SWARM));
+  }
+
+  public NodeDirectory directory() {
+    return directory;
+  }
+
+  /** The problems of this node's overlay networks. */
+  public List<String> networkWarnings() {
+    return runtime.networks().map(networks -> networks.warnings()).orElse(List.of());
+  }
+
+  public AddressDefaults defaults() {
+    return defaults;
+  }
+
+  public void setDefaults(AddressDefaults addresses) {
+    defaults = addresses;
+  }
+
+  /** The error for an operation that requires a manager. */
+  public NodeStateException notManager() {
+    return new NodeStateException(
+        machine.isClosed() ? NodeStateMachine.CLOSED : status().whyNoManager());
+  }
+
+  /** The error for an operation that requires a node outside any swarm. */
+  public static NodeStateException alreadyMember() {
+    return new NodeStateException(
+        "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
+            + " join another one.");
+  }
+
+  /** Runs {@code operation} unless another one is running. */
+  public <T> T exclusively(Supplier<T> operation) {
+    return machine.call(operation);
+  }
+
+  /** Makes an inactive node the only manager of a cluster. Must run {@link #exclusively}. */
+  public void bootstrap(NodeIdentity identity, NodeDirectory.State addresses, Startup startup) {
+    machine.changeTo(new NodeState.Initializing());
+    Membership created;
+    try {
+      created = memberships.create(identity, addresses.withOnlyManager(identity.nodeId()), startup);
+    } finally {
+      if (phase() == NodePhase.INITIALIZING) {
+        machine.changeTo(new NodeState.Inactive());
+      }
+    }
+    created.awaitRegistered();
+  }
+
+  /**
+   * Restarts a manager as the only manager of its cluster, or as before if that fails. Must run
+   * {@link #exclusively}.
+   */
+  public Membership forceNewCluster(NodeDirectory.State addresses, ManagerRole.Factory manager) {
+    Membership old = requireMembership();
+    NodeIdentity identity = old.identity();
+    NodeDirectory.State before = old.state();
+    NodeDirectory.State after = addresses.withOnlyManager(identity.nodeId());
+    try {
+      directory.store(after);
+    } catch (IOException e) {
+      throw new SwarmException(
+          "cannot save this node's new address to the data directory: " + e.getMessage(), e);
+    }
+    old.close();
+    // The key is read after the close, because a running manager may still change it.
+    Optional<KeyPassphrase> unlock = old.unlockKey();
+    try {
+      return memberships.start(
+          identity, after, new Startup(Startup.Kind.BOOTSTRAP, unlock, manager));
+    } catch (IOException | RuntimeException e) {
+      var _ = memberships.restart(identity, before, unlock);
+      throw e instanceof SwarmException typed
+          ? typed
+          : new SwarmException("cannot force a new cluster on this manager: " + Reason.of(e), e);
+    }
+  }
+
+  public void join(JoinRequest request) {
+    joiner.join(request);
+  }
+
+  /**
+   * @param token a readmission token, or empty to keep the current certificate
+   */
+  public void rejoin(List<String> addresses, String token) {
+    machine.run(
+        token.isEmpty()
+            ? () -> joiner.reconnect(addresses)
+            : () -> joiner.readmit(addresses, token));
+  }
+
+  /**
+   * @param listen empty to keep the listen address
+   */
+  public void changeAddress(String advertise, String listen) {
+    machine.run(
+        () -> {
+          Membership now = requireMembership();
+          NodeDirectory.State before = now.state();
+          String listenText = listen.isEmpty() ? before.listen() : listen;
+          restartAt(now, AddressDefaults.change(before, listenText, advertise, ""));
+        });
+  }
+
+  private void restartAt(Membership now, NodeDirectory.State addresses) {
+    NodeIdentity identity = now.identity();
+    // This node's entry in the manager list has the old address, where nothing listens anymore.
+    List<LocalNodeStatus.Peer> others =
+        addresses.managers().stream()
+            .filter(peer -> !peer.nodeId().equals(identity.nodeId()))
+            .toList();
+    NodeDirectory.State after =
+        others.isEmpty()
+            ? addresses.withOnlyManager(identity.nodeId())
+            : addresses.withManagers(others);
+    now.close();
+    Membership moved =
+        memberships.restart(identity, after, now.unlockKey()).orElseThrow(memberships::failure);
+    try {
+      if (moved.isManager()) {
+        moved.manager().awaitRaftMembership(Membership.REGISTRATION_TIMEOUT);
+      }
+    } catch (IOException e) {
+      throw new UnavailableException(
+          "This node now advertises %s, but %s. This node keeps retrying: run 'swarm health' on another manager to check."
+              .formatted(after.advertise(), Reason.of(e)),
+          e);
+    }
+    moved.awaitRegistered();
+  }
+
+  public void leave(boolean force) {
+    if (machine.current() instanceof NodeState.Joining(JoinAttempt attempt)) {
+      joiner.cancel(attempt);
+      if (phase() == NodePhase.INACTIVE) {
+        return;
+      }
+    }
+    machine.run(
+        () -> {
+          switch (machine.current()) {
+            case NodeState.Opened _,
+                NodeState.Inactive _,
+                NodeState.Initializing _,
+                NodeState.Closed _ ->
+                throw new NodeStateException(NO_SWARM);
+            case NodeState.Joining _ -> {}
+            case NodeState.Locked _ ->
+                requireForce(
+                    force,
+                    "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
+                        + " ignore this message.");
+            case NodeState.Failed _, NodeState.Expired _ ->
+                requireForce(force, status().error() + " (use --force to leave anyway)");
+            case NodeState.Member(Membership now) -> now.leave(force);
+          }
+          memberships.discard();
+        });
+  }
+
+  private static void requireForce(boolean force, String error) {
+    if (!force) {
+      throw new NodeStateException(error);
+    }
+  }
+
+  public void unlock(String key) {
+    machine.run(
+        () -> {
+          if (phase() != NodePhase.LOCKED) {
+            throw membership().filter(Membership::isManager).isPresent()
+                ? new ConflictException("swarm is not locked")
+                : notManager();
+          }
+          try {
+            unlock(new KeyPassphrase(UnlockKeyText.parse(key)));
+          } catch (CredentialException e) {
+            throw new InvalidRequestException(e.getMessage(), e);
+          } catch (IOException e) {
+            throw new SwarmException("swarm could not be unlocked: " + e.getMessage(), e);
+          }
+        });
+  }
+
+  private void unlock(KeyPassphrase key) throws IOException {
+    directory.identity().lock(Optional.of(key.text()));
+    if (!canReadIdentity()) {
+      directory.identity().lock(Optional.empty());
+      throw new InvalidUnlockKeyException("swarm could not be unlocked: invalid key provided");
+    }
+    resume(Optional.of(key));
+    membership().ifPresent(Membership::awaitRegistered);
+  }
+
+  private boolean canReadIdentity() throws IOException {
+    try {
+      return directory.identity().load().isPresent();
+    } catch (CredentialException e) {
+      return false;
+    }
+  }
+
+  /** Stops the node and releases its data directory. Tasks keep running. */
+  @Override
+  public synchronized void close() {
+    NodeState last = machine.close();
+    if (last instanceof NodeState.Closed) {
+      return;
+    }
+    try (lock;
+        runtime) {
+      if (last instanceof NodeState.Joining(JoinAttempt attempt)) {
+        attempt.giveUp();
+      } else if (last instanceof NodeState.Member(Membership membership)) {
+        membership.announceRestart();
+        membership.close();
+      }
+      blocking.shutdownNow();
+      awaitOperationEnd();
+    }
+  }
+
+  /** A running operation may still write to the directory, which another node could lock next. */
+  private void awaitOperationEnd() {
+    Lock operation = machine.operationLock();
+    try {
+      if (operation.tryLock(OPERATION_END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+        operation.unlock();
+      } else {
+        LOG.warn("closing this node although a join, leave or init is still running");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.UnavailableException;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/** Holds a node's state, checks each transition, and runs one lifecycle operation at a time. */
+final class NodeStateMachine {
+  static final String CLOSED = "this node is closed";
+
+  private final ReentrantLock operation = new ReentrantLock();
+  private volatile NodeState state = new NodeState.Opened();
+
+  NodeState current() {
+    return state;
+  }
+
+  boolean isClosed() {
+    return state instanceof NodeState.Closed;
+  }
+
+  Optional<Membership> membership() {
+    return state instanceof NodeState.Member(Membership membership)
+        ? Optional.of(membership)
+        : Optional.empty();
+  }
+
+  /**
+   * @throws NodeStateException if the node was closed during the current operation
+   */
+  synchronized void changeTo(NodeState next) {
+    if (isClosed()) {
+      throw new NodeStateException(CLOSED);
+    }
+    if (!state.phase().canChangeTo(next.phase())) {
+      throw new IllegalStateException(
+          "invalid node state transition from " + state.phase() + " to " + next.phase());
+    }
+    state = next;
+  }
+
+  /** Enters the final state, even during an operation, and returns the previous state. */
+  synchronized NodeState close() {
+    NodeState before = state;
+    state = new NodeState.Closed();
+    return before;
+  }
+
+  /** The lock that operations hold. For work that must wait its turn instead of failing. */
+  Lock operationLock() {
+    return operation;
+  }
+
+  /**
+   * Runs an operation that may change the state.
+   *
+   * @throws UnavailableException if another operation is running
+   * @throws NodeStateException if the node is closed, or has not resumed yet
+   */
+  <T> T call(Supplier<T> action) {
+    if (!operation.tryLock()) {
+      throw new UnavailableException(
+          "This node is currently joining or leaving a swarm; try again when the join or leave has"
+              + " finished");
+    }
+    try {
+      if (isClosed()) {
+        throw new NodeStateException(CLOSED);
+      }
+      if (state instanceof NodeState.Opened) {
+        throw new NodeStateException("this node has not read its state yet: call resume() first");
+      }
+      return action.get();
+    } finally {
+      operation.unlock();
+    }
+  }
+
+  /** Like {@link #call}, for an operation without a result. */
+  void run(Runnable action) {
+    var _ =
+        call(
+            () -> {
+              action.run();
+              return true;
+            });
+  }
+}

@@ -1,0 +1,22 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.worker.identity.KeyPassphrase;
+import java.util.Optional;
+
+/**
+ * Describes how a membership starts.
+ *
+ * @param unlock the key that encrypts a manager's keys on disk; empty if autolock is off
+ * @param manager creates the part of the node that acts as a manager
+ */
+public record Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager) {
+  /** The operation that starts the membership. */
+  public enum Kind {
+    /** The node becomes the only manager of a new, restored or forced cluster. */
+    BOOTSTRAP,
+    /** A manager has just issued the node's first certificate. */
+    JOIN,
+    /** The node continues a membership from its data directory. */
+    RESUME
+  }
+}

@@ -1,0 +1,184 @@
+package dev.swarm.worker.node;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.InvalidUnlockKeyException;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.lifecycle.NoManager;
+import dev.swarm.worker.lifecycle.NodeConfig;
+import dev.swarm.worker.lifecycle.NodeLifecycle;
+import dev.swarm.worker.runtime.DockerRuntime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A worker that joins a swarm with a token, renews its certificate and resumes from its directory.
+ * It needs only the swarm-worker module, and therefore cannot act as a manager: after a promotion
+ * it keeps running tasks, but its status reports an error until it is demoted.
+ *
+ * <pre>{@code
+ * try (WorkerNode node = WorkerNode.builder(directory).engine(engine).start()) {
+ *   if (node.phase() == NodePhase.INACTIVE) {
+ *     node.join(token, "10.0.0.1:2377");
+ *   }
+ *   ...
+ * }
+ * }</pre>
+ *
+ * <p>All methods are thread-safe, and report failures as {@link SwarmException}s.
+ */
+@PublicApi
+public final class WorkerNode implements AutoCloseable {
+  private final NodeLifecycle lifecycle;
+
+  private WorkerNode(NodeLifecycle lifecycle) {
+    this.lifecycle = lifecycle;
+  }
+
+  /**
+   * @param dataDir holds the node's certificate and task records; created if it is missing
+   */
+  public static Builder builder(Path dataDir) {
+    return new Builder(dataDir);
+  }
+
+  /**
+   * The node's ID.
+   *
+   * @throws NodeStateException if the node is not a member of a swarm
+   */
+  public String id() {
+    return lifecycle.id();
+  }
+
+  /** The current state of the node's lifecycle. */
+  public NodePhase phase() {
+    return lifecycle.phase();
+  }
+
+  /** The node's role, address, known managers and error, if any. Does not block. */
+  public LocalNodeStatus status() {
+    return lifecycle.status();
+  }
+
+  /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
+  public void join(String token, String... managers) {
+    join(JoinRequest.of(token, managers));
+  }
+
+  /**
+   * Joins a swarm, and returns when the node has registered with the managers.
+   *
+   * @throws InvalidRequestException if the token or an address is invalid
+   * @throws NodeStateException if the node is already in a swarm
+   * @throws UnavailableException after 20 seconds; the node then keeps trying in the background,
+   *     even after a restart, until {@link #leave} is called
+   */
+  public void join(JoinRequest request) {
+    lifecycle.join(request);
+  }
+
+  /**
+   * Reconnects the node to its own swarm, after a restore or after its certificate has expired.
+   *
+   * @param token a token from {@code swarm node readmit}; a worker with a valid certificate may
+   *     pass an empty string
+   */
+  public void rejoin(List<String> managers, String token) {
+    lifecycle.rejoin(managers, token);
+  }
+
+  /**
+   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm.
+   *
+   * @param force required on a manager, and on a node that is locked or in an error state
+   */
+  public void leave(boolean force) {
+    lifecycle.leave(force);
+  }
+
+  /**
+   * Resumes a node that is {@link NodePhase#LOCKED}.
+   *
+   * @param key the cluster's unlock key, {@code SWMKEY-1-…}
+   * @throws InvalidUnlockKeyException if the key does not decrypt the node's keys
+   */
+  public void unlock(String key) {
+    lifecycle.unlock(key);
+  }
+
+  /** The problems of this node's overlay networks. Does not block. */
+  public List<String> warnings() {
+    return lifecycle.networkWarnings();
+  }
+
+  /**
+   * Stops the node and releases its data directory. The node stays a member of its swarm and its
+   * tasks keep running, so a later node on the same directory resumes them.
+   */
+  @Override
+  public void close() {
+    lifecycle.close();
+  }
+
+  /** Collects the options of a {@link WorkerNode}. */
+  public static final class Builder {
+    private final NodeConfig config;
+
+    private Builder(Path dataDir) {
+      config = new NodeConfig(dataDir);
+    }
+
+    /**
+     * Adds an engine that runs tasks. Each task goes to the first engine that supports its runtime.
+     * The node does not close the engine. A node without engines gets no tasks.
+     */
+    public Builder engine(Engine engine) {
+      config.addEngine(engine);
+      return this;
+    }
+
+    /** Adds an engine that the node opens and closes for each membership. */
+    public Builder engineFactory(EngineFactory factory) {
+      config.addEngineFactory(factory);
+      return this;
+    }
+
+    /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
+    public Builder docker(DockerRuntime runtime) {
+      config.setDocker(runtime);
+      return this;
+    }
+
+    /** The address that other nodes use if a request sets none. By default the node chooses one. */
+    public Builder advertise(String address) {
+      config.setAdvertise(address);
+      return this;
+    }
+
+    /** The node's host name in the cluster. The default is the name of the machine. */
+    public Builder hostname(String name) {
+      config.setHostname(name);
+      return this;
+    }
+
+    /**
+     * Starts the node, and resumes the membership in its directory if there is one.
+     *
+     * @throws IOException if the directory cannot be read, or another node uses it
+     */
+    public WorkerNode start() throws IOException {
+      NodeLifecycle lifecycle = new NodeLifecycle(config, NoManager::new);
+      lifecycle.resumeOrClose();
+      return new WorkerNode(lifecycle);
+    }
+  }
+}

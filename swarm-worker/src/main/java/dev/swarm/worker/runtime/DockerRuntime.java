@@ -1,0 +1,154 @@
+package dev.swarm.worker.runtime;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.docker.ImagePulls;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Configures a node to run container tasks on Docker Engine, optionally with overlay networks.
+ *
+ * <p>The program needs the optional dependencies {@code docker-java-transport} and {@code
+ * docker-java-transport-zerodep}. Overlay networks also need {@code jetty-server} and {@code
+ * jetty-unixdomain-server}, root privileges, and the commands {@code ip} and {@code nft}. Only one
+ * node per host can provide overlay networks.
+ */
+@PublicApi
+public final class DockerRuntime {
+  private final Optional<Path> socket;
+  private final Optional<Path> pluginDirectory;
+  private final Optional<EnginePlugin> inheritedPlugin;
+  private final boolean gossip;
+  private final Optional<Path> registryConfig;
+  private final boolean preferLocalImages;
+  private final ImagePulls pulls;
+  private final UnaryOperator<Engine> decorator;
+
+  private DockerRuntime(Builder builder) {
+    socket = builder.socket;
+    pluginDirectory = builder.pluginDirectory;
+    inheritedPlugin = builder.inheritedPlugin;
+    gossip = builder.gossip;
+    registryConfig = builder.registryConfig;
+    preferLocalImages = builder.preferLocalImages;
+    pulls = builder.pulls;
+    decorator = builder.decorator;
+  }
+
+  /**
+   * @param socket Docker Engine's Unix socket, usually {@code /var/run/docker.sock}; the engine may
+   *     start later
+   */
+  public static Builder builder(Path socket) {
+    return new Builder(Optional.of(socket.toAbsolutePath()));
+  }
+
+  /** A runtime that maintains the networks of existing containers, but runs no container tasks. */
+  public static Builder withoutEngine() {
+    return new Builder(Optional.empty());
+  }
+
+  Optional<Path> socket() {
+    return socket;
+  }
+
+  Optional<Path> pluginDirectory() {
+    return pluginDirectory;
+  }
+
+  Optional<EnginePlugin> inheritedPlugin() {
+    return inheritedPlugin;
+  }
+
+  boolean gossip() {
+    return gossip;
+  }
+
+  Optional<Path> registryConfig() {
+    return registryConfig;
+  }
+
+  boolean preferLocalImages() {
+    return preferLocalImages;
+  }
+
+  ImagePulls pulls() {
+    return pulls;
+  }
+
+  Engine decorate(Engine engine) {
+    return decorator.apply(engine);
+  }
+
+  /** Collects the options of a {@link DockerRuntime}. */
+  public static final class Builder {
+    private final Optional<Path> socket;
+    private Optional<Path> pluginDirectory = Optional.empty();
+    private Optional<EnginePlugin> inheritedPlugin = Optional.empty();
+    private boolean gossip = true;
+    private Optional<Path> registryConfig = Optional.empty();
+    private boolean preferLocalImages;
+    private ImagePulls pulls = ImagePulls.UNWATCHED;
+    private UnaryOperator<Engine> decorator = UnaryOperator.identity();
+
+    private Builder(Optional<Path> socket) {
+      this.socket = socket;
+    }
+
+    /**
+     * Enables overlay networks, service discovery and the routing mesh. If the host cannot provide
+     * them, the node logs the reason and runs without them.
+     *
+     * @param pluginDirectory where the engine finds plugins, usually {@code /run/docker/plugins}
+     */
+    public Builder overlayNetworks(Path pluginDirectory) {
+      this.pluginDirectory = Optional.of(pluginDirectory);
+      return this;
+    }
+
+    /**
+     * Enables overlay networks on a plugin socket that is already served, for socket activation.
+     * The node closes the plugin. This method exists for the daemon and is not supported API.
+     */
+    public Builder inheritedPlugin(EnginePlugin plugin) {
+      inheritedPlugin = Optional.of(plugin);
+      return this;
+    }
+
+    /** Whether to exchange endpoints with Docker Engine nodes on port 7946. On by default. */
+    public Builder gossip(boolean enabled) {
+      gossip = enabled;
+      return this;
+    }
+
+    /** A Docker configuration directory with this node's own registry credentials. */
+    public Builder registryConfig(Path directory) {
+      registryConfig = Optional.of(directory);
+      return this;
+    }
+
+    /** Whether to skip the pull of an image that the engine already has. Off by default. */
+    public Builder preferLocalImages(boolean enabled) {
+      preferLocalImages = enabled;
+      return this;
+    }
+
+    /** Receives a notification for each image pull, for metrics. */
+    public Builder imagePulls(ImagePulls listener) {
+      pulls = listener;
+      return this;
+    }
+
+    /** Wraps the engine, for example to adjust tasks before their containers are created. */
+    public Builder decorator(UnaryOperator<Engine> wrapper) {
+      decorator = wrapper;
+      return this;
+    }
+
+    public DockerRuntime build() {
+      return new DockerRuntime(this);
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package dev.swarm.worker.runtime;
+
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.docker.AttachmentEngine;
+import java.util.Optional;
+
+/**
+ * The engines of one membership.
+ *
+ * @param all the combination of all engines, for the agent
+ * @param attachments attaches standalone containers to networks, if the node has Docker Engine
+ */
+public record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {}

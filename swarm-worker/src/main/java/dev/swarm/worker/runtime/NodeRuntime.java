@@ -1,0 +1,136 @@
+package dev.swarm.worker.runtime;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.Engines;
+import dev.swarm.worker.engine.NoEngine;
+import dev.swarm.worker.engine.docker.AttachmentEngine;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.engine.docker.NodeCredentials;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.secret.SecretFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The host resources that a node holds from its start to its close, in a swarm or not: the network
+ * plugin and the overlay networking. Opens the engines for each membership.
+ */
+public final class NodeRuntime implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+
+  private final Path dataDir;
+  private final DockerRuntime docker;
+  private final List<EngineFactory> factories;
+  private final Optional<EnginePlugin> plugin;
+  private final Optional<OverlayNetworking> networks;
+
+  public NodeRuntime(Path dataDir, DockerRuntime docker, List<EngineFactory> factories)
+      throws IOException {
+    this.dataDir = dataDir;
+    this.docker = docker;
+    this.factories = List.copyOf(factories);
+    plugin =
+        docker.inheritedPlugin().or(() -> docker.pluginDirectory().flatMap(NodeRuntime::serve));
+    networks = plugin.flatMap(served -> OverlayNetworking.open(dataDir, docker.gossip(), served));
+    try {
+      if (plugin.isPresent()) {
+        plugin.get().keepNetworksIn(dataDir);
+      }
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Without the plugin, the node works but has no overlay networks. */
+  private static Optional<EnginePlugin> serve(Path directory) {
+    try {
+      return Optional.of(EnginePlugin.in(directory));
+    } catch (IOException e) {
+      LOG.warn("overlay networks are unavailable on this node: {}", Reason.of(e));
+      return Optional.empty();
+    }
+  }
+
+  public Optional<OverlayNetworking> networks() {
+    return networks;
+  }
+
+  /** Opens the engines for one membership. The caller closes them. */
+  public NodeEngines openEngines(String nodeId, NodeDirectory directory, Clock clock)
+      throws IOException {
+    List<Engine> engines = new ArrayList<>();
+    Optional<AttachmentEngine> attachments = Optional.empty();
+    try {
+      if (docker.socket().isPresent()) {
+        DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
+        engines.add(docker.decorate(engine));
+        attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
+        engines.add(attachments.get());
+      }
+      for (EngineFactory factory : factories) {
+        engines.add(factory.open(nodeId, directory.root()));
+      }
+    } catch (IOException | RuntimeException e) {
+      engines.forEach(Engine::close);
+      throw e;
+    }
+    return new NodeEngines(
+        engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines), attachments);
+  }
+
+  private DockerEngine openDocker(Path socket, String nodeId, NodeDirectory directory, Clock clock)
+      throws IOException {
+    return new DockerEngine(
+        URI.create("unix://" + socket),
+        () -> nodeId,
+        new SecretFiles(SecretFiles.place(directory.secrets())),
+        clock,
+        docker.preferLocalImages(),
+        networks.map(own -> own.plane()::ownAddress),
+        docker.pulls(),
+        docker.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())));
+  }
+
+  /** The cleanup of earlier node identities; empty without an engine or a plugin directory. */
+  public Optional<FormerIdentities> formerIdentities(
+      String nodeId, SecureRandom random, ThreadFactory threads) {
+    if (docker.socket().isEmpty() || docker.pluginDirectory().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FormerIdentities(
+            nodeId,
+            dataDir,
+            docker.socket().get(),
+            docker.pluginDirectory().get(),
+            networks.map(FormerIdentities.Overlays.class::cast),
+            random,
+            threads));
+  }
+
+  @Override
+  public void close() {
+    networks.ifPresent(own -> own.close());
+    try {
+      if (plugin.isPresent()) {
+        plugin.get().close();
+      }
+    } catch (IOException e) {
+      throw new SwarmException(Reason.of(e), e);
+    }
+  }
+}

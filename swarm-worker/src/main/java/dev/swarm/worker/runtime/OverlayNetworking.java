@@ -1,0 +1,254 @@
+package dev.swarm.worker.runtime;
+
+import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.kernel.NodeFacts;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.port.Reason;
+import dev.swarm.host.SystemClock;
+import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.worker.network.Hearsay;
+import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.network.KernelPrograms;
+import dev.swarm.worker.network.Latecomers;
+import dev.swarm.worker.network.NodeNamespaces;
+import dev.swarm.worker.network.SystemDataPlane;
+import dev.swarm.worker.network.SystemKernel;
+import dev.swarm.worker.network.gossip.Gossip;
+import dev.swarm.worker.network.names.InnerResolvers;
+import dev.swarm.worker.network.names.Resolver;
+import dev.swarm.worker.network.plugin.NetworkPlugin;
+import docker.swarmkit.v1.EncryptionKey;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assembles a host's overlay networking: the kernel data plane, the engine's network driver, DNS
+ * and gossip. Runs even outside a swarm, because the engine may call the driver at any time.
+ */
+public final class OverlayNetworking implements FormerIdentities.Overlays, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OverlayNetworking.class);
+  private static final Path NAMESPACES = Path.of("/run/netns");
+  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+  private static final int LEFT_SECONDS_MAX = 10;
+  private static final int DNS_PORT = 53;
+  private static final String MISSES_GOSSIP =
+      "this node cannot run tasks on overlay networks: the swarm's managers run Docker Engine,"
+          + " whose overlay networks require gossip (port 7946), but this daemon was started with"
+          + " --no-gossip";
+
+  private final ThreadEventLoop kernelLoop = loop("swarm-networks");
+  private final ThreadEventLoop namesLoop = loop("swarm-names");
+  private final ThreadEventLoop gossipLoop = loop("swarm-gossip");
+  private final ThreadEventLoop gossipReader = loop("swarm-gossip-port");
+  private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
+  private final NetworkPlugin plugin;
+  private final NodeNamespaces namespaces;
+  private final Resolver resolver;
+  private final Latecomers latecomers;
+  private final SystemDataPlane plane;
+  private final Gossip gossip;
+  private final boolean gossips;
+  private volatile boolean missesGossip;
+
+  private OverlayNetworking(Path dataDir, boolean gossips, NetworkPlugin plugin)
+      throws KernelException {
+    resolver =
+        new Resolver(
+            namesLoop,
+            workers,
+            NAMESPACES,
+            RESOLV_CONF,
+            (network, container) -> configured(plugin.nameservers(network, container)),
+            new SecureRandom());
+    KernelPrograms programs = new KernelPrograms(List.of(), workers);
+    this.plugin = plugin;
+    namespaces = new NodeNamespaces(programs);
+    latecomers =
+        new InnerResolvers(namesLoop, workers, programs, resolver::names, new SecureRandom());
+    this.gossips = gossips;
+    gossip =
+        new Gossip(
+            gossipLoop, gossipReader::execute, workers, new SystemClock(), new SecureRandom());
+    plane =
+        new SystemDataPlane(
+            kernelLoop,
+            new SystemKernel(programs),
+            dataDir.resolve("networks"),
+            new SystemDataPlane.Watcher() {
+              @Override
+              public void coming(NetworkView view) {
+                resolver.expect(view);
+              }
+
+              @Override
+              public void inPlace(NetworkView view) {
+                NodeFacts facts = plane.facts();
+                resolver.update(view, facts);
+                if (gossips) {
+                  gossip.networks(view, facts.node());
+                }
+              }
+
+              @Override
+              public boolean tellsStock() {
+                return gossips && gossip.problem().isEmpty();
+              }
+            });
+  }
+
+  /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
+  static Optional<OverlayNetworking> open(Path dataDir, boolean gossips, EnginePlugin plugin) {
+    try {
+      NetworkPlugin driver = plugin.plugin();
+      OverlayNetworking networks = new OverlayNetworking(dataDir, gossips, driver);
+      networks.plane.serve(
+          () -> {
+            driver.connect(networks.plane, networks.plane);
+            return driver.outlets();
+          });
+      return Optional.of(networks);
+    } catch (KernelException e) {
+      String why = "overlay networks are unavailable on this node: " + Reason.of(e);
+      LOG.warn(why);
+      plugin.plugin().disconnect(why);
+      return Optional.empty();
+    }
+  }
+
+  private static List<InetSocketAddress> configured(List<String> nameservers) {
+    return nameservers.stream()
+        .map(server -> new InetSocketAddress(InetAddress.ofLiteral(server), DNS_PORT))
+        .toList();
+  }
+
+  private static ThreadEventLoop loop(String name) {
+    return new ThreadEventLoop(
+        name,
+        fault ->
+            LOG.error(
+                "internal error in thread {}; the thread keeps running; please report this bug",
+                name,
+                fault));
+  }
+
+  @Override
+  public NetworkPlugin plugin() {
+    return plugin;
+  }
+
+  @Override
+  public void removeNamespaces(NodeId node) throws KernelException {
+    namespaces.remove(node);
+  }
+
+  Latecomers latecomers() {
+    return latecomers;
+  }
+
+  public SystemDataPlane plane() {
+    return plane;
+  }
+
+  /** The source of remote endpoints when the managers run Docker Engine. */
+  public Hearsay hearsay() {
+    return gossips ? gossip : new GossipDisabled();
+  }
+
+  /** Records that gossip is needed although it is turned off. */
+  private final class GossipDisabled implements Hearsay {
+    @Override
+    public boolean listen(
+        Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
+      if (!missesGossip) {
+        LOG.warn(MISSES_GOSSIP);
+      }
+      missesGossip = true;
+      return false;
+    }
+
+    @Override
+    public void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard) {}
+
+    @Override
+    public void ignore() {
+      missesGossip = false;
+    }
+  }
+
+  /** The problems that currently affect this node's overlay networks. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (!plane.problem().isEmpty()) {
+      warnings.add("swarm networks are not fully configured on this node: " + plane.problem());
+    }
+    if (!gossip.problem().isEmpty()) {
+      warnings.add(gossip.problem());
+    }
+    if (missesGossip) {
+      warnings.add(MISSES_GOSSIP);
+    }
+    warnings.addAll(resolver.blocked());
+    return warnings;
+  }
+
+  /**
+   * Starts a membership as {@code node}, and discards the networks of any earlier membership.
+   *
+   * @param address the node's advertised host
+   */
+  public void join(NodeId node, String address) {
+    plane.join(node);
+    gossip.at(address);
+  }
+
+  /** Installs the cluster's network encryption keys. */
+  public void keys(List<EncryptionKey> keys) {
+    gossip.keys(keys);
+    plane.keys(keys);
+  }
+
+  /** Removes all of the cluster's networks from the kernel after the node has left. */
+  public void leave() {
+    hearsay().ignore();
+    try {
+      plane.leave().toCompletableFuture().get(LEFT_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.warn(
+          "cleanup of the swarm's networks is incomplete and will continue later{}",
+          plane.problem().isEmpty() ? "" : ": " + plane.problem());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Containers stay connected. Network changes and DNS answers wait until the node runs again. */
+  @Override
+  public void close() {
+    plane.close();
+    resolver.close();
+    gossip.close();
+    kernelLoop.close();
+    namesLoop.close();
+    gossipLoop.close();
+    gossipReader.close();
+    workers.shutdownNow();
+  }
+}
