@@ -87,7 +87,7 @@ final class AddressPool {
         : first;
   }
 
-  private static BigInteger usableLast(Subnet subnet, Subnet range) {
+  static BigInteger usableLast(Subnet subnet, Subnet range) {
     BigInteger last = range.last();
     boolean broadcast =
         subnet.isIpv4() && last.equals(subnet.last()) && subnet.bits() < subnet.width() - 1;

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.network;
 
 import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.allocator.SubnetUsage;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
@@ -89,9 +90,22 @@ public final class NetworkControl {
   public static Verdict<GetNetworkResponse> get(Snapshot snapshot, GetNetworkRequest request) {
     String key = request.getNetworkId().isEmpty() ? request.getName() : request.getNetworkId();
     return Networks.find(key, snapshot)
-        .map(network -> GetNetworkResponse.newBuilder().setNetwork(ToWire.network(network)).build())
+        .map(network -> withUsage(network, snapshot))
         .map(response -> Verdict.accept(List.of(), same -> response))
         .orElseGet(() -> Verdict.reject(Refuse.notFound(KIND, key)));
+  }
+
+  private static GetNetworkResponse withUsage(Network network, Snapshot snapshot) {
+    GetNetworkResponse.Builder response =
+        GetNetworkResponse.newBuilder().setNetwork(ToWire.network(network));
+    network.object().getIpam().getConfigsList().stream()
+        .flatMap(config -> SubnetUsage.of(config, snapshot.addressesOf(network.id())).stream())
+        .forEach(
+            usage ->
+                response
+                    .putAddressesInUse(usage.subnet(), usage.inUse())
+                    .putAddressesAvailable(usage.subnet(), usage.available()));
+    return response.build();
   }
 
   /** Networks that meet every kind of filter given, in order of their ids. */

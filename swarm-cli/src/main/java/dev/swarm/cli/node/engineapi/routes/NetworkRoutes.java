@@ -117,6 +117,7 @@ final class NetworkRoutes {
     Optional<JsonNode> here =
         engine.flatMap(inner -> new LocalNetworks(inner).ofSwarm(found.get().getId()));
     out.set("Containers", here.map(n -> n.path("Containers")).orElseGet(out::objectNode));
+    NetworkStatus.add(out, exchange.apiMinor(), swarm);
     if (exchange.flag("verbose")) {
       var control = swarm.control();
       NetworkUsers.add(
