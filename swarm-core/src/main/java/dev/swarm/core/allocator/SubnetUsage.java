@@ -24,7 +24,10 @@ public record SubnetUsage(String subnet, long inUse, long available) {
 
   private static SubnetUsage of(Subnet subnet, IPAMConfig config, Addresses allocated) {
     Stream<BigInteger> assigned =
-        Stream.of(allocated.taken().keys(), config.getReservedMap().values(), Set.of(config.getGateway()))
+        Stream.of(
+                allocated.taken().keys(),
+                config.getReservedMap().values(),
+                Set.of(config.getGateway()))
             .flatMap(addresses -> addresses.stream().flatMap(text -> subnet.find(text).stream()));
     Stream<BigInteger> unusable =
         Stream.of(subnet.first(), subnet.last())

@@ -4,7 +4,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.UnreachableNodes.Target;
 import dev.swarm.core.port.EventLoop;
-import dev.swarm.worker.network.names.NamespaceSockets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

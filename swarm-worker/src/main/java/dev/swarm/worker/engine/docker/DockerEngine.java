@@ -244,7 +244,7 @@ public final class DockerEngine implements Engine {
       networks.joining(
           task,
           places -> {
-            containers.connect(earlier.get(), places);
+            containers.connect(task, earlier.get(), places);
             return places;
           });
     }

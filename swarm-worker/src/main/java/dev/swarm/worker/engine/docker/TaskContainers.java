@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.secret.FileMount;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Task;
@@ -22,9 +23,11 @@ final class TaskContainers {
 
   private final EngineApi api;
   private final FreeHostPorts freePorts = new FreeHostPorts();
+  private final TaskDns dns;
 
   TaskContainers(EngineApi api) {
     this.api = api;
+    this.dns = new TaskDns(api, DnsDefaults.ofThisHost());
   }
 
   /**
@@ -34,10 +37,13 @@ final class TaskContainers {
     String id =
         api.post(
                 "/containers/create?name=" + EngineApi.escape(ContainerRequest.name(task)),
-                ContainerRequest.of(freePorts.assign(task), files, places))
+                ContainerRequest.of(
+                    dns.withDefaultOptions(freePorts.assign(task), places),
+                    files,
+                    TaskDns.ingressLast(task, places)))
             .path("Id")
             .asText();
-    connect(id, places);
+    connect(task, id, places);
     return id;
   }
 
@@ -45,9 +51,12 @@ final class TaskContainers {
    * Puts a container on those networks that it is not on yet: engines of all versions take more
    * than one only once there is a container.
    */
-  void connect(String containerId, List<ContainerNetwork> places) {
+  void connect(Task task, String containerId, List<ContainerNetwork> places) {
     List<ContainerNetwork> further =
-        places.stream().skip(1).filter(place -> !place.isHost()).toList();
+        TaskDns.ingressLast(task, places).stream()
+            .skip(1)
+            .filter(place -> !place.isHost())
+            .toList();
     if (further.isEmpty()) {
       return;
     }
@@ -55,7 +64,7 @@ final class TaskContainers {
     for (ContainerNetwork place : further) {
       if (!container.isOn(place.network())) {
         ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
-        body.set("EndpointConfig", place.endpoint());
+        body.set("EndpointConfig", dns.endpoint(task, containerId, place));
         api.post("/networks/" + EngineApi.escape(place.network()) + "/connect", body);
       }
     }

@@ -1,5 +1,7 @@
 package dev.swarm.worker.network.names;
 
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.SystemClock;
 import dev.swarm.worker.network.names.Servers.Server;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -9,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
@@ -42,6 +47,8 @@ final class Forwarder {
   private final Door door;
   private final RandomGenerator random;
   private final Duration patience;
+  private final Executor workers;
+  private final Clock clock;
 
   /** Makes sockets where a server is reached from. */
   interface Door {
@@ -59,16 +66,24 @@ final class Forwarder {
   /**
    * @param random unforeseeable: ids of queries come from it
    * @param patience with all servers together
+   * @param workers runs each query on its own virtual thread
    */
-  Forwarder(Door door, RandomGenerator random, Duration patience) {
+  Forwarder(Door door, RandomGenerator random, Duration patience, Executor workers, Clock clock) {
+    this.workers = workers;
+    this.clock = clock;
     this.door = door;
     this.random = random;
     this.patience = patience;
   }
 
+  /** For queries to a single server, which need no other threads. */
+  Forwarder(Door door, RandomGenerator random, Duration patience) {
+    this(door, random, patience, Runnable::run, new SystemClock());
+  }
+
   /** Returns the first server's usable response, else the last failure response, else SERVFAIL. */
   byte[] ask(Query query, List<Server> servers, Transport transport) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = clock.nanoTime() + patience.toNanos();
     byte[] result = Replies.failure(query.header(), Optional.of(query.asked()), Rcode.SERVFAIL);
     CompletableFuture<Void> answered = new CompletableFuture<>();
     List<Attempt> attempts = new ArrayList<>();
@@ -92,13 +107,13 @@ final class Forwarder {
       Thread.currentThread().interrupt();
     } finally {
       // An interrupt closes the attempt's socket.
-      attempts.forEach(attempt -> attempt.thread().interrupt());
+      attempts.forEach(attempt -> attempt.task().cancel(true));
     }
     return result;
   }
 
   /** A query to one server. The response is empty after a timeout or a network error. */
-  private record Attempt(Thread thread, CompletableFuture<Optional<byte[]>> response) {}
+  private record Attempt(FutureTask<?> task, CompletableFuture<Optional<byte[]>> response) {}
 
   private Attempt start(
       Query query,
@@ -115,11 +130,13 @@ final class Forwarder {
               answered.complete(null);
             }
             response.complete(Optional.of(reply));
-          } catch (IOException e) {
+          } catch (IOException | UnsupportedAddressTypeException e) {
             response.complete(Optional.empty());
           }
         };
-    return new Attempt(Thread.startVirtualThread(exchange), response);
+    FutureTask<Boolean> task = new FutureTask<>(exchange, true);
+    workers.execute(task);
+    return new Attempt(task, response);
   }
 
   private static void await(CompletableFuture<?> done, int millis) throws InterruptedException {
@@ -131,8 +148,8 @@ final class Forwarder {
   }
 
   /** At least 1, because a socket timeout of 0 is infinite. */
-  private static int millisUntil(long deadline) {
-    return Math.clamp((deadline - System.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
+  private int millisUntil(long deadline) {
+    return Math.clamp((deadline - clock.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
   /** Other errors go to the client, which may retry differently, for example without EDNS. */

@@ -12,6 +12,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
 import dev.swarm.worker.network.Latecomers;
+import dev.swarm.worker.network.NamespaceSockets;
 import dev.swarm.worker.network.names.Servers.Server;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -8,6 +8,8 @@ import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.host.SystemClock;
+import dev.swarm.worker.network.NamespaceSockets;
 import dev.swarm.worker.network.names.Servers.Server;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
@@ -92,7 +94,7 @@ public final class Resolver implements AutoCloseable {
         new Answering(
             () -> names,
             new Servers(configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn),
-            new Forwarder(new Doors(), random, Forwarder.PATIENCE),
+            new Forwarder(new Doors(), random, Forwarder.PATIENCE, workers, new SystemClock()),
             random);
     paths = new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);

@@ -2,6 +2,7 @@ package dev.swarm.worker.network.names;
 
 import dev.swarm.core.names.Answer.Elsewhere;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.network.NamespaceSockets;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;

@@ -30,7 +30,8 @@ public record EngineEndpoint(
     String suffix,
     List<PublishedPort> ports,
     List<String> nameservers,
-    String interfaceName) {
+    String interfaceName,
+    Sandbox sandbox) {
   private static final String NAMESERVERS = "dev.swarm.nameservers";
   private static final int NAMESERVERS_MAX = 3; // resolvers ask no more
   private static final int SUFFIX_LENGTH = 9;
@@ -47,7 +48,7 @@ public record EngineEndpoint(
       String suffix,
       List<PublishedPort> ports,
       List<String> nameservers) {
-    this(network, address, suffix, ports, nameservers, "");
+    this(network, address, suffix, ports, nameservers, "", Sandbox.NONE);
   }
 
   /**
@@ -92,11 +93,15 @@ public record EngineEndpoint(
   }
 
   EngineEndpoint withPorts(List<PublishedPort> next) {
-    return new EngineEndpoint(network, address, suffix, next, nameservers, interfaceName);
+    return new EngineEndpoint(network, address, suffix, next, nameservers, interfaceName, sandbox);
   }
 
   EngineEndpoint withInterfaceName(String name) {
-    return new EngineEndpoint(network, address, suffix, ports, nameservers, name);
+    return new EngineEndpoint(network, address, suffix, ports, nameservers, name, sandbox);
+  }
+
+  EngineEndpoint withSandbox(Sandbox next) {
+    return new EngineEndpoint(network, address, suffix, ports, nameservers, interfaceName, next);
   }
 
   JsonNode write() {
@@ -119,6 +124,7 @@ public record EngineEndpoint(
       port.hostAddress().ifPresent(host -> written.put("hostAddress", host.toString()));
     }
     nameservers.forEach(json.putArray("nameservers")::add);
+    json.set("sandbox", sandbox.write());
     return json;
   }
 
@@ -142,6 +148,7 @@ public record EngineEndpoint(
         json.required("suffix").textValue(),
         ports,
         nameservers,
-        json.path("interfaceName").asText());
+        json.path("interfaceName").asText(),
+        Sandbox.read(json.path("sandbox")));
   }
 }

@@ -10,6 +10,7 @@ import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.network.names.HostsFile;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -77,8 +78,12 @@ final class NetworkDriver {
                 network.network(),
                 address.address(),
                 EngineEndpoint.nameservers(call.fields().path("Options")))
+            .withSandbox(Sandbox.created(call))
             .withInterfaceName(call.fields().path("Options").path(InterfaceName.OPTION).asText());
-    endpoints.put(id, endpoint).filter(before -> !before.equals(endpoint)).ifPresent(this::unplug);
+    endpoints
+        .put(id, endpoint)
+        .filter(before -> !before.withSandbox(endpoint.sandbox()).equals(endpoint))
+        .ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
     // What the engine gave, it does not want to hear again.
@@ -88,9 +93,11 @@ final class NetworkDriver {
     return answer;
   }
 
-  /** The engine asks for an endpoint's details after each join. */
+  /** The engine asks for an endpoint's details after each join, before the container starts. */
   void endpointInspected(EngineCall call) {
-    endpoints.get(call.text("EndpointID")).ifPresent(naming::joined);
+    Optional<EngineEndpoint> endpoint = endpoints.get(call.text("EndpointID"));
+    endpoint.ifPresent(naming::joined);
+    endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsFile(), known.address()));
   }
 
   void deleteEndpoint(EngineCall call) {
@@ -111,7 +118,7 @@ final class NetworkDriver {
     EngineEndpoint endpoint = endpointOf(call);
     panel.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
     // An engine that was killed while it waited has been back and taken it away.
-    if (endpoints.get(id).isEmpty()) {
+    if (endpoints.change(id, now -> now.withSandbox(now.sandbox().joined(call))).isEmpty()) {
       panel.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
     }

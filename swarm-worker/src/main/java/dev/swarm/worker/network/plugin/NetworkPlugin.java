@@ -10,7 +10,9 @@ import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.Outlet;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,12 +86,22 @@ public final class NetworkPlugin {
 
   /** The name servers that the container was configured with, by address; none if the node's. */
   public List<String> nameservers(String network, Ipv4 container) {
+    return endpoint(network, container).map(EngineEndpoint::nameservers).orElse(List.of());
+  }
+
+  /** Returns the engine's path of the container's network namespace, if it is known. */
+  public Optional<Path> namespace(String network, Ipv4 container) {
+    return endpoint(network, container)
+        .map(endpoint -> endpoint.sandbox().namespace())
+        .filter(path -> !path.isEmpty())
+        .map(Path::of);
+  }
+
+  private Optional<EngineEndpoint> endpoint(String network, Ipv4 container) {
     return endpoints.all().stream()
         .filter(endpoint -> endpoint.address().equals(container))
         .filter(endpoint -> endpoint.network().equals(network))
-        .findFirst()
-        .map(EngineEndpoint::nameservers)
-        .orElse(List.of());
+        .findFirst();
   }
 
   /** Whether the latest {@link #PROBE_OPTION} from the engine had this value. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.host.SystemClock;
 import dev.swarm.worker.network.names.Forwarder.Transport;
 import dev.swarm.worker.network.names.Servers.Server;
 import java.io.IOException;
@@ -43,7 +44,12 @@ class ForwarderTest {
       };
   private static final byte[] QUERY = Messages.extended("Example.org", Type.A, 4096);
 
-  private Forwarder forwarder = new Forwarder(DOOR, new Random(5), Duration.ofSeconds(4));
+  private Forwarder forwarder = forwarder(Duration.ofSeconds(4));
+
+  private static Forwarder forwarder(Duration timeout) {
+    return new Forwarder(
+        DOOR, new Random(5), timeout, Thread::startVirtualThread, new SystemClock());
+  }
 
   private Message ask(Transport transport, Upstream... servers) {
     return ask(transport, Stream.of(servers).map(Upstream::address).toList());
@@ -162,7 +168,7 @@ class ForwarderTest {
 
   @Test
   void formatErrorWithoutAQuestionIsReturnedAndEndsTheSearch() throws Exception {
-    forwarder = new Forwarder(DOOR, new Random(5), Duration.ofMinutes(1));
+    forwarder = forwarder(Duration.ofMinutes(1));
     try (Upstream old =
             new Upstream(
                 query ->

@@ -11,6 +11,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -240,7 +241,9 @@ final class PlaceRoutes {
         EngineEndpoint.putNameservers(endpoint, own);
       }
     }
-    ContainerDns dns = ContainerDns.of(resolvers, texts(host.path("DnsOptions")));
+    ContainerDns dns =
+        ContainerDns.of(
+            resolvers, DnsDefaults.ofThisHost().options(texts(host.path("DnsOptions"))));
     dns.servers().forEach(host.putArray("Dns")::add);
     dns.options().forEach(host.putArray("DnsOptions")::add);
   }

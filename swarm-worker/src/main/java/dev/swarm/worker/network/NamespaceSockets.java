@@ -1,4 +1,4 @@
-package dev.swarm.worker.network.names;
+package dev.swarm.worker.network;
 
 import dev.swarm.core.port.EventLoop;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class NamespaceSockets {
   }
 
   /** As {@link #in}, from any thread but that of {@code loop}, which does it. */
-  static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
+  public static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
       throws IOException {
     CompletableFuture<T> opened = new CompletableFuture<>();
     loop.execute(
@@ -140,7 +140,7 @@ public final class NamespaceSockets {
   }
 
   /** Whether a namespace is mounted at {@code path} in the daemon's mount namespace. */
-  static boolean isNamespace(Path path) {
+  public static boolean isNamespace(Path path) {
     try {
       return Files.getAttribute(path, "unix:dev")
           .equals(Files.getAttribute(Path.of("/proc/self/ns/net"), "unix:dev"));
@@ -150,7 +150,7 @@ public final class NamespaceSockets {
   }
 
   /** What the system knows a namespace by: a path may come to mean another. */
-  static Object identity(Path namespace) throws IOException {
+  public static Object identity(Path namespace) throws IOException {
     return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }
 

@@ -1,0 +1,37 @@
+package dev.swarm.worker.network.plugin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.worker.network.names.HostsFile;
+
+/**
+ * The engine's paths for an endpoint's container. A path is empty if it is unknown.
+ *
+ * @param namespace the container's network namespace
+ * @param hostsFile the hosts file that must not list the endpoint's address
+ */
+public record Sandbox(String namespace, String hostsFile) {
+  static final Sandbox NONE = new Sandbox("", "");
+
+  /** Reads a CreateEndpoint call. */
+  static Sandbox created(EngineCall call) {
+    return new Sandbox("", EngineCall.text(call.fields().path("Options"), HostsFile.OPTION));
+  }
+
+  /** Adds the namespace from a Join call. */
+  Sandbox joined(EngineCall call) {
+    String key = call.text("SandboxKey");
+    return new Sandbox(key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile);
+  }
+
+  JsonNode write() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("namespace", namespace)
+        .put("hostsFile", hostsFile);
+  }
+
+  static Sandbox read(JsonNode json) {
+    return new Sandbox(json.path("namespace").asText(), json.path("hostsFile").asText());
+  }
+}
