@@ -2,6 +2,8 @@ package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.kernel.Namespace;
+import java.util.Optional;
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.DesiredKernel;
 import dev.swarm.core.kernel.KernelState;
@@ -40,6 +42,20 @@ class NetworkKeeperTest {
     int reads;
     int changes;
     int failures;
+    boolean rulesChanged;
+    String nftProblem = "";
+
+    @Override
+    public Optional<Namespace> hostRulesIfChanged() {
+      boolean changed = rulesChanged;
+      rulesChanged = false;
+      return changed ? Optional.of(state.of(KernelState.HOST)) : Optional.empty();
+    }
+
+    @Override
+    public String probe() {
+      return nftProblem;
+    }
 
     @Override
     public KernelState read(String prefix) {
@@ -144,6 +160,66 @@ class NetworkKeeperTest {
     assertEquals(List.of(1L), applied);
     assertEquals(3, kernel.reads);
     assertEquals(kernel.next, kernel.state);
+  }
+
+  @Test
+  void flushedHostRulesAreRestoredWithinASecond() {
+    want(view(1, 1));
+    loop.passMillis(1);
+    kernel.state = KernelState.EMPTY;
+    kernel.rulesChanged = true;
+
+    loop.passMillis(1_000);
+
+    assertEquals(kernel.next, kernel.state);
+  }
+
+  @Test
+  void changeOfOtherRulesCausesNoAudit() {
+    want(view(1, 1));
+    loop.passMillis(1);
+    kernel.rulesChanged = true;
+
+    loop.passMillis(5_000);
+
+    assertEquals(1, kernel.reads);
+    assertEquals(1, kernel.changes);
+  }
+
+  @Test
+  void nftThatIsBrokenAtStartMakesTheNodeUnavailableUntilItWorks() {
+    kernel.nftProblem = "cannot run nft";
+    keeper.availability().probeUntilAvailable();
+    assertEquals("cannot run nft", keeper.availability().reason());
+
+    kernel.nftProblem = "";
+    loop.passMillis(2_001);
+
+    assertEquals("", keeper.availability().reason());
+  }
+
+  @Test
+  void nftThatBreaksLaterMakesTheNodeUnavailableUntilAChangeSucceeds() {
+    List<String> reasons = new ArrayList<>();
+    keeper.availability().onChange(() -> reasons.add(keeper.availability().reason()));
+    kernel.nftProblem = "nft crashed with signal 11";
+    kernel.failures = 4;
+
+    want(view(1, 1));
+    loop.passMillis(5_000);
+
+    assertEquals(List.of("nft crashed with signal 11", ""), reasons);
+  }
+
+  @Test
+  void otherFailuresMakeTheNodeUnavailableOnlyIfTheyLast() {
+    kernel.failures = 100;
+    want(view(1, 1));
+
+    loop.passMillis(5_000);
+    assertEquals("", keeper.availability().reason());
+    loop.passMillis(5_000);
+    assertEquals("nft failed", keeper.availability().reason());
   }
 
   @Test

@@ -1,0 +1,242 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Overlay networks on hosts with IPv6 addresses, behind NAT, or with a broken nftables. */
+@NeedsHosts
+final class HostNetworkingIT {
+  private static final int PORT = 8080;
+  private static final int ICMP_HEADERS = 28;
+  private static final String NFT = "/usr/sbin/nft";
+
+  private final Lab lab = Lab.open("host-networking");
+  private final Host manager = lab.host("manager0");
+  private final Host worker = lab.host("worker0");
+  private final Host third = lab.host("third");
+  private final List<Host> nodes = List.of(manager, worker);
+  private final Swarms swarm = Swarms.of(manager);
+
+  @AfterEach
+  void end() {
+    lab.close();
+  }
+
+  private static String ipv6(Host host) {
+    return host.address().replace("10.89.0.", "fd89::");
+  }
+
+  private static String publicAddress(Host host) {
+    return host.address().replace("10.89.0.", "198.51.100.");
+  }
+
+  @Test
+  void overlaysWorkOverIpv6AlsoWithDockerEngine() {
+    for (Host host : List.of(manager, worker, third)) {
+      host.run("ip", "address", "add", ipv6(host) + "/64", "dev", "eth0", "nodad").ok();
+    }
+    formSwarm(host -> "[" + ipv6(host) + "]:2377");
+    cli("network", "create", "-d", "overlay", "back");
+    createWeb();
+    assertFullSizePacketsPass(1430);
+    assertPublishedPortReachesBothTasks();
+    String filter = worker.run("nft", "list", "table", "ip6", "swarm").ok();
+    assertTrue(filter.contains(ipv6(manager)), filter);
+
+    // Older versions of Docker Engine have no VXLAN over IPv6.
+    third.engine().of(EngineKind.NEWER).start();
+    String endpoint = "[" + ipv6(manager) + "]:2377";
+    third.docker("swarm", "join", "--token", swarm.workerToken(), endpoint).ok();
+    swarm.awaitReplicas("web", 3);
+    awaitPing(third, worker, 1430);
+    awaitPing(manager, third, 1430);
+  }
+
+  @Test
+  void overlaysWorkBehindNatAndSurviveFirewallFailures() throws IOException {
+    translateAddressesAtTheGateway();
+    formSwarm(host -> publicAddress(host) + ":2377");
+    cli("network", "create", "-d", "overlay", "-o", "com.docker.network.driver.mtu=1400", "back");
+    createWeb();
+    assertFullSizePacketsPass(1350);
+    assertPublishedPortReachesBothTasks();
+
+    aTaskWithTheMtuOfAnEarlierReleaseStaysConnected();
+    portsReturnAfterAFlush();
+    aNodeWhoseNftCrashesGetsNoOverlayTasks();
+  }
+
+  /** The third host becomes the default gateway and maps one public address to each node. */
+  private void translateAddressesAtTheGateway() {
+    third.run("ip", "address", "add", "10.89.0.254/24", "dev", "eth0").ok();
+    third.run("sysctl", "net.ipv4.ip_forward=1").ok();
+    StringBuilder rules =
+        new StringBuilder(
+            "add table ip nat; add chain ip nat pre { type nat hook prerouting priority -100; };"
+                + " add chain ip nat post { type nat hook postrouting priority 100; };");
+    for (Host node : nodes) {
+      rules.append(
+          " add rule ip nat pre ip daddr %1$s dnat to %2$s; add rule ip nat post ip saddr %2$s snat to %1$s;"
+              .formatted(publicAddress(node), node.address()));
+    }
+    third.run("nft", rules.toString()).ok();
+  }
+
+  private void aTaskWithTheMtuOfAnEarlierReleaseStaysConnected() {
+    String oldDevice = device(manager);
+    inTask(manager, "ip", "link", "set", oldDevice, "mtu", "1400").ok();
+
+    for (int bytes : List.of(1351, 1400, 5000)) {
+      awaitPing(manager, worker, bytes);
+      awaitPing(worker, manager, bytes);
+    }
+  }
+
+  private void portsReturnAfterAFlush() {
+    worker.run("nft", "flush", "ruleset").ok();
+
+    Duration took =
+        Until.holds(
+            "the published port answers", Swarms.LIMIT, () -> !third.page(worker, PORT).isEmpty());
+    System.out.println("FIGURE published port after 'nft flush ruleset': " + took.toMillis() + " ms");
+  }
+
+  private void aNodeWhoseNftCrashesGetsNoOverlayTasks() throws IOException {
+    String running = container(worker);
+    Path crash = Files.writeString(worker.disk().resolve("nft"), "#!/bin/sh\nkill -SEGV $$\n");
+    worker.run("chmod", "+x", crash.toString()).ok();
+    worker.run("mount", "--bind", crash.toString(), NFT).ok();
+
+    // The managers do not know yet: the worker must reject its task, which then moves.
+    createIdle("early", "--replicas=2");
+    swarm.awaitReplicas("early", 2);
+    assertEquals(2, swarm.count("early", manager));
+    Until.holds(
+        "health names the cause",
+        Swarms.LIMIT,
+        () -> manager.swarm("health").toString().contains("nft crashed with signal 11"));
+
+    createIdle("pinned", "--constraint=node.hostname==" + worker.name());
+    Until.holds(
+        "the task is pending with the reason",
+        Swarms.LIMIT,
+        () ->
+            cli("service", "ps", "--no-trunc", "pinned")
+                .contains("overlay networking is not working on 1 node"));
+
+    worker.run("umount", "--lazy", NFT).ok();
+    swarm.awaitReplicas("pinned", 1);
+    assertEquals(running, container(worker));
+  }
+
+  private String cli(String... words) {
+    return manager.daemon().docker(words).ok();
+  }
+
+  private void formSwarm(Function<Host, String> advertised) {
+    for (Host node : nodes) {
+      node.engine().start();
+      node.daemon().start();
+    }
+    String endpoint = advertised.apply(manager);
+    cli("swarm", "init", "--advertise-addr", endpoint);
+    String token = swarm.workerToken();
+    worker
+        .daemon()
+        .docker(
+            "swarm", "join", "--advertise-addr", advertised.apply(worker), "--token", token, endpoint)
+        .ok();
+    swarm.awaitReady(worker);
+  }
+
+  private void createService(String name, String command, String... options) {
+    List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--no-resolve-image"));
+    words.addAll(List.of("--name", name, "--network=back", "--restart-delay=1s"));
+    words.addAll(List.of(options));
+    words.addAll(List.of("busybox", "sh", "-c", command));
+    cli(words.toArray(String[]::new));
+  }
+
+  private void createIdle(String name, String option) {
+    createService(name, "sleep 100000", option);
+  }
+
+  private void createWeb() {
+    createService(
+        "web",
+        "busybox mkdir -p /tmp/www; echo $NODE > /tmp/www/index.html; httpd -f -p 80 -h /tmp/www",
+        "--mode=global",
+        "--env=NODE={{.Node.Hostname}}",
+        "--publish=" + PORT + ":80");
+    swarm.awaitReplicas("web", nodes.size());
+  }
+
+  private static String container(Host node) {
+    return node.docker("ps", "-q", "--filter", "name=web").line();
+  }
+
+  private static Output inTask(Host node, String... command) {
+    String pid = node.docker("inspect", "-f", "{{.State.Pid}}", container(node)).line();
+    List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid, "--net", "--"));
+    words.addAll(List.of(command));
+    return node.run(words.toArray(String[]::new));
+  }
+
+  private static String address(Host node) {
+    String format = "{{.NetworkSettings.Networks.back.IPAddress}}";
+    return node.docker("inspect", "-f", format, container(node)).line();
+  }
+
+  private static String device(Host node) {
+    return inTask(node, "ip", "-o", "address", "show", "to", address(node)).line().split("\\s+", -1)[1];
+  }
+
+  private static void awaitPing(Host from, Host to, int packetBytes) {
+    String size = Integer.toString(packetBytes - ICMP_HEADERS);
+    String target = address(to);
+    Until.holds(
+        "a packet of %d bytes gets from %s to %s and back".formatted(packetBytes, from, to),
+        Swarms.LIMIT,
+        () -> inTask(from, "busybox", "ping", "-c", "1", "-W", "2", "-s", size, target).succeeded());
+  }
+
+  private void assertFullSizePacketsPass(int mtu) {
+    for (Host node : nodes) {
+      String link = inTask(node, "ip", "link", "show", device(node)).ok();
+      assertTrue(link.contains(" mtu " + mtu + " "), link);
+    }
+    awaitPing(manager, worker, mtu);
+  }
+
+  private void assertPublishedPortReachesBothTasks() {
+    for (Host client : List.of(third, manager)) {
+      Set<String> answers = new HashSet<>();
+      Until.holds(
+          "both tasks answer " + client,
+          Swarms.LIMIT,
+          () -> {
+            answers.add(client.page(manager, PORT).strip());
+            return answers.equals(Set.of(manager.name(), worker.name()));
+          });
+    }
+  }
+}
