@@ -2,8 +2,10 @@ package dev.swarm.worker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import docker.swarmkit.v1.EngineDescription;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
@@ -52,6 +54,19 @@ final class StockManagersTest {
     @Override
     public String encryptionUnsupported() {
       return encryptionUnsupported;
+    }
+
+    private String unavailable = "";
+    private Runnable availabilityChanged = () -> {};
+
+    @Override
+    public String unavailable() {
+      return unavailable;
+    }
+
+    @Override
+    public void whenAvailabilityChanges(Runnable changed) {
+      availabilityChanged = changed;
     }
 
     @Override
@@ -191,6 +206,44 @@ final class StockManagersTest {
     assertEquals(failed, conditionsAfter("VNI exists", 45));
     assertEquals(failed, conditionsAfter("another error", 45));
     assertEquals(List.of(), conditionsAfter("", 25));
+  }
+
+  private EngineDescription descriptionAfterAvailability(String reason) {
+    plane.unavailable = reason;
+    plane.availabilityChanged.run();
+    loop.passMillis(500);
+    return manager.registrations.getLast().getDescription().getEngine();
+  }
+
+  @Test
+  void unavailableDataPlaneIsReportedImmediatelyAndWithdrawsTheOverlayPlugin() {
+    register();
+
+    EngineDescription failed = descriptionAfterAvailability("no nft");
+    assertEquals(
+        List.of(new NodeCondition(NodeCondition.Kind.NETWORK_FAILED, "no nft")),
+        NodeCondition.of(failed));
+    assertFalse(failed.getPluginsList().contains(plugin("overlay")));
+
+    EngineDescription recovered = descriptionAfterAvailability("");
+    assertEquals(List.of(), NodeCondition.of(recovered));
+    assertTrue(recovered.getPluginsList().contains(plugin("overlay")));
+  }
+
+  @Test
+  void taskThatWaitsForAnUnavailableDataPlaneIsRejected() {
+    register();
+    manager.assign(task());
+    loop.passMillis(500);
+    assertEquals(TaskState.PREPARING, state());
+
+    var _ = descriptionAfterAvailability("no nft");
+    loop.passMillis(5_000);
+
+    assertEquals(TaskState.REJECTED, state());
+    assertEquals(
+        "overlay networking is not working on this node: no nft",
+        manager.reports("t1").getLast().getErr());
   }
 
   @Test
