@@ -2,10 +2,8 @@ package dev.swarm.worker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import docker.swarmkit.v1.EngineDescription;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
@@ -17,6 +15,7 @@ import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.scripted.ScriptedEngine;
 import dev.swarm.worker.scripted.ScriptedManager;
 import docker.libnetwork.v1.PeerRow;
+import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.PluginDescription;

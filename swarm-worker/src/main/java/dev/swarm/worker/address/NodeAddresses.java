@@ -1,6 +1,7 @@
 package dev.swarm.worker.address;
 
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.UnavailableException;
 import java.io.IOException;
@@ -14,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Resolves addresses that are given as a host or an interface name, with an optional port. */
 public final class NodeAddresses {
@@ -125,39 +128,55 @@ public final class NodeAddresses {
   }
 
   private static InetAddress onlyAddress(NetworkInterface of) {
-    List<InetAddress> found =
-        Collections.list(of.getInetAddresses()).stream()
-            .filter(Inet4Address.class::isInstance)
-            .toList();
+    List<InetAddress> found = preferIpv4(Collections.list(of.getInetAddresses()));
     if (found.size() != 1) {
       throw new InvalidRequestException(
           "interface "
               + of.getName()
               + " has "
               + found.size()
-              + " IPv4 addresses: specify an IP address instead");
+              + " usable addresses: specify an IP address instead");
     }
     return found.getFirst();
   }
 
+  /** The IPv4 addresses, or if there are none, the IPv6 addresses that other hosts can reach. */
+  static List<InetAddress> preferIpv4(List<InetAddress> addresses) {
+    List<InetAddress> ipv4 = addresses.stream().filter(Inet4Address.class::isInstance).toList();
+    // The conversion drops the zone that the JDK adds to an interface's addresses.
+    return ipv4.isEmpty()
+        ? addresses.stream()
+            .map(IpAddress::of)
+            .filter(IpAddress::isHost)
+            .map(IpAddress::toInetAddress)
+            .toList()
+        : ipv4;
+  }
+
   private static InetAddress onlyAddress() {
-    List<String> named = new ArrayList<>();
-    List<InetAddress> found = new ArrayList<>();
+    List<InetAddress> candidates = new ArrayList<>();
+    Map<IpAddress, String> interfaces = new HashMap<>();
     try {
       for (NetworkInterface each : Collections.list(NetworkInterface.getNetworkInterfaces())) {
         if (!each.isUp() || each.isLoopback() || each.getName().startsWith("docker")) {
           continue;
         }
         for (InetAddress address : Collections.list(each.getInetAddresses())) {
-          if (address instanceof Inet4Address && !address.isLinkLocalAddress()) {
-            found.add(address);
-            named.add(address.getHostAddress() + " on interface " + each.getName());
+          if (!address.isLinkLocalAddress()) {
+            candidates.add(address);
+            interfaces.put(IpAddress.of(address), each.getName());
           }
         }
       }
     } catch (SocketException e) {
       throw new UnavailableException("cannot list the network interfaces: " + e.getMessage());
     }
+    List<InetAddress> found = preferIpv4(candidates);
+    List<String> named =
+        found.stream()
+            .map(IpAddress::of)
+            .map(address -> address + " on interface " + interfaces.get(address))
+            .toList();
     return switch (found.size()) {
       case 1 -> found.getFirst();
       case 0 ->

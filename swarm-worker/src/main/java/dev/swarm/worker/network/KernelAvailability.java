@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -17,12 +18,14 @@ final class KernelAvailability {
   /** A single failure can be a timeout on an overloaded host. */
   private static final int FAILURES_BEFORE_PROBE = 2;
 
-  /** Attempts are a second apart. A VXLAN ID can stay in use for a few seconds after a removal. */
-  private static final int FAILURES_MAX = 10;
+  /** A VXLAN ID can stay in use for a few seconds after its network was removed. */
+  private static final Duration FAILING_MAX = Duration.ofSeconds(10);
 
   private final EventLoop loop;
   private final Supplier<String> probe;
   private int failures;
+  private boolean failingTooLong;
+  private Cancellable failureTimer = () -> {};
   private volatile String reason = "";
   private volatile Runnable listener = () -> {};
 
@@ -47,10 +50,12 @@ final class KernelAvailability {
 
   /** Records a failed attempt to apply the configuration. Call on the loop. */
   void failed(String error) {
-    failures++;
+    if (++failures == 1) {
+      failureTimer = loop.schedule(FAILING_MAX, () -> failingTooLong = true);
+    }
     if (reason.isEmpty() && failures >= FAILURES_BEFORE_PROBE) {
       String problem = probe.get();
-      if (!problem.isEmpty() || failures >= FAILURES_MAX) {
+      if (!problem.isEmpty() || failingTooLong) {
         unavailable(problem.isEmpty() ? error : problem);
       }
     }
@@ -59,6 +64,8 @@ final class KernelAvailability {
   /** Records that the configuration was applied. Call on the loop. */
   void succeeded() {
     failures = 0;
+    failingTooLong = false;
+    failureTimer.cancel();
     if (!reason.isEmpty()) {
       LOG.info("overlay networking works again; this node accepts overlay tasks");
       reason = "";

@@ -196,9 +196,10 @@ public final class NetworkKeeper implements AutoCloseable {
 
   private void restoreHostRules(Namespace actual, Wish applied) throws KernelException {
     List<KernelCommand> repairs =
-        DesiredKernel.hostRuleRepairs(actual, applied.view(), applied.facts());
+        new ArrayList<>(DesiredKernel.hostRuleRepairs(actual, applied.view(), applied.facts()));
     if (!repairs.isEmpty()) {
       LOG.warn("the swarm's nftables rules on this host were modified externally; restoring them");
+      repairs.addAll(UntranslatedFlows.after(repairs, applied.view(), applied.facts()));
       kernel.apply(Batches.of(repairs));
       audit();
     }

@@ -2,11 +2,10 @@ package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.kernel.Namespace;
-import java.util.Optional;
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.DesiredKernel;
 import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.Settings;
 import dev.swarm.core.model.NodeId;
@@ -18,6 +17,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.sim.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -216,9 +216,12 @@ class NetworkKeeperTest {
     kernel.failures = 100;
     want(view(1, 1));
 
-    loop.passMillis(5_000);
+    for (int index = 2; index < 50; index++) {
+      loop.passMillis(100);
+      want(view(index, 1));
+    }
     assertEquals("", keeper.availability().reason());
-    loop.passMillis(5_000);
+    loop.passMillis(7_000);
     assertEquals("nft failed", keeper.availability().reason());
   }
 

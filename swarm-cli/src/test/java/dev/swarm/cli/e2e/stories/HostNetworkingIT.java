@@ -28,6 +28,8 @@ final class HostNetworkingIT {
   private static final int PORT = 8080;
   private static final int ICMP_HEADERS = 28;
   private static final String NFT = "/usr/sbin/nft";
+  private static final String REQUEST =
+      "exec 3<>/dev/tcp/$0/$1 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3 && cat <&3";
 
   private final Lab lab = Lab.open("host-networking");
   private final Host manager = lab.host("manager0");
@@ -114,10 +116,24 @@ final class HostNetworkingIT {
   private void portsReturnAfterAFlush() {
     worker.run("nft", "flush", "ruleset").ok();
 
+    // A request that arrives before the rules are back hangs, so each attempt is short.
     Duration took =
         Until.holds(
-            "the published port answers", Swarms.LIMIT, () -> !third.page(worker, PORT).isEmpty());
-    System.out.println("FIGURE published port after 'nft flush ruleset': " + took.toMillis() + " ms");
+            "the published port answers",
+            Swarms.LIMIT,
+            () ->
+                third
+                    .run(
+                        "timeout",
+                        "0.5",
+                        "bash",
+                        "-c",
+                        REQUEST,
+                        worker.address(),
+                        Integer.toString(PORT))
+                    .out()
+                    .contains("200 OK"));
+    lab.journal().figure("published port after 'nft flush ruleset'", took, Duration.ofSeconds(2));
   }
 
   private void aNodeWhoseNftCrashesGetsNoOverlayTasks() throws IOException {
@@ -163,7 +179,13 @@ final class HostNetworkingIT {
     worker
         .daemon()
         .docker(
-            "swarm", "join", "--advertise-addr", advertised.apply(worker), "--token", token, endpoint)
+            "swarm",
+            "join",
+            "--advertise-addr",
+            advertised.apply(worker),
+            "--token",
+            token,
+            endpoint)
         .ok();
     swarm.awaitReady(worker);
   }
@@ -207,7 +229,9 @@ final class HostNetworkingIT {
   }
 
   private static String device(Host node) {
-    return inTask(node, "ip", "-o", "address", "show", "to", address(node)).line().split("\\s+", -1)[1];
+    return inTask(node, "ip", "-o", "address", "show", "to", address(node))
+        .line()
+        .split("\\s+", -1)[1];
   }
 
   private static void awaitPing(Host from, Host to, int packetBytes) {
@@ -216,7 +240,8 @@ final class HostNetworkingIT {
     Until.holds(
         "a packet of %d bytes gets from %s to %s and back".formatted(packetBytes, from, to),
         Swarms.LIMIT,
-        () -> inTask(from, "busybox", "ping", "-c", "1", "-W", "2", "-s", size, target).succeeded());
+        () ->
+            inTask(from, "busybox", "ping", "-c", "1", "-W", "2", "-s", size, target).succeeded());
   }
 
   private void assertFullSizePacketsPass(int mtu) {
