@@ -104,7 +104,8 @@ class ArchitectureTest {
                   "scheduler",
                   "store")),
           Map.entry("health", Set.of("model", "net", "orchestrator", "pki", "spec", "store")),
-          Map.entry("backup", Set.of()),
+          Map.entry("doctor", Set.of("kernel", "net")),
+Map.entry("backup", Set.of()),
           Map.entry("bootstrap", Set.of()),
           Map.entry("template", Set.of()),
           Map.entry("docker", Set.of()),
@@ -129,6 +130,7 @@ class ArchitectureTest {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
     "dev.swarm.cli.config..",
+"dev.swarm.cli.doctor..",
     "dev.swarm.cli.http..",
     "dev.swarm.cli.terminal.."
   };
@@ -411,13 +413,13 @@ class ArchitectureTest {
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "dev.swarm.core.backup",
-                        "dev.swarm.core.docker",
+                        "dev.swarm.core.docker", "dev.swarm.core.doctor",
                         "dev.swarm.core.net",
                         "dev.swarm.core.port",
                         "dev.swarm.core.spec",
                         "dev.swarm.core.template",
                         "dev.swarm.core.text",
-                        "dev.swarm.host.exec",
+                        "dev.swarm.host.exec", "dev.swarm.host.net",
                         "dev.swarm.host.registry"))
                 .or(type(DurableFiles.class)))
         .because("its class path has nothing else, and every command waits for what it loads")

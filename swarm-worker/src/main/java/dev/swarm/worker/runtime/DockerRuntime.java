@@ -21,6 +21,7 @@ public final class DockerRuntime {
   private final Optional<Path> pluginDirectory;
   private final Optional<EnginePlugin> inheritedPlugin;
   private final boolean gossip;
+  private final boolean publishIpv6;
   private final Optional<Path> registryConfig;
   private final boolean preferLocalImages;
   private final ImagePulls pulls;
@@ -31,6 +32,7 @@ public final class DockerRuntime {
     pluginDirectory = builder.pluginDirectory;
     inheritedPlugin = builder.inheritedPlugin;
     gossip = builder.gossip;
+ publishIpv6 = builder.publishIpv6;
     registryConfig = builder.registryConfig;
     preferLocalImages = builder.preferLocalImages;
     pulls = builder.pulls;
@@ -66,7 +68,11 @@ public final class DockerRuntime {
     return gossip;
   }
 
-  Optional<Path> registryConfig() {
+  boolean publishIpv6() {
+ return publishIpv6;
+ }
+
+ Optional<Path> registryConfig() {
     return registryConfig;
   }
 
@@ -88,6 +94,7 @@ public final class DockerRuntime {
     private Optional<Path> pluginDirectory = Optional.empty();
     private Optional<EnginePlugin> inheritedPlugin = Optional.empty();
     private boolean gossip = true;
+ private boolean publishIpv6;
     private Optional<Path> registryConfig = Optional.empty();
     private boolean preferLocalImages;
     private ImagePulls pulls = ImagePulls.UNWATCHED;
@@ -120,6 +127,12 @@ public final class DockerRuntime {
     /** Whether to exchange endpoints with Docker Engine nodes on port 7946. On by default. */
     public Builder gossip(boolean enabled) {
       gossip = enabled;
+      return this;
+    }
+
+    /** Whether published ports also accept IPv6 clients. Off by default. */
+    public Builder publishIpv6(boolean enabled) {
+      publishIpv6 = enabled;
       return this;
     }
 

@@ -44,7 +44,7 @@ public final class NodeRuntime implements AutoCloseable {
     this.factories = List.copyOf(factories);
     plugin =
         docker.inheritedPlugin().or(() -> docker.pluginDirectory().flatMap(NodeRuntime::serve));
-    networks = plugin.flatMap(served -> OverlayNetworking.open(dataDir, docker.gossip(), served));
+    networks = plugin.flatMap(served -> OverlayNetworking.open(dataDir, docker, served));
     try {
       if (plugin.isPresent()) {
         plugin.get().keepNetworksIn(dataDir);

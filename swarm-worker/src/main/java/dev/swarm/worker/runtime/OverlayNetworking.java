@@ -68,7 +68,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final boolean gossips;
   private volatile boolean missesGossip;
 
-  private OverlayNetworking(Path dataDir, boolean gossips, NetworkPlugin plugin)
+  private OverlayNetworking(Path dataDir, DockerRuntime options, NetworkPlugin plugin)
       throws KernelException {
     resolver =
         new Resolver(
@@ -83,7 +83,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     namespaces = new NodeNamespaces(programs);
     latecomers =
         new InnerResolvers(namesLoop, workers, programs, resolver::names, new SecureRandom());
-    this.gossips = gossips;
+    gossips = options.gossip();
     gossip =
         new Gossip(
             gossipLoop, gossipReader::execute, workers, new SystemClock(), new SecureRandom());
@@ -112,13 +112,16 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
                 return gossips && gossip.problem().isEmpty();
               }
             });
-  }
+ if (options.publishIpv6()) {
+ plane.acceptIpv6Clients(programs);
+ }
+ }
 
-  /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
-  static Optional<OverlayNetworking> open(Path dataDir, boolean gossips, EnginePlugin plugin) {
+ /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
+  static Optional<OverlayNetworking> open(Path dataDir, DockerRuntime options, EnginePlugin plugin) {
     try {
       NetworkPlugin driver = plugin.plugin();
-      OverlayNetworking networks = new OverlayNetworking(dataDir, gossips, driver);
+      OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);
       networks.plane.serve(
           () -> {
             driver.connect(networks.plane, networks.plane);

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.doctor.HostDoctor;
 import dev.swarm.cli.node.bootstrap.Bootstrap;
 import dev.swarm.cli.node.bootstrap.BootstrappedNode;
 import dev.swarm.cli.node.metrics.MetricsServer;
@@ -75,6 +76,9 @@ final class Daemon implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("serving on {}", options.listen());
     ServiceManager.ready();
+ if (handedIn.isPresent() || options.enginePlugins().isPresent()) {
+ options.engine().ifPresent(Daemon::checkHost);
+ }
     options.dashboard().ifPresent(standing -> LOG.info("the dashboard is at {}", standing.url()));
     return daemon;
   }
@@ -137,6 +141,11 @@ final class Daemon implements AutoCloseable {
                 new NodeMetrics.Place(
                     node.clusterId().orElse(""), node.status().nodeId(), node.manager()));
     return Optional.of(MetricsServer.start(served.address(), served.figures()));
+  }
+
+  /** Logs the host settings that would break overlay networks, without delaying the start. */
+  private static void checkHost(Path engine) {
+    Thread.startVirtualThread(() -> HostDoctor.atStartUp(engine, LOG::warn, LOG::info));
   }
 
   private static void warnOfMissing(Path engine) {

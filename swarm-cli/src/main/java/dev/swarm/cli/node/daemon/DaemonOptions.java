@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param servesTasks whether tasks that mount the engine's socket get the swarm API
  * @param registryConfig the Docker configuration directory with this node's registry credentials
  * @param gossips whether stock engines are told of this node's containers
+ * @param publishesIpv6 whether published ports also accept IPv6 clients
  * @param processes how this node runs plain processes, if it does
  * @param listenAddr where managers listen when init or join says nothing
  * @param defaultAdvertiseAddr what to advertise when init or join says nothing
@@ -34,7 +35,7 @@ record DaemonOptions(
     Optional<Path> enginePlugins,
     boolean servesTasks,
     Optional<Path> registryConfig,
-    boolean gossips,
+    boolean gossips, boolean publishesIpv6,
     Optional<ProcessSetup> processes,
     String listenAddr,
     String defaultAdvertiseAddr,

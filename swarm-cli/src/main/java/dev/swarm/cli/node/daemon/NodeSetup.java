@@ -38,7 +38,7 @@ final class NodeSetup {
             .engine()
             .map(DockerRuntime::builder)
             .orElseGet(DockerRuntime::withoutEngine)
-            .gossip(options.gossips())
+            .gossip(options.gossips()).publishIpv6(options.publishesIpv6())
             .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));
     inherited.ifPresent(docker::inheritedPlugin);
     options.enginePlugins().ifPresent(docker::overlayNetworks);

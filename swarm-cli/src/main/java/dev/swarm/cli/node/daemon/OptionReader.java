@@ -13,6 +13,7 @@ import static dev.swarm.cli.config.DaemonOption.LOG_LEVEL;
 import static dev.swarm.cli.config.DaemonOption.METRICS_ADDR;
 import static dev.swarm.cli.config.DaemonOption.METRICS_SERVICE_NAMES;
 import static dev.swarm.cli.config.DaemonOption.NO_GOSSIP;
+import static dev.swarm.cli.config.DaemonOption.PUBLISH_IPV6;
 import static dev.swarm.cli.config.DaemonOption.NO_TASK_SOCKET;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USER;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USERS;
@@ -86,7 +87,7 @@ final class OptionReader {
         engine.flatMap(_ -> unlessNone(ENGINE_PLUGINS)).map(Path::of),
         !settings.isOn(NO_TASK_SOCKET) && TaskSocket.isSupported(),
         registryConfig(engine.isPresent()),
-        !settings.isOn(NO_GOSSIP),
+        !settings.isOn(NO_GOSSIP), settings.isOn(PUBLISH_IPV6),
         processes(),
         address("--listen-addr", settings.text(LISTEN_ADDR)),
         advertised(),
