@@ -50,10 +50,10 @@ public final class Main {
       return client(arguments);
     }
     return switch (arguments[at]) {
-      case "daemon" -> handOff("dev.swarm.cli.node.daemon.DaemonCommand", without(arguments, at));
+      case "daemon" -> handOff("dev.swarm.cli.node.command.DaemonCommand", without(arguments, at));
       case "dashboard" ->
-          handOff("dev.swarm.cli.node.daemon.DashboardCommand", without(arguments, at));
-      case "demo" -> handOff("dev.swarm.cli.node.daemon.DemoCommand", without(arguments, at));
+          handOff("dev.swarm.cli.node.command.DashboardCommand", without(arguments, at));
+      case "demo" -> handOff("dev.swarm.cli.node.command.DemoCommand", without(arguments, at));
       default -> client(arguments);
     };
   }

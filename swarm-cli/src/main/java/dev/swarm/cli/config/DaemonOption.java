@@ -94,7 +94,7 @@ public enum DaemonOption {
       false),
   PUBLISH_IPV6(Flag.toggle("publish-ipv6", "Also accept IPv6 clients on published ports"), false),
   BOOTSTRAP_EXPECT(
- Flag.value(
+      Flag.value(
           "bootstrap-expect",
           "NUMBER",
           "Initialize a swarm once this many peers are reachable: a majority, preferably all"),

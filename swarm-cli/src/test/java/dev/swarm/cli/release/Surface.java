@@ -2,8 +2,8 @@ package dev.swarm.cli.release;
 
 import dev.swarm.cli.client.command.CommandSignatures;
 import dev.swarm.cli.config.DaemonOption;
-import dev.swarm.cli.node.daemon.DashboardCommand;
-import dev.swarm.cli.node.daemon.DemoCommand;
+import dev.swarm.cli.node.command.DashboardCommand;
+import dev.swarm.cli.node.command.DemoCommand;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.proxy.Versions;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;

@@ -32,7 +32,7 @@ public final class DockerRuntime {
     pluginDirectory = builder.pluginDirectory;
     inheritedPlugin = builder.inheritedPlugin;
     gossip = builder.gossip;
- publishIpv6 = builder.publishIpv6;
+    publishIpv6 = builder.publishIpv6;
     registryConfig = builder.registryConfig;
     preferLocalImages = builder.preferLocalImages;
     pulls = builder.pulls;
@@ -69,10 +69,10 @@ public final class DockerRuntime {
   }
 
   boolean publishIpv6() {
- return publishIpv6;
- }
+    return publishIpv6;
+  }
 
- Optional<Path> registryConfig() {
+  Optional<Path> registryConfig() {
     return registryConfig;
   }
 
@@ -94,7 +94,7 @@ public final class DockerRuntime {
     private Optional<Path> pluginDirectory = Optional.empty();
     private Optional<EnginePlugin> inheritedPlugin = Optional.empty();
     private boolean gossip = true;
- private boolean publishIpv6;
+    private boolean publishIpv6;
     private Optional<Path> registryConfig = Optional.empty();
     private boolean preferLocalImages;
     private ImagePulls pulls = ImagePulls.UNWATCHED;

@@ -112,13 +112,14 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
                 return gossips && gossip.problem().isEmpty();
               }
             });
- if (options.publishIpv6()) {
- plane.acceptIpv6Clients(programs);
- }
- }
+    if (options.publishIpv6()) {
+      plane.acceptIpv6Clients(programs);
+    }
+  }
 
- /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
-  static Optional<OverlayNetworking> open(Path dataDir, DockerRuntime options, EnginePlugin plugin) {
+  /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
+  static Optional<OverlayNetworking> open(
+      Path dataDir, DockerRuntime options, EnginePlugin plugin) {
     try {
       NetworkPlugin driver = plugin.plugin();
       OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);

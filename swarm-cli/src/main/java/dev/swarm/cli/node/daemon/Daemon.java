@@ -5,6 +5,7 @@ import dev.swarm.cli.node.bootstrap.Bootstrap;
 import dev.swarm.cli.node.bootstrap.BootstrappedNode;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
+import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.ThreadEventLoop;
@@ -23,36 +24,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One running daemon: the node, and the socket by which clients reach it. */
-final class Daemon implements AutoCloseable {
+public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  private final DaemonEnd end = new DaemonEnd();
+  private final DaemonShutdown end = new DaemonShutdown();
   private final ThreadEventLoop timers =
       new ThreadEventLoop(
           "swarm-daemon-timers", fault -> LOG.error("internal error in a timer", fault));
   private final SwarmNode node;
-  private final Front front;
+  private final ApiServers servers;
 
   private final Optional<MetricsServer> metrics;
   private final Optional<Bootstrap> bootstrap;
 
   private Daemon(
-      SwarmNode node, Front front, Optional<MetricsServer> metrics, Optional<Bootstrap> bootstrap) {
+      SwarmNode node,
+      ApiServers servers,
+      Optional<MetricsServer> metrics,
+      Optional<Bootstrap> bootstrap) {
 
     this.node = node;
-    this.front = front;
+    this.servers = servers;
     this.metrics = metrics;
     this.bootstrap = bootstrap;
   }
 
   /**
-   * Returns once clients are served: the socket appears when the node's swarm is restored.
+   * Returns once clients are served. The socket appears after the node has resumed its membership.
    *
-   * @param handedIn answers the engine already, where the service manager holds its socket
+   * @param handedIn the network plugin on a socket from the service manager, if there is one
    */
-  static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn) throws IOException {
+  public static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn)
+      throws IOException {
     SwarmNode node = NodeSetup.builder(options, handedIn).open();
-    @Nullable Front front = null;
+    @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
     Optional<Bootstrap> bootstrap = Optional.empty();
     try {
@@ -61,9 +66,9 @@ final class Daemon implements AutoCloseable {
       prepareTaskSocket(options);
       node.resume();
       bootstrap = bootstrap(options, node);
-      front = Front.open(options, node);
+      servers = ApiServers.open(options, node);
     } finally {
-      if (front == null) {
+      if (servers == null) {
         metrics.ifPresent(MetricsServer::close);
         bootstrap.ifPresent(Bootstrap::close);
         options.taskSocket().ifPresent(Daemon::discard);
@@ -71,14 +76,14 @@ final class Daemon implements AutoCloseable {
       }
     }
     options.engine().ifPresent(Daemon::warnOfMissing);
-    Daemon daemon = new Daemon(node, front, metrics, bootstrap);
+    Daemon daemon = new Daemon(node, servers, metrics, bootstrap);
     TestSwitches.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("serving on {}", options.listen());
     ServiceManager.ready();
- if (handedIn.isPresent() || options.enginePlugins().isPresent()) {
- options.engine().ifPresent(Daemon::checkHost);
- }
+    if (handedIn.isPresent() || options.enginePlugins().isPresent()) {
+      options.engine().ifPresent(Daemon::checkHost);
+    }
     options.dashboard().ifPresent(standing -> LOG.info("the dashboard is at {}", standing.url()));
     return daemon;
   }
@@ -160,25 +165,24 @@ final class Daemon implements AutoCloseable {
   /**
    * Waits for SIGTERM or SIGINT, closes everything, and returns the exit code.
    *
-   * @param say is told what did not go as it should
+   * @param say receives error messages
    */
-  int run(Consumer<String> say) throws InterruptedException {
+  public int run(Consumer<String> say) throws InterruptedException {
     return end.awaitAndClose(this, say);
   }
 
   /**
-   * Takes up what a running daemon can: addresses for the next init or join, and the files of TLS
-   * as they are now.
+   * Applies the reloadable options: the TLS files, and the addresses for the next init or join.
    *
-   * @throws IOException in a sentence for the user; what was served with before stays
+   * @throws IOException if a TLS file cannot be used; the previous certificates stay in use
    */
-  void reload(DaemonOptions options) throws IOException {
-    front.reloadCertificates();
+  public void reload(DaemonOptions options) throws IOException {
+    servers.reloadCertificates();
     node.setDefaultAddresses(options.listenAddr(), options.defaultAdvertiseAddr());
   }
 
   private void shutDown() {
-    // Told to stop, it stopped: without this the JVM says 143 where it is the quicker one.
+    // Without the halt, the JVM could exit with 143 after a graceful stop.
     Runtime.getRuntime().halt(end.ask());
   }
 
@@ -188,7 +192,7 @@ final class Daemon implements AutoCloseable {
     bootstrap.ifPresent(Bootstrap::close);
     timers.close();
     try (node) {
-      front.close();
+      servers.close();
     }
     LOG.info("the swarm daemon stopped; tasks keep running");
   }

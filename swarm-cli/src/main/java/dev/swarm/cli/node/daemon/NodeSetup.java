@@ -1,5 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
+import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.options.ProcessSetup;
 import dev.swarm.cli.node.tasksocket.TaskSocketEngine;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.SwarmNode;
@@ -38,7 +40,8 @@ final class NodeSetup {
             .engine()
             .map(DockerRuntime::builder)
             .orElseGet(DockerRuntime::withoutEngine)
-            .gossip(options.gossips()).publishIpv6(options.publishesIpv6())
+            .gossip(options.gossips())
+            .publishIpv6(options.publishesIpv6())
             .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));
     inherited.ifPresent(docker::inheritedPlugin);
     options.enginePlugins().ifPresent(docker::overlayNetworks);

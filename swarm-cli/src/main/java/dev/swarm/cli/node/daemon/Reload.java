@@ -5,6 +5,8 @@ import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.Settings;
 import dev.swarm.cli.node.log.ProgramLog;
+import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.options.OptionReader;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.util.List;
@@ -15,27 +17,27 @@ import org.slf4j.LoggerFactory;
  * Reads a running daemon's options anew on SIGHUP. What can be taken up is; of the rest the log
  * says that it takes a restart. Where anything is wrong, all stays as it was.
  */
-final class Reload {
+public final class Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
 
   /** Takes up options while it runs. */
-  interface Target {
+  public interface Target {
     void reload(DaemonOptions options) throws IOException;
   }
 
   private final ConfigSources sources;
   private Settings current;
 
-  Reload(ConfigSources sources, Settings current) {
+  public Reload(ConfigSources sources, Settings current) {
     this.sources = sources;
     this.current = current;
   }
 
-  synchronized String logLevel() {
+  public synchronized String logLevel() {
     return OptionReader.logLevel(current);
   }
 
-  void onHangup(Target daemon) {
+  public void onHangup(Target daemon) {
     Hangup.onSignal(() -> reload(daemon));
   }
 

@@ -1,4 +1,4 @@
-/** The daemon: a node of a cluster, worker always and manager while it is one. */
+/** The running daemon: a {@code SwarmNode} with its API servers, signals and service manager. */
 @NullMarked
 package dev.swarm.cli.node.daemon;
 

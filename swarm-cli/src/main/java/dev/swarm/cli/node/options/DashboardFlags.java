@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import static dev.swarm.cli.config.DaemonOption.DASHBOARD_ADDR;
 import static dev.swarm.cli.config.DaemonOption.DASHBOARD_PASSWORD_FILE;
@@ -43,7 +43,7 @@ record DashboardFlags(String address, String cert, String key, String ca, String
    * @param sockets the daemon's, one of which the dashboard uses
    * @throws IllegalArgumentException in a sentence for the user
    */
-  Optional<StandingDashboard> parse(List<Path> sockets) {
+  Optional<DashboardOptions> parse(List<Path> sockets) {
     if (address.isEmpty()) {
       requireNothingElse();
       return Optional.empty();
@@ -64,7 +64,7 @@ record DashboardFlags(String address, String cert, String key, String ca, String
               + " through it");
     }
     return Optional.of(
-        new StandingDashboard(
+        new DashboardOptions(
             resolve(),
             new TlsFiles(given(ca), Path.of(cert), Path.of(key)),
             given(password),

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.dashboard.DashboardServer;
@@ -20,19 +20,19 @@ import java.util.Optional;
  * @param password the file that has one; without it the certificate is enough
  * @param socket the daemon's own, by which the page's requests reach it as everybody's do
  */
-record StandingDashboard(
+public record DashboardOptions(
     InetSocketAddress address, TlsFiles tls, Optional<Path> password, Path socket) {
-  StandingDashboard {
+  public DashboardOptions {
     if (tls.ca().isEmpty() && password.isEmpty()) {
       throw new IllegalArgumentException("the dashboard requires a password or a client CA");
     }
   }
 
-  String url() {
+  public String url() {
     return "https://" + HostPort.of(address);
   }
 
-  DashboardServer start(IdSource ids, Clock clock) throws IOException {
+  public DashboardServer start(IdSource ids, Clock clock) throws IOException {
     Entrance entrance =
         password.isPresent() ? Password.read(password.get(), clock) : new Entrance.Certificate();
     return DashboardServer.start(

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.terminal.ExitCode;

@@ -4,6 +4,7 @@ import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.proxy.SocketEngine;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
+import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.SocketMounts;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.IdSource;
@@ -18,8 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** What people reach a daemon by: the Engine API and, where it is asked for, the dashboard. */
-final class Front implements AutoCloseable {
+/** The daemon's HTTP servers for clients: the Engine API and the optional dashboard. */
+final class ApiServers implements AutoCloseable {
   private static final long SOCKET_CHECK_SECONDS = 1;
 
   private final EngineApiServer api;
@@ -30,7 +31,8 @@ final class Front implements AutoCloseable {
           Thread.ofVirtual().name("socket-mounts").factory());
   private final Optional<DashboardServer> dashboard;
 
-  private Front(DaemonOptions options, EngineApiServer api, Optional<DashboardServer> dashboard) {
+  private ApiServers(
+      DaemonOptions options, EngineApiServer api, Optional<DashboardServer> dashboard) {
     this.api = api;
     this.dashboard = dashboard;
     taskSocket = options.taskSocket();
@@ -56,9 +58,9 @@ final class Front implements AutoCloseable {
   }
 
   /**
-   * @throws IOException in a sentence for the user
+   * @throws IOException if an address cannot be bound
    */
-  static Front open(DaemonOptions options, SwarmNode node) throws IOException {
+  static ApiServers open(DaemonOptions options, SwarmNode node) throws IOException {
     SwarmNodeAdapter adapter = new SwarmNodeAdapter(node);
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
@@ -76,10 +78,10 @@ final class Front implements AutoCloseable {
             options.engine().map(socket -> new SocketEngine(socket, new SystemClock())));
     options.metrics().ifPresent(served -> api.logTo(served.figures().requests()));
     if (options.dashboard().isEmpty()) {
-      return new Front(options, api, Optional.empty());
+      return new ApiServers(options, api, Optional.empty());
     }
     try {
-      return new Front(
+      return new ApiServers(
           options, api, Optional.of(options.dashboard().get().start(ids, new SystemClock())));
     } catch (IOException | RuntimeException e) {
       api.close();
@@ -88,9 +90,9 @@ final class Front implements AutoCloseable {
   }
 
   /**
-   * Reads certificates and keys anew, for connections from now on.
+   * Reloads certificates and keys for new connections.
    *
-   * @throws IOException in a sentence that names the file
+   * @throws IOException if a file cannot be used; the message names it
    */
   void reloadCertificates() throws IOException {
     api.reloadCertificates();

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import static dev.swarm.cli.config.DaemonOption.ADDRESS_POOL;
 import static dev.swarm.cli.config.DaemonOption.ADVERTISE_ADDR;
@@ -13,10 +13,10 @@ import static dev.swarm.cli.config.DaemonOption.LOG_LEVEL;
 import static dev.swarm.cli.config.DaemonOption.METRICS_ADDR;
 import static dev.swarm.cli.config.DaemonOption.METRICS_SERVICE_NAMES;
 import static dev.swarm.cli.config.DaemonOption.NO_GOSSIP;
-import static dev.swarm.cli.config.DaemonOption.PUBLISH_IPV6;
 import static dev.swarm.cli.config.DaemonOption.NO_TASK_SOCKET;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USER;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USERS;
+import static dev.swarm.cli.config.DaemonOption.PUBLISH_IPV6;
 import static dev.swarm.cli.config.DaemonOption.REGISTRY_CONFIG;
 import static dev.swarm.cli.config.DaemonOption.RUNTIME;
 import static dev.swarm.cli.config.DaemonOption.TLS_CA_CERT;
@@ -26,9 +26,9 @@ import static dev.swarm.cli.config.DaemonOption.TLS_VERIFY;
 
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.Settings;
-import dev.swarm.cli.node.daemon.DaemonOptions.ServedMetrics;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
 import dev.swarm.cli.node.metrics.MetricsAddress;
+import dev.swarm.cli.node.options.DaemonOptions.ServedMetrics;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
@@ -44,7 +44,7 @@ import java.util.regex.Pattern;
  * Checks what a daemon was told and makes its options of it. Makes and changes nothing. Every
  * refusal is an {@link IllegalArgumentException} whose sentence names the option's flag first.
  */
-final class OptionReader {
+public final class OptionReader {
   private static final Pattern HOSTNAME_FORM = Pattern.compile("[A-Za-z0-9_.-]{1,253}");
   private static final Pattern UNSPECIFIED =
       Pattern.compile("(?:0\\.0\\.0\\.0|\\[::])(?::[0-9]+)?|::|:[0-9]+");
@@ -57,12 +57,12 @@ final class OptionReader {
     this.settings = settings;
   }
 
-  static DaemonOptions read(Settings settings) {
+  public static DaemonOptions read(Settings settings) {
     return new OptionReader(settings).options();
   }
 
   /** How much is logged, of settings that have been read. */
-  static String logLevel(Settings settings) {
+  public static String logLevel(Settings settings) {
     return settings.text(LOG_LEVEL).toLowerCase(Locale.ROOT);
   }
 
@@ -87,7 +87,8 @@ final class OptionReader {
         engine.flatMap(_ -> unlessNone(ENGINE_PLUGINS)).map(Path::of),
         !settings.isOn(NO_TASK_SOCKET) && TaskSocket.isSupported(),
         registryConfig(engine.isPresent()),
-        !settings.isOn(NO_GOSSIP), settings.isOn(PUBLISH_IPV6),
+        !settings.isOn(NO_GOSSIP),
+        settings.isOn(PUBLISH_IPV6),
         processes(),
         address("--listen-addr", settings.text(LISTEN_ADDR)),
         advertised(),

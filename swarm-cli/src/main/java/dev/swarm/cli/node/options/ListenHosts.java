@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Tcp;

@@ -1,7 +1,8 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.node.demo.Demo;
 import dev.swarm.cli.node.demo.Narrator;
+import dev.swarm.cli.node.log.LibraryLogs;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.Console;
 import java.io.FileDescriptor;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * Ends a daemon, and hands its exit code from the thread that runs it to the one that asked for the
  * end (the JVM's shutdown). The code is 0 only where everything was closed as it should.
  */
-final class DaemonEnd {
+final class DaemonShutdown {
   private static final int FAILED = 1;
 
   private final CountDownLatch asked = new CountDownLatch(1);

@@ -1,10 +1,11 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.Target;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.OneTimeLinks;
+import dev.swarm.cli.node.log.LibraryLogs;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_ADDR;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_EXPECT;

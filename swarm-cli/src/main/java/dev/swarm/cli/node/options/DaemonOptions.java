@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
@@ -10,41 +10,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options that a daemon was started with.
+ * The validated options of a daemon.
  *
- * @param dataDir everything it keeps
- * @param listen where clients are served
- * @param engine the socket of the container engine, if there is one
- * @param enginePlugins where that looks for plugins, if ours is to be there
+ * @param listen the addresses of the Engine API
+ * @param engine the container engine's socket, if there is an engine
+ * @param enginePlugins the engine's plugin directory, if overlay networks are enabled
  * @param servesTasks whether tasks that mount the engine's socket get the swarm API
  * @param registryConfig the Docker configuration directory with this node's registry credentials
- * @param gossips whether stock engines are told of this node's containers
+ * @param gossips whether the node exchanges endpoints with Docker Engine nodes
  * @param publishesIpv6 whether published ports also accept IPv6 clients
- * @param processes how this node runs plain processes, if it does
- * @param listenAddr where managers listen when init or join says nothing
- * @param defaultAdvertiseAddr what to advertise when init or join says nothing
- * @param hostname what the node calls itself
- * @param metrics where its figures are served, if they are
- * @param dashboard where browsers are served, if they are
- * @param bootstrap with whom it founds a swarm by itself, if it does
+ * @param processes the settings of the process runtime, if it is enabled
+ * @param listenAddr the manager's listen address, unless init or join sets one
+ * @param defaultAdvertiseAddr the advertise address, unless init or join sets one
+ * @param bootstrap the settings of the automatic bootstrap, if it is enabled
  */
-record DaemonOptions(
+public record DaemonOptions(
     Path dataDir,
     Listen listen,
     Optional<Path> engine,
     Optional<Path> enginePlugins,
     boolean servesTasks,
     Optional<Path> registryConfig,
-    boolean gossips, boolean publishesIpv6,
+    boolean gossips,
+    boolean publishesIpv6,
     Optional<ProcessSetup> processes,
     String listenAddr,
     String defaultAdvertiseAddr,
     String hostname,
     Optional<ServedMetrics> metrics,
-    Optional<StandingDashboard> dashboard,
+    Optional<DashboardOptions> dashboard,
     Optional<BootstrapOptions> bootstrap) {
-  /** Where a daemon's figures are to be had. Options that are only checked take none. */
-  static final class ServedMetrics {
+  /** The metrics endpoint. Options that are only validated create no metrics. */
+  public static final class ServedMetrics {
     private final InetSocketAddress address;
     private final boolean serviceNames;
     private @Nullable NodeMetrics figures;
@@ -54,12 +51,12 @@ record DaemonOptions(
       this.serviceNames = serviceNames;
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
       return address;
     }
 
-    /** The figures, which are taken from the first call on. */
-    synchronized NodeMetrics figures() {
+    /** The metrics, which are collected from the first call on. */
+    public synchronized NodeMetrics figures() {
       if (figures == null) {
         figures = new NodeMetrics(serviceNames);
       }
@@ -68,7 +65,7 @@ record DaemonOptions(
   }
 
   /** The socket for tasks that mount the engine's socket, if this daemon serves it. */
-  Optional<TaskSocket> taskSocket() {
+  public Optional<TaskSocket> taskSocket() {
     return engine.filter(_ -> servesTasks).map(socket -> TaskSocket.of(dataDir, socket));
   }
 }

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import dev.swarm.worker.engine.process.SystemPrograms;
 import dev.swarm.worker.engine.process.TaskUser;
@@ -16,7 +16,7 @@ import java.util.List;
  * @param users whom they run as
  * @param programs what they are started with
  */
-record ProcessSetup(TaskUsers users, SystemPrograms programs) {
+public record ProcessSetup(TaskUsers users, SystemPrograms programs) {
 
   /** Who has which numbers on a host, as lines of the files in {@code /etc}. */
   record Accounts(

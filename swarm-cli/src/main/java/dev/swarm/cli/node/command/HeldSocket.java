@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.command;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.runtime.EnginePlugin;

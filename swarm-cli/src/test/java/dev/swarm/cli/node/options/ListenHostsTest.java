@@ -1,11 +1,11 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.daemon.ListenHosts.TcpFlags;
 import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
+import dev.swarm.cli.node.options.ListenHosts.TcpFlags;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.ConfigSources;
@@ -7,7 +7,12 @@ import dev.swarm.cli.config.DaemonOption.CommandLineOnly;
 import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.config.Setting;
 import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.node.daemon.Daemon;
+import dev.swarm.cli.node.daemon.Reload;
+import dev.swarm.cli.node.log.LibraryLogs;
 import dev.swarm.cli.node.log.ProgramLog;
+import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.options.OptionReader;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;

@@ -10,8 +10,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class DaemonEndTest {
-  private final DaemonEnd end = new DaemonEnd();
+class DaemonShutdownTest {
+  private final DaemonShutdown end = new DaemonShutdown();
   private final List<String> said = new CopyOnWriteArrayList<>();
 
   /** The code that who runs the daemon returns, and the one that who asked it to stop learns. */
@@ -32,7 +32,7 @@ class DaemonEndTest {
     for (Exception failure :
         List.of(new IOException("disk full"), new IllegalStateException("no"))) {
       said.clear();
-      DaemonEnd once = new DaemonEnd();
+      DaemonShutdown once = new DaemonShutdown();
       CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(once::ask);
       assertEquals(
           1,

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.cli.node.command;
+
+import org.jspecify.annotations.NullMarked;

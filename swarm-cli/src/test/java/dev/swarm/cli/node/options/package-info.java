@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.cli.node.options;
+
+import org.jspecify.annotations.NullMarked;
