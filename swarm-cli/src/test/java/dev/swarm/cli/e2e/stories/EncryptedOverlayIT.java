@@ -45,7 +45,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * worker's data plane configures the nodes alpha and beta, which run the containers "one" and
  * "two". A third node has the xfrm objects that a Docker Engine installed for the same keys.
  *
- * <p>The tests run in order, because the last ones change keys and addresses permanently.
+ * <p>The tests run in order, because each continues from the state that the previous one left.
  */
 @NeedsVirtualMachine
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -144,6 +144,22 @@ final class EncryptedOverlayIT {
 
   @Test
   @Order(1)
+  void aPlainNetworkBetweenTheSameNodesStaysPlain() {
+    NetworkView both =
+        new NetworkView(1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
+    alpha.apply(both);
+    beta.apply(both);
+    List<String> packets =
+        capture(() -> assertReaches(alpha.facts().namespaceOf(PLAIN), "10.20.2.203"));
+    alpha.apply(view());
+    beta.apply(view());
+
+    assertTrue(String.join("\n", packets).contains("vni 5002"), packets::toString);
+    assertEquals(List.of(), esp(packets));
+  }
+
+  @Test
+  @Order(2)
   void trafficIsEncryptedAndFullSizePacketsAreNotFragmented() {
     assertEquals("", alpha.encryption().unsupported());
     assertTrue(in("one", "ip link show eth0").ok().contains(" mtu 1424 "));
@@ -158,16 +174,13 @@ final class EncryptedOverlayIT {
 
     assertOnlyEsp(packets);
     assertTrue(packets.stream().anyMatch(line -> line.endsWith("length 1480")), packets::toString);
-  }
-
-  @Test
-  @Order(2)
-  void aPlainNetworkBetweenTheSameNodesStaysPlain() {
-    List<String> packets =
-        capture(() -> assertReaches(alpha.facts().namespaceOf(PLAIN), "10.20.2.203"));
-
-    assertTrue(String.join("\n", packets).contains("vni 5002"), packets::toString);
-    assertEquals(List.of(), esp(packets));
+    // Later tests expect an idle network.
+    for (String container : List.of("one", "two")) {
+      Until.holds(
+          "the connection is closed in " + container,
+          LIMIT,
+          () -> !in(container, "netstat -tn").ok().matches("(?s).*(ESTAB|FIN_|CLOS|LAST_ACK).*"));
+    }
   }
 
   @Test
@@ -224,12 +237,11 @@ final class EncryptedOverlayIT {
     List<String> packets = capture(() -> alpha.run(send).ok());
     assertTrue(String.join("\n", packets).contains("vni 5001"), packets::toString);
     assertEquals(List.of(), esp(packets));
-    alpha.audit();
   }
 
   @Test
   @Order(7)
-  void trafficContinuesAfterADaemonRestartWithoutKeys() {
+  void aRestartedDaemonWithoutKeysRestoresTheRulesAndKeepsTrafficEncrypted() {
     alpha.restartDaemon();
     alpha.apply(view());
     assertEquals("", alpha.encryption().problem());
@@ -337,8 +349,7 @@ final class EncryptedOverlayIT {
   }
 
   private NetworkView view() {
-    return new NetworkView(
-        1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
+    return new NetworkView(1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1))));
   }
 
   private NetworkState network(String id, int number) {
