@@ -116,7 +116,8 @@ public record DesiredIpsec(
             ? new XfrmState(have.associations(), Set.of(), have.policies(), blocked)
             : new XfrmState(secrets.keySet(), Set.of(), policies, blocked);
     return new Change(
-        XfrmCommands.between(have, want, added -> Objects.requireNonNull(secrets.get(added))),
+        XfrmCommands.between(
+            have, want, added -> Objects.requireNonNull(secrets.get(added)).toByteArray()),
         want);
   }
 

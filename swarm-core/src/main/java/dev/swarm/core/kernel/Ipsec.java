@@ -33,7 +33,10 @@ public final class Ipsec {
     }
   }
 
-  /** A node can use encrypted networks if all of these succeed. */
+  /**
+   * A node can use encrypted networks if all of these succeed. The client calls this method, so it
+   * must not load protobuf classes.
+   */
   public static List<Probe> probes() {
     return List.of(
         new Probe(

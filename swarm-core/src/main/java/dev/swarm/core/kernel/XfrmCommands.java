@@ -1,6 +1,5 @@
 package dev.swarm.core.kernel;
 
-import com.google.protobuf.ByteString;
 import dev.swarm.core.kernel.XfrmState.Association;
 import dev.swarm.core.kernel.XfrmState.Policy;
 import dev.swarm.core.network.IpAddress;
@@ -33,7 +32,7 @@ public final class XfrmCommands {
    * @param keys the key of each association that only {@code want} has
    * @return lines that contain keys, and must not be logged
    */
-  static String between(XfrmState have, XfrmState want, Function<Association, ByteString> keys) {
+  static String between(XfrmState have, XfrmState want, Function<Association, byte[]> keys) {
     List<String> lines = new ArrayList<>();
     for (String prefix : without(want.blocked(), have.blocked())) {
       // A higher number is a lower priority than the 0 of the peers' policies.
@@ -72,10 +71,7 @@ public final class XfrmCommands {
   /** Commands that add an association and a policy between documentation addresses. */
   static String sample() {
     Association association = new Association(Ipv4.of("192.0.2.1"), Ipv4.of("192.0.2.2"), 256);
-    return add(association, ByteString.copyFrom(new byte[16]))
-        + "\n"
-        + update(new Policy(association, 1))
-        + "\n";
+    return add(association, new byte[16]) + "\n" + update(new Policy(association, 1)) + "\n";
   }
 
   /** In a stable order. */
@@ -87,11 +83,11 @@ public final class XfrmCommands {
   }
 
   /** The SPI is also GCM's salt. Without a replay window, a peer can restart its sequence. */
-  private static String add(Association association, ByteString key) {
+  private static String add(Association association, byte[] key) {
     return "xfrm state add "
         + template(association)
         + " aead rfc4106(gcm(aes)) 0x"
-        + HEX.formatHex(key.toByteArray())
+        + HEX.formatHex(key)
         + HEX.toHexDigits(association.spi())
         + " 64";
   }

@@ -146,7 +146,8 @@ final class EncryptedOverlayIT {
   @Order(1)
   void aPlainNetworkBetweenTheSameNodesStaysPlain() {
     NetworkView both =
-        new NetworkView(1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
+        new NetworkView(
+            1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
     alpha.apply(both);
     beta.apply(both);
     List<String> packets =
