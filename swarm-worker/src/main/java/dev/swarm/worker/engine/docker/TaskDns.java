@@ -41,15 +41,13 @@ final class TaskDns {
   }
 
   /**
-   * Moves the ingress network to the end, so that it is connected when the container's ID is known.
-   * A task without another network keeps its ingress address in /etc/hosts.
+   * Moves the ingress network behind the user's networks, so that it is connected when the
+   * container's ID is known. A task without another network keeps its ingress address in
+   * /etc/hosts.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
-    if (networks.stream().anyMatch(ContainerNetwork::predefined)) {
-      return networks;
-    }
     return networks.stream()
-        .sorted(Comparator.comparing(network -> isIngress(task, network)))
+        .sorted(Comparator.comparing(network -> network.predefined() || isIngress(task, network)))
         .toList();
   }
 
