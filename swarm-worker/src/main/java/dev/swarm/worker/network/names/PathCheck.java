@@ -91,6 +91,11 @@ final class PathCheck {
             ("overlay network traffic cannot get from %s to %s: all nodes must use the same IP"
                     + " version for --data-path-addr, which defaults to --advertise-addr")
                 .formatted(around.facts().dataPath(), way.to()));
+      } else if (way.small() >= MISSES && around.network().shape().encrypted()) {
+        blocked.add(
+            ("encrypted overlay network traffic does not get from %s to %s: if both hosts are up,"
+                    + " allow IP protocol 50 (ESP) and UDP port %d between them")
+                .formatted(around.facts().dataPath(), way.to(), around.facts().vxlanPort()));
       } else if (way.small() >= MISSES) {
         blocked.add(
             ("overlay network traffic does not get from %s to %s: if both hosts are up, open UDP"

@@ -16,6 +16,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,8 +64,10 @@ public final class Resolver implements AutoCloseable {
   private volatile Names names = Names.none(new NodeId(""));
   private volatile Map<String, Wanted> wanted = Map.of();
   private volatile Optional<PathCheck.Around> around = Optional.empty();
+  private volatile Optional<PathCheck.Around> encrypted = Optional.empty();
   private volatile List<String> blocked = List.of();
   private final PathCheck paths;
+  private final PathCheck encryptedPaths;
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
@@ -97,6 +101,8 @@ public final class Resolver implements AutoCloseable {
             new Forwarder(new Doors(), random, Forwarder.PATIENCE, workers, new SystemClock()),
             random);
     paths = new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
+    encryptedPaths =
+        new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
   }
 
@@ -109,7 +115,13 @@ public final class Resolver implements AutoCloseable {
         () -> {
           try {
             List<String> before = blocked;
-            List<String> now = around.map(paths::look).orElse(List.of());
+            List<String> now =
+                Stream.concat(
+                        around.map(paths::look).stream(),
+                        encrypted.map(encryptedPaths::look).stream())
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
             blocked = now;
             now.stream().filter(why -> !before.contains(why)).forEach(LOG::warn);
             before.stream()
@@ -167,6 +179,12 @@ public final class Resolver implements AutoCloseable {
         view.networks().values().stream()
             .filter(state -> state.shape().ingress())
             .findFirst()
+            .map(state -> new PathCheck.Around(state, facts));
+    // A firewall can pass VXLAN and still drop ESP, which all encrypted networks share.
+    encrypted =
+        view.networks().values().stream()
+            .filter(state -> state.shape().encrypted() && !state.shape().ingress())
+            .max(Comparator.comparingInt(state -> state.nodes().size()))
             .map(state -> new PathCheck.Around(state, facts));
     loop.execute(this::look);
   }

@@ -30,6 +30,10 @@ class PathCheckTest {
 
   /** This node, and one whose resolver is on loopback. */
   private static PathCheck.Around around() {
+    return around(false);
+  }
+
+  private static PathCheck.Around around(boolean encrypted) {
     NetworkShape shape =
         new NetworkShape(
             "ingress1",
@@ -38,7 +42,8 @@ class PathCheckTest {
             4096,
             OptionalInt.empty(),
             true,
-            false);
+            false,
+            encrypted);
     NodeId other = new NodeId("other");
     NetworkChange nodes =
         new NetworkChange(
@@ -91,6 +96,18 @@ class PathCheckTest {
       String said = check.look(around()).getFirst();
       assertTrue(said.startsWith("overlay network packets of 1450 bytes"), said);
       assertTrue(said.contains("from 192.0.2.1 to 192.0.2.2, but small ones do"), said);
+    }
+  }
+
+  @Test
+  void aBlockedPathOnAnEncryptedNetworkNamesEsp() throws Exception {
+    try (Upstream resolver = new Upstream(_ -> Optional.empty())) {
+      PathCheck check = check(resolver);
+      for (int look = 1; look < PathCheck.MISSES; look++) {
+        assertEquals(List.of(), check.look(around(true)));
+      }
+      String warning = check.look(around(true)).getFirst();
+      assertTrue(warning.contains("allow IP protocol 50 (ESP)"), warning);
     }
   }
 
