@@ -1,5 +1,6 @@
 package dev.swarm.worker.runtime;
 
+import dev.swarm.worker.network.names.ConfiguredServers;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
@@ -48,7 +49,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private static final Path NAMESPACES = Path.of("/run/netns");
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int LEFT_SECONDS_MAX = 10;
-  private static final int DNS_PORT = 53;
+  
   private static final String MISSES_GOSSIP =
       "this node cannot run tasks on overlay networks: the swarm's managers run Docker Engine,"
           + " whose overlay networks require gossip (port 7946), but this daemon was started with"
@@ -76,7 +77,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
             workers,
             NAMESPACES,
             RESOLV_CONF,
-            (network, container) -> configured(plugin.nameservers(network, container)),
+            ConfiguredServers.from(plugin::nameservers, plugin::namespace),
             new SecureRandom());
     KernelPrograms programs = new KernelPrograms(List.of(), workers);
     this.plugin = plugin;
@@ -137,11 +138,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
   }
 
-  private static List<InetSocketAddress> configured(List<String> nameservers) {
-    return nameservers.stream()
-        .map(server -> new InetSocketAddress(InetAddress.ofLiteral(server), DNS_PORT))
-        .toList();
-  }
+  
 
   private static ThreadEventLoop loop(String name) {
     return new ThreadEventLoop(
