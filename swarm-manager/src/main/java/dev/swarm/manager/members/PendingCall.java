@@ -1,5 +1,7 @@
 package dev.swarm.manager.members;
 
+import java.util.Queue;
+import java.util.ArrayDeque;
 import dev.swarm.core.port.Cancellable;
 import io.grpc.Context;
 import io.grpc.ServerCall;
@@ -19,8 +21,12 @@ final class PendingCall<Q, R> {
   private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // under this
   private Cancellable patience = () -> {}; // under this
   private boolean done; // under this
-  private boolean ready; // under this
-  private boolean halfClosed; // under this
+  
+  /**
+   * The events that arrived before the call had its listener. An in-process transport delivers the
+   * request from inside {@code begin}, so these can include messages. Guarded by this.
+   */
+  private final Queue<Consumer<ServerCall.Listener<Q>>> early = new ArrayDeque<>();
 
   /**
    * @param begin starts the call where there is a leader now; runs in the caller's context
@@ -44,12 +50,20 @@ final class PendingCall<Q, R> {
       if (done) {
         return;
       }
-      context.run(() -> begun = begin.get());
-      if (begun.isEmpty()) {
-        return;
+      Context previous = context.attach();
+      try {
+        Optional<ServerCall.Listener<Q>> listener = begin.get();
+        if (listener.isEmpty()) {
+          return;
+        }
+        done = true;
+        while (!early.isEmpty()) {
+          early.remove().accept(listener.get());
+        }
+        begun = listener;
+      } finally {
+        context.detach(previous);
       }
-      begun.ifPresent(listener -> context.run(() -> catchUp(listener)));
-      done = true;
     }
     over();
   }
@@ -75,15 +89,7 @@ final class PendingCall<Q, R> {
     over.accept(this);
   }
 
-  /** Tells what needs no message to have been read, and so has happened by now. */
-  private void catchUp(ServerCall.Listener<Q> listener) {
-    if (ready) {
-      listener.onReady();
-    }
-    if (halfClosed) {
-      listener.onHalfClose();
-    }
-  }
+  
 
   void refuse() {
     synchronized (this) {
@@ -96,50 +102,45 @@ final class PendingCall<Q, R> {
     over();
   }
 
-  private synchronized Optional<ServerCall.Listener<Q>> begun() {
-    return begun;
+  private void deliver(Consumer<ServerCall.Listener<Q>> event) {
+    Optional<ServerCall.Listener<Q>> listener;
+    synchronized (this) {
+      listener = begun;
+      if (listener.isEmpty()) {
+        early.add(event);
+      }
+    }
+    listener.ifPresent(event);
   }
 
   private final class Events extends ServerCall.Listener<Q> {
     @Override
     public void onMessage(Q message) {
-      begun().ifPresent(listener -> listener.onMessage(message));
+      deliver(listener -> listener.onMessage(message));
     }
 
     @Override
     public void onHalfClose() {
-      Optional<ServerCall.Listener<Q>> listener;
-      synchronized (PendingCall.this) {
-        halfClosed = true;
-        listener = begun;
-      }
-      listener.ifPresent(ServerCall.Listener::onHalfClose);
+      deliver(ServerCall.Listener::onHalfClose);
     }
 
     @Override
     public void onCancel() {
-      Optional<ServerCall.Listener<Q>> listener;
       synchronized (PendingCall.this) {
         done = true;
-        listener = begun;
       }
       over();
-      listener.ifPresent(ServerCall.Listener::onCancel);
+      deliver(ServerCall.Listener::onCancel);
     }
 
     @Override
     public void onComplete() {
-      begun().ifPresent(ServerCall.Listener::onComplete);
+      deliver(ServerCall.Listener::onComplete);
     }
 
     @Override
     public void onReady() {
-      Optional<ServerCall.Listener<Q>> listener;
-      synchronized (PendingCall.this) {
-        ready = true;
-        listener = begun;
-      }
-      listener.ifPresent(ServerCall.Listener::onReady);
+      deliver(ServerCall.Listener::onReady);
     }
   }
 }
