@@ -273,7 +273,10 @@ public final class Manager implements AutoCloseable {
    * @param measures is told what it does, and how long that takes
    */
   public static Manager start(ManagerOptions options, Measures measures) throws IOException {
-    return new Manager(options, ManagerLog.open(options, new SecureRandom()), measures);
+    return new Manager(
+        options,
+        ManagerLog.open(options, new SecureRandom(), Thread::startVirtualThread),
+        measures);
   }
 
   /**
@@ -668,6 +671,7 @@ public final class Manager implements AutoCloseable {
     if (open != null) {
       open.close();
     }
+    leader.close(); // a call that arrived during the shutdown may have connected again
     localChannel.shutdownNow();
     blocking.shutdownNow();
     log.close();

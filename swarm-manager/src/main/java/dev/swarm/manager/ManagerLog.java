@@ -30,6 +30,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -58,7 +59,8 @@ final class ManagerLog implements AutoCloseable {
     this.shared = shared;
   }
 
-  static ManagerLog open(ManagerOptions options, SecureRandom random) throws IOException {
+  static ManagerLog open(ManagerOptions options, SecureRandom random, Executor lookups)
+      throws IOException {
     String self = options.identity().current().nodeId();
     Peer peer = new Peer(self, options.advertise().toString());
     if (options.directory().isEmpty()) {
@@ -66,7 +68,8 @@ final class ManagerLog implements AutoCloseable {
     }
     EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try {
-      ManagerChannels channels = new ManagerChannels(options.identity(), loops, Runnable::run);
+      ManagerChannels channels =
+          new ManagerChannels(options.identity(), loops, Runnable::run, Optional.of(lookups));
       Shared shared = open(options, options.directory().get(), peer, random, channels, loops);
       return new ManagerLog(shared.log(), Optional.of(shared));
     } catch (IOException | RuntimeException e) {

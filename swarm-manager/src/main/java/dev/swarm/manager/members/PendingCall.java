@@ -1,11 +1,11 @@
 package dev.swarm.manager.members;
 
-import java.util.Queue;
-import java.util.ArrayDeque;
 import dev.swarm.core.port.Cancellable;
 import io.grpc.Context;
 import io.grpc.ServerCall;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -21,7 +21,7 @@ final class PendingCall<Q, R> {
   private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // under this
   private Cancellable patience = () -> {}; // under this
   private boolean done; // under this
-  
+
   /**
    * The events that arrived before the call had its listener. An in-process transport delivers the
    * request from inside {@code begin}, so these can include messages. Guarded by this.
@@ -88,8 +88,6 @@ final class PendingCall<Q, R> {
     end.cancel();
     over.accept(this);
   }
-
-  
 
   void refuse() {
     synchronized (this) {

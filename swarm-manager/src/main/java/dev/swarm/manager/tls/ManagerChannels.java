@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -21,12 +22,25 @@ public final class ManagerChannels {
   private final SslContext sslContext;
   private final EventLoopGroup loops;
   private final Executor callbacks;
+  private final Optional<Executor> lookups;
 
   /**
    * @param loops NIO event loops, owned by the caller
    * @param callbacks where replies are delivered
    */
   public ManagerChannels(IdentityHolder identity, EventLoopGroup loops, Executor callbacks) {
+    this(identity, loops, callbacks, Optional.empty());
+  }
+
+  /**
+   * @param lookups resolves host names; if empty, gRPC's shared thread pool does
+   */
+  public ManagerChannels(
+      IdentityHolder identity,
+      EventLoopGroup loops,
+      Executor callbacks,
+      Optional<Executor> lookups) {
+    this.lookups = lookups;
     this.sslContext = TolerantSslContext.client(identity);
     this.loops = loops;
     this.callbacks = callbacks;
@@ -43,6 +57,7 @@ public final class ManagerChannels {
         .eventLoopGroup(loops)
         .channelType(NioSocketChannel.class)
         .executor(callbacks)
+        .offloadExecutor(lookups.orElse(null))
         // Managers are on the cluster's own network; a proxy of the environment is for the web.
         .proxyDetector(_ -> null)
         .disableServiceConfigLookUp()

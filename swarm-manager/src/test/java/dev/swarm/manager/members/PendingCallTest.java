@@ -1,22 +1,22 @@
 package dev.swarm.manager.members;
 
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.ManagedChannel;
-import java.util.concurrent.atomic.AtomicBoolean;
-import docker.swarmkit.v1.GetNodeResponse;
-import docker.swarmkit.v1.ControlGrpc;
-import java.time.Instant;
-import java.util.concurrent.Future;
-import io.grpc.stub.StreamObserver;
-import java.util.Optional;
-import docker.swarmkit.v1.GetNodeRequest;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.swarm.core.sim.VirtualTime;
-import docker.swarmkit.v1.HealthCheckRequest;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.GetNodeRequest;
+import docker.swarmkit.v1.GetNodeResponse;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 
 /** Calls that wait for a leader on a manager's local channel, which uses a direct executor. */
 class PendingCallTest {
@@ -36,11 +36,21 @@ class PendingCallTest {
         };
     String name = InProcessServerBuilder.generateName();
     Server server =
-        InProcessServerBuilder.forName(name).directExecutor().intercept(gate).addService(echo).build().start();
-    ManagedChannel channel = InProcessChannelBuilder.forName(name).directExecutor().offloadExecutor(Runnable::run).build();
+        InProcessServerBuilder.forName(name)
+            .directExecutor()
+            .intercept(gate)
+            .addService(echo)
+            .build()
+            .start();
+    ManagedChannel channel =
+        InProcessChannelBuilder.forName(name)
+            .directExecutor()
+            .offloadExecutor(Runnable::run)
+            .build();
     try {
       Future<GetNodeResponse> reply =
-          ControlGrpc.newFutureStub(channel).getNode(GetNodeRequest.newBuilder().setNodeId("n1").build());
+          ControlGrpc.newFutureStub(channel)
+              .getNode(GetNodeRequest.newBuilder().setNodeId("n1").build());
 
       leads.set(true);
       gate.retryPending();

@@ -1,6 +1,5 @@
 package dev.swarm.worker.runtime;
 
-import dev.swarm.worker.network.names.ConfiguredServers;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
@@ -17,12 +16,11 @@ import dev.swarm.worker.network.NodeNamespaces;
 import dev.swarm.worker.network.SystemDataPlane;
 import dev.swarm.worker.network.SystemKernel;
 import dev.swarm.worker.network.gossip.Gossip;
+import dev.swarm.worker.network.names.ConfiguredServers;
 import dev.swarm.worker.network.names.InnerResolvers;
 import dev.swarm.worker.network.names.Resolver;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EncryptionKey;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -49,7 +47,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private static final Path NAMESPACES = Path.of("/run/netns");
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
   private static final int LEFT_SECONDS_MAX = 10;
-  
+
   private static final String MISSES_GOSSIP =
       "this node cannot run tasks on overlay networks: the swarm's managers run Docker Engine,"
           + " whose overlay networks require gossip (port 7946), but this daemon was started with"
@@ -137,8 +135,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
       return Optional.empty();
     }
   }
-
-  
 
   private static ThreadEventLoop loop(String name) {
     return new ThreadEventLoop(
