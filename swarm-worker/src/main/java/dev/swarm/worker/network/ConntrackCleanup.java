@@ -71,7 +71,7 @@ final class ConntrackCleanup {
     return queue.poll();
   }
 
-  /** conntrack 1.4.6 lacks -R, and later versions stop at the first line that fails. */
+  /** Falls back to one process per line, because conntrack 1.4.6 lacks -R. */
   private void run(Batch batch) throws KernelException {
     boolean rejected = false;
     if (supportsLoadFile) {

@@ -83,8 +83,9 @@ final class HostNetworkingIT {
     assertPublishedPortReachesBothTasks();
 
     aTaskWithTheMtuOfAnEarlierReleaseStaysConnected();
-    portsReturnAfterAFlush();
     aNodeWhoseNftCrashesGetsNoOverlayTasks();
+    // Last, because the engine cannot start containers without its own iptables chains.
+    portsReturnAfterAFlush();
   }
 
   /** The third host becomes the default gateway and maps one public address to each node. */
