@@ -1,0 +1,156 @@
+package dev.swarm.cli.e2e.stories;
+
+import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** Host addresses, node-local networks and attachment options, on an old and a new engine. */
+@NeedsHosts
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class NetworkOptionsIT {
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private final Lab lab = Lab.open("network-options");
+  private final Host manager = lab.host("manager0");
+  private final Host newer = lab.host("worker0");
+  private final Host client = lab.host("client");
+  private final List<Host> nodes = List.of(manager, newer);
+
+  @BeforeAll
+  void startServices() {
+    newer.engine().of(EngineKind.NEWER);
+    Swarms swarm = Swarms.init(manager);
+    swarm.join(newer);
+    for (Host node : nodes) {
+      node.run(words("ip link add lan0 up type veth peer name lan1")).ok();
+      node.docker(words("network create --config-only --subnet 192.0.2.0/24 -o parent=lan0 base")).ok();
+    }
+    docker("network create -d macvlan --scope swarm --config-from base campus").ok();
+    docker("network create -d bridge --scope swarm back").ok();
+    docker("network create -d overlay --attachable mesh").ok();
+    docker("network create -d overlay front").ok();
+    create(
+        "web -p 8080:80 --network campus"
+            + " --network name=mesh,driver-opt=com.docker.network.endpoint.ifname=data"
+ + " --network name=front,driver-opt=com.docker.network.endpoint.ifname=front0");
+    create(
+        "db --network back -p 8081:80 -p mode=host,target=80 -p 127.0.0.1:5432:80"
+            + " -p mode=host,host_ip=127.0.0.1,published=5433,target=80");
+    create("plain -p mode=host,host_ip=127.0.0.1,published=5434,target=80");
+    List.of("web", "db", "plain").forEach(service -> swarm.awaitReplicas(service, nodes.size()));
+  }
+
+  @AfterAll
+  void close() {
+    lab.close();
+  }
+
+  private static String[] words(String line) {
+    return line.split(" ");
+  }
+
+  private Output docker(String line) {
+    return manager.daemon().docker(words(line));
+  }
+
+  private void create(String nameAndOptions) {
+    String command = "service create -d --mode global --no-resolve-image --name %s busybox httpd -f -h /www";
+    manager.swarm(words(command.formatted(nameAndOptions))).ok();
+  }
+
+  private static boolean answers(Host from, String address, int port) {
+    String get = "exec 3<>/dev/tcp/$0/$1 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3 && cat <&3";
+    return from.run("timeout", "3", "bash", "-c", get, address, Integer.toString(port))
+        .out()
+        .contains("200 OK");
+  }
+
+  private static void awaitAnswer(Host from, String address, int port) {
+    Until.holds(address + ":" + port + " answers " + from, LIMIT, () -> answers(from, address, port));
+  }
+
+  private static String inTask(Host node, String service, String command) {
+    String container = node.docker("ps", "-q", "--filter", "name=^" + service + "\\.").line();
+    return node.docker("exec", container, "sh", "-c", command).ok();
+  }
+
+  @Test
+  void theDefaultRouteStaysOnIngressNextToAMacvlanOrABridge() {
+    for (Host node : nodes) {
+      String routes = inTask(node, "web", "busybox ip route");
+      assertTrue(routes.contains("192.0.2.0/24"), routes);
+      for (String service : List.of("web", "db")) {
+        String gateway = inTask(node, service, "busybox ip route | busybox grep default");
+        assertTrue(gateway.startsWith("default via 10."), gateway);
+      }
+      awaitAnswer(client, node.address(), 8080);
+      awaitAnswer(client, node.address(), 8081);
+    }
+  }
+
+  @Test
+  void anOverlayInterfaceHasTheRequestedName() {
+    for (Host node : nodes) {
+      String addresses = inTask(node, "web", "busybox ip -o -4 addr");
+      assertTrue(addresses.contains(" front0 "), addresses);
+    }
+    String route = inTask(newer, "web", "busybox ip route | busybox grep 'dev data '");
+    assertTrue(route.startsWith("10."), route);
+  }
+
+  @Test
+  void aHostPortWithoutANumberGetsAFreePort() {
+    for (Host node : nodes) {
+      String ports =
+          manager.swarm("service", "ps", "db", "--filter", "node=" + node.name(), "--format", "{{.Ports}}").line();
+      Matcher free = Pattern.compile("\\*:(\\d+)->80/tcp").matcher(ports);
+      assertTrue(free.find(), ports);
+      awaitAnswer(client, node.address(), Integer.parseInt(free.group(1)));
+    }
+  }
+
+  @Test
+  void aPortOnLoopbackStaysThereAfterAnUpdateByTheDockerClient() {
+    docker("service update -d --label-add changed=yes db").ok();
+    String listed = manager.swarm(words("service ls --filter name=db --format {{.Ports}}")).line();
+    assertEquals("*:8081->80/tcp, 127.0.0.1:5432->80/tcp", listed);
+    for (Host node : nodes) {
+      for (int port : List.of(5432, 5433, 5434)) {
+        awaitAnswer(node, LOOPBACK, port);
+        assertFalse(answers(client, node.address(), port), node + ":" + port);
+      }
+    }
+  }
+
+  @Test
+  void inspectShowsAnAliasFromNetworkConnect() {
+    for (Host node : nodes) {
+      node.daemon().docker(words("run -d --name own busybox sleep 1000")).ok();
+      node.daemon().docker(words("network connect --alias other mesh own")).ok();
+      String format = "{{index .NetworkSettings.Networks.mesh.Aliases 0}}";
+      assertEquals("other", node.daemon().docker("inspect", "--format", format, "own").line());
+    }
+  }
+
+  @Test
+  void ipv6OnAnOverlayGivesAWarning() {
+    Output created = manager.swarm(words("network create --ipv6 six"));
+    assertTrue(created.succeeded() && created.err().contains("IPv6 has no effect"), created::toString);
+  }
+}
