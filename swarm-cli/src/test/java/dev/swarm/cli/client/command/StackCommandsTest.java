@@ -190,6 +190,28 @@ class StackCommandsTest {
   }
 
   @Test
+  void aHostAddressIsNotSentToManagersThatWouldIgnoreIt() throws IOException {
+    String file = "services: {web: {image: nginx, ports: ['127.0.0.1:81:80']}}\n";
+    answers.put("GET /swarm", "{'FeatureLevel':5}");
+    Outcome refused = deploy(file, "-d");
+    assertEquals(1, refused.code());
+    assertTrue(refused.err().contains("feature level 6"), refused.err());
+    assertEquals(-1, refused.changes().indexOf("/services/create"), refused.changes());
+
+    answers.put("GET /swarm", "{'FeatureLevel':6}");
+    assertTrue(deploy(file, "-d").changes().contains("\"HostIP\":\"127.0.0.1\""));
+  }
+
+  @Test
+  void removingAHostAddressFromTheFileAsksForAllAddresses() throws IOException {
+    String ports = "'EndpointSpec':{'Ports':[{'PublishedPort':81,'HostIP':'127.0.0.1'}]},";
+    answers.put("GET /services", "[" + WEB.replace("'Mode':", ports + "'Mode':") + "]");
+    answers.put("GET /swarm", "{'FeatureLevel':6}");
+    String changes = deploy("services: {web: {image: nginx, ports: ['81:80']}}\n", "-d").changes();
+    assertTrue(changes.contains("\"HostIP\":\"0.0.0.0\""), changes);
+  }
+
+  @Test
   void externalNetworksMustBeThere() throws IOException {
     String file =
         "services: {a: {image: x, networks: [out, host]}}\n"

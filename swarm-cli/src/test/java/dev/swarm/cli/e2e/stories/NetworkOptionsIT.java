@@ -39,7 +39,8 @@ final class NetworkOptionsIT {
     swarm.join(newer);
     for (Host node : nodes) {
       node.run(words("ip link add lan0 up type veth peer name lan1")).ok();
-      node.docker(words("network create --config-only --subnet 192.0.2.0/24 -o parent=lan0 base")).ok();
+      node.docker(words("network create --config-only --subnet 192.0.2.0/24 -o parent=lan0 base"))
+          .ok();
     }
     docker("network create -d macvlan --scope swarm --config-from base campus").ok();
     docker("network create -d bridge --scope swarm back").ok();
@@ -48,7 +49,7 @@ final class NetworkOptionsIT {
     create(
         "web -p 8080:80 --network campus"
             + " --network name=mesh,driver-opt=com.docker.network.endpoint.ifname=data"
- + " --network name=front,driver-opt=com.docker.network.endpoint.ifname=front0");
+            + " --network name=front,driver-opt=com.docker.network.endpoint.ifname=front0");
     create(
         "db --network back -p 8081:80 -p mode=host,target=80 -p 127.0.0.1:5432:80"
             + " -p mode=host,host_ip=127.0.0.1,published=5433,target=80");
@@ -70,7 +71,8 @@ final class NetworkOptionsIT {
   }
 
   private void create(String nameAndOptions) {
-    String command = "service create -d --mode global --no-resolve-image --name %s busybox httpd -f -h /www";
+    String command =
+        "service create -d --mode global --no-resolve-image --name %s busybox httpd -f -h /www";
     manager.swarm(words(command.formatted(nameAndOptions))).ok();
   }
 
@@ -82,7 +84,8 @@ final class NetworkOptionsIT {
   }
 
   private static void awaitAnswer(Host from, String address, int port) {
-    Until.holds(address + ":" + port + " answers " + from, LIMIT, () -> answers(from, address, port));
+    Until.holds(
+        address + ":" + port + " answers " + from, LIMIT, () -> answers(from, address, port));
   }
 
   private static String inTask(Host node, String service, String command) {
@@ -118,7 +121,16 @@ final class NetworkOptionsIT {
   void aHostPortWithoutANumberGetsAFreePort() {
     for (Host node : nodes) {
       String ports =
-          manager.swarm("service", "ps", "db", "--filter", "node=" + node.name(), "--format", "{{.Ports}}").line();
+          manager
+              .swarm(
+                  "service",
+                  "ps",
+                  "db",
+                  "--filter",
+                  "node=" + node.name(),
+                  "--format",
+                  "{{.Ports}}")
+              .line();
       Matcher free = Pattern.compile("\\*:(\\d+)->80/tcp").matcher(ports);
       assertTrue(free.find(), ports);
       awaitAnswer(client, node.address(), Integer.parseInt(free.group(1)));
@@ -151,6 +163,7 @@ final class NetworkOptionsIT {
   @Test
   void ipv6OnAnOverlayGivesAWarning() {
     Output created = manager.swarm(words("network create --ipv6 six"));
-    assertTrue(created.succeeded() && created.err().contains("IPv6 has no effect"), created::toString);
+    assertTrue(
+        created.succeeded() && created.err().contains("IPv6 has no effect"), created::toString);
   }
 }
