@@ -72,8 +72,9 @@ final class NetworkOptionsIT {
 
   private void create(String nameAndOptions) {
     String command =
-        "service create -d --mode global --no-resolve-image --name %s busybox httpd -f -h /www";
-    manager.swarm(words(command.formatted(nameAndOptions))).ok();
+        "service create -d --mode global --no-resolve-image --name %s busybox httpd -f -h /www"
+            .formatted(nameAndOptions);
+    manager.swarm(words(command)).ok();
   }
 
   private static boolean answers(Host from, String address, int port) {
