@@ -1,0 +1,56 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Checks which servers a client can reach. A server answers with a line. */
+final class Probes {
+  private static final String CALL =
+      "exec 3<>/dev/$0/$1/$2 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3 && head -n 1 <&3";
+
+  private final Map<String, CompletableFuture<String>> blocked = new LinkedHashMap<>();
+
+  /** The answer, or an empty string if there is none within two seconds. */
+  private static String call(Calls from, String protocol, String address, int port) {
+    List<String> command =
+        List.of("timeout", "2", "bash", "-c", CALL, protocol, address, Integer.toString(port));
+    return from.place().apply(command).out().strip();
+  }
+
+  /** Retries until the server answers, and returns the answer. */
+  static String answer(Calls from, String protocol, String address, int port) {
+    String[] answer = {""};
+    Until.holds(
+        "%s:%d/%s answers".formatted(address, port, protocol),
+        Swarms.LIMIT,
+        () -> {
+          answer[0] = call(from, protocol, address, port);
+          return !answer[0].isEmpty();
+        });
+    return answer[0];
+  }
+
+  /** Starts a call that must fail. The calls wait for their timeouts concurrently. */
+  Probes blocked(String client, Calls from, String protocol, String address, int port) {
+    blocked.put(
+        "%s reaches %s:%d/%s".formatted(client, address, port, protocol),
+        CompletableFuture.supplyAsync(
+            () -> call(from, protocol, address, port), Thread::startVirtualThread));
+    return this;
+  }
+
+  void assertAllBlocked() {
+    assertEquals(
+        List.of(),
+        blocked.entrySet().stream()
+            .filter(call -> !call.getValue().join().isEmpty())
+            .map(Map.Entry::getKey)
+            .toList());
+  }
+}
