@@ -16,6 +16,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.MacAddress;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkService;
@@ -46,6 +47,7 @@ final class FirewallKernelIT {
   private static final String INGRESS = "ingressnet001";
   private static final String ALPHA_GATEWAY = "10.20.0.201";
   private static final String BETA_GATEWAY = "10.20.0.202";
+  private static final String DOCKER_BALANCER = "10.20.0.77";
   private static final String SECOND_ADDRESS = "10.89.0.102";
   private static final String BLOCKED_CLIENT = "10.89.0.4";
   private static final List<String> PROTOCOLS = List.of("tcp", "udp");
@@ -159,10 +161,26 @@ final class FirewallKernelIT {
           new NetworkEndpoint(
               id, Ipv4.of(task.address()), node, service, List.of(), List.of(), false, true));
     }
+    // The host "client" also plays a Docker Engine node, with its load balancer's address.
+    NodeId docker = new NodeId("docker");
+    TaskId balancer = new TaskId("balancer");
+    nodes.put(docker, new NetworkNode(docker, Ipv4.of(client.address()), Optional.empty(), true));
+    endpoints.put(
+        balancer,
+        new NetworkEndpoint(
+            balancer,
+            Ipv4.of(DOCKER_BALANCER),
+            docker,
+            ServiceId.NONE,
+            List.of(),
+            List.of(),
+            false,
+            false));
     var services = Table.<ServiceId, NetworkService>empty().edit();
     Map.of(
             "web",
-            List.of(new PublishedPort(Transport.TCP, 53, 80), new PublishedPort(Transport.UDP, 53, 80)),
+            List.of(
+                new PublishedPort(Transport.TCP, 53, 80), new PublishedPort(Transport.UDP, 53, 80)),
             "other",
             List.of(new PublishedPort(Transport.TCP, 9000, 81)),
             "db",
@@ -244,6 +262,32 @@ final class FirewallKernelIT {
     // These replies are bridged, as they are for clients that a Docker Engine node forwards.
     assertEquals("db " + ALPHA_GATEWAY, answer(fromIngress(alpha), "tcp", DB.address(), 80));
     new Probes().blocked("alpha", fromIngress(alpha), "tcp", FAR.address(), 80).assertAllBlocked();
+  }
+
+  @Test
+  void aDockerEngineNodeReachesOnlyPortsThatArePublishedOnAllAddresses() {
+    shell(
+        client,
+        """
+        ip link add tunnel address %s up type vxlan id 5000 dstport 4789 remote %s
+        ip address add %s/24 dev tunnel
+        """
+            .formatted(
+                MacAddress.of(Ipv4.of(DOCKER_BALANCER)), beta.host().address(), DOCKER_BALANCER));
+    // The nodes' VXLAN devices do not send ARP replies.
+    for (String address : List.of(BETA_GATEWAY, FAR.address())) {
+      String mac = MacAddress.of(Ipv4.of(address)).toString();
+      client.run("ip", "neighbour", "add", address, "lladdr", mac, "dev", "tunnel").ok();
+    }
+    Calls docker = Calls.from(client);
+
+    for (String protocol : PROTOCOLS) {
+      assertEquals("web " + BETA_GATEWAY, answer(docker, protocol, BETA_GATEWAY, 53));
+    }
+    new Probes()
+        .blocked("docker", docker, "tcp", BETA_GATEWAY, 5432)
+        .blocked("docker", docker, "tcp", FAR.address(), 80)
+        .assertAllBlocked();
   }
 
   @Test
@@ -330,7 +374,7 @@ final class FirewallKernelIT {
         "a datagram to another port arrives",
         LIMIT,
         () -> {
-          sender.place().apply(List.of("bash", "-c", script, address));
+          var _ = sender.place().apply(List.of("bash", "-c", script, address));
           return !counter(receiver, 4790).equals(before);
         });
     assertEquals("0", counter(receiver, 4789));

@@ -51,7 +51,7 @@ final class ReachabilityIT {
     nodes.forEach(node -> node.run("sysctl", "-w", "net.ipv4.ip_forward=0").ok());
     Swarms swarm = Swarms.init(older);
     newer.engine().start();
-    newer.daemon().start("--engine", newer.engine().url());
+    newer.daemon().start("--engine", newer.engine().url(), "--publish-ipv6");
     newer.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok();
     swarm.awaitReady(newer);
 
@@ -66,7 +66,9 @@ final class ReachabilityIT {
             "store", "--network cellar");
     services.forEach(
         (name, options) ->
-            older.swarm(serve("service create -d --mode global --name " + name + " " + options)).ok());
+            older
+                .swarm(serve("service create -d --mode global --name " + name + " " + options))
+                .ok());
     for (Host node : nodes) {
       node.docker("network", "create", "private").ok();
       node.docker("network", "create", "--internal", "sealed").ok();
@@ -171,6 +173,26 @@ final class ReachabilityIT {
   @Order(1)
   void onlyTheIntendedPathsAreOpenOnTheNewerEngine() {
     assertMatrix(newer);
+  }
+
+  @Test
+  @Order(1)
+  void ipv6ClientsReachOnlyANodeThatOptedInAndObeyDockerUser() {
+    Map.of(older, "fd89::1", newer, "fd89::2", client, "fd89::3")
+        .forEach(
+            (host, address) ->
+                host.run("ip", "address", "add", address + "/64", "dev", "eth0", "nodad").ok());
+    Calls outside = Calls.from(client);
+    answer(outside, "tcp", "fd89::2", 8080);
+
+    newer.run("sh", "-c", "ip6tables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP").ok();
+
+    answer(outside, "tcp", "fd89::2", 8090);
+    new Probes()
+        .blocked(OUTSIDE, outside, "tcp", "fd89::2", 8080)
+        .blocked(OUTSIDE, outside, "tcp", "fd89::2", 5432)
+        .blocked(OUTSIDE, outside, "tcp", "fd89::1", 8090)
+        .assertAllBlocked();
   }
 
   /** Last, because the restart replaces the containers. */
