@@ -128,14 +128,14 @@ final class NodeAdd {
                 + " start at boot.");
   }
 
-  /** Prints the warnings of the machine's {@code swarm doctor}, and throws its failures. */
+  /** Throws the failures of the machine's {@code swarm doctor}, or else prints its warnings. */
   private void requireFit(JsonNode report) throws IOException {
-    DoctorPage.lines(report, Finding.Status.WARNING)
-        .forEach(line -> context.warn("WARNING: " + target + ": " + line));
     List<String> failures = DoctorPage.lines(report, Finding.Status.FAILED);
     if (!failures.isEmpty()) {
       throw new IOException(target + ": " + String.join("; ", failures));
     }
+    DoctorPage.lines(report, Finding.Status.WARNING)
+        .forEach(line -> context.warn("WARNING: " + target + ": " + line));
   }
 
   /** All of the distribution that this program runs from. */

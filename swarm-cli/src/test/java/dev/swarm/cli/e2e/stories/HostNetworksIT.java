@@ -1,0 +1,90 @@
+package dev.swarm.cli.e2e.stories;
+
+import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Image;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Hosts whose own networks lie in the address pool, and the loss of their only manager. */
+@NeedsHosts
+final class HostNetworksIT {
+  private static final int PORT = 8080;
+
+  private static Output doctor(Host host) {
+    String program = Daemon.program().toString();
+    Output output = host.run(program, "-H", host.daemon().url(), "doctor", "--engine", host.engine().url());
+    host.lab().journal().ran(output);
+    return output;
+  }
+
+  @Test
+  void subnetsAvoidHostNetworksAndDeadReplicasAreExcludedWithoutAManager() {
+    try (Lab lab = Lab.open("host-networks")) {
+      Host manager = lab.host("manager0");
+      Host worker = lab.host("worker0");
+      Host stopped = lab.host("worker1");
+      Host stock = lab.host("stock0");
+      manager.run("ip", "address", "add", "10.0.0.1/24", "dev", "eth0").ok();
+      worker.run("ip", "address", "add", "10.0.1.7/24", "dev", "eth0").ok();
+
+      lab.journal().step("the ingress network avoids the first manager's network");
+      Swarms swarm = Swarms.init(manager);
+      String subnet = "{{range .IPAM.Config}}{{.Subnet}}{{end}}";
+      assertEquals("10.0.1.0/24", manager.daemon().docker("network", "inspect", "-f", subnet, "ingress").line());
+
+      lab.journal().step("a node whose network overlaps it joins");
+      swarm.join(worker);
+      String health = manager.swarm("health").out();
+      assertTrue(health.contains("network ingress overlaps 10.0.1.0/24, which node worker0"), health);
+      Until.holds("doctor reports it", LIMIT, () -> doctor(worker).out().contains("failed   subnets"));
+
+      lab.journal().step("the remedy is applied");
+      manager.daemon().reading("y", "network", "rm", "ingress").ok();
+      manager.swarm("network", "create", "--ingress", "--subnet", "10.0.9.0/24", "ingress").ok();
+      swarm.join(stopped);
+      swarm.joinStock(stock);
+      SharedNetwork.create(manager);
+      manager.swarm(
+              "service", "create", "-d", "--name", "page", "-p", PORT + ":80", "--constraint",
+              "node.hostname==manager0", "busybox", "httpd", "-f", "-h", "/www")
+          .ok();
+      swarm.awaitReplicas("web", 4);
+      manager.run("ip", "route", "add", "10.0.1.0/24", "dev", "eth0").ok();
+      worker.run("ip", "route", "add", "10.0.0.0/24", "dev", "eth0", "src", "10.0.1.7").ok();
+      Until.holds(
+          "a client in the former ingress subnet reaches the published port",
+          LIMIT,
+          () -> worker.page(Path.of("/proc/self/ns/net"), "10.0.0.1", PORT).equals(Image.PAGE));
+      Until.holds("doctor passes", LIMIT, () -> doctor(worker).succeeded());
+      assertTrue(doctor(stock).out().contains("already part of a Docker swarm"));
+
+      lab.journal().step("one daemon stops and the only manager loses power");
+      Until.holds("all replicas resolve", LIMIT, () -> SharedNetwork.found(worker, "tasks.web") == 4);
+      stopped.daemon().stop();
+      manager.powerOff();
+      Duration took =
+          Until.holds("one replica is left out", LIMIT, () -> SharedNetwork.found(worker, "tasks.web") == 3);
+      lab.journal().figure("a dead manager's replica leaves DNS", took, Duration.ofSeconds(10));
+      String requests =
+          "for i in $(busybox seq 40); do busybox timeout 5 wget -q -O - http://web || exit 1; done";
+      Until.holds(
+          "the VIP leads to the three reachable replicas only",
+          LIMIT,
+          () ->
+              SharedNetwork.inside(worker, requests).ok().lines().distinct().sorted().toList()
+                  .equals(List.of("stock0", "worker0", "worker1")));
+    }
+  }
+}
