@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import dev.swarm.core.doctor.LocalOverlays;
 
 /** Runs the checks of a host in the order in which they are reported. */
 public final class HostDoctor {
@@ -38,7 +38,7 @@ public final class HostDoctor {
    * What the host is meant to be part of.
    *
    * @param engine empty for a node without a container engine
-   * @param dataPathPort 0 for the swarm's port if the daemon knows it, or else the default
+   * @param dataPathPort 0 for the swarm's port if the host knows it, or else the default
    * @param managers those to connect to, instead of the daemon's
    * @param subnets overlay subnets in addition to the daemon's
    */
@@ -70,7 +70,7 @@ public final class HostDoctor {
       findings.addAll(KernelChecks.of(host));
       findings.add(KernelChecks.encryption(host));
     }
-    List<SwarmPort> ports = SwarmPort.all(request.listenPort(), dataPathPort(request, node));
+    List<SwarmPort> ports = SwarmPort.all(request.listenPort(), dataPathPort(host, request, node));
     findings.add(FirewallChecks.of(host, ports));
     findings.addAll(
         node.isPresent()
@@ -78,24 +78,26 @@ public final class HostDoctor {
                 Finding.skipped(
                     PortChecks.CHECK, "the daemon is in a swarm and uses the ports itself"))
             : PortChecks.of(host, ports));
-    findings.addAll(
-        SubnetChecks.of(
-            HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList(),
-            Stream.concat(
-                    request.subnets().stream(),
-                    node.stream().flatMap(own -> own.subnets().stream()))
-                .toList(),
-            node.isPresent()));
+    findings.addAll(subnets(host, request, node));
     findings.add(ClockChecks.synchronization(host));
     findings.addAll(managers(request, node));
     daemon.ifPresent(report -> findings.addAll(warnings(report, engine)));
     return findings;
   }
 
-  private static int dataPathPort(Request request, Optional<DaemonReport> node) {
+  private static int dataPathPort(Host host, Request request, Optional<DaemonReport> node) {
     return request.dataPathPort() != 0
         ? request.dataPathPort()
-        : node.map(DaemonReport::dataPathPort).filter(port -> port != 0).orElse(VXLAN_PORT);
+        : node.map(DaemonReport::dataPathPort).filter(port -> port != 0).or(() -> LocalOverlays.dataPathPort(host)).orElse(VXLAN_PORT);
+  }
+
+  private static List<Finding> subnets(Host host, Request request, Optional<DaemonReport> node) {
+    List<Subnet> overlays = new ArrayList<>(LocalOverlays.subnets(host));
+    boolean member = node.isPresent() || !overlays.isEmpty();
+    node.ifPresent(own -> overlays.addAll(own.subnets()));
+    overlays.addAll(request.subnets());
+    List<Subnet> own = HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList();
+    return SubnetChecks.of(own, overlays, member);
   }
 
   private static List<Finding> managers(Request request, Optional<DaemonReport> node) {

@@ -12,11 +12,7 @@ public final class PortChecks {
 
   public static List<Finding> of(Host host, List<SwarmPort> ports) {
     // The kernel keeps the VXLAN port for a node's overlay networks while its daemon is stopped.
-    boolean hasOverlays =
-        host.output("ip", "netns", "list")
-            .orElse("")
-            .lines()
-            .anyMatch(name -> name.startsWith("swarm-"));
+    boolean hasOverlays = LocalOverlays.exist(host);
     List<Finding> problems =
         ports.stream()
             .filter(port -> !(hasOverlays && port.use() == SwarmPort.Use.DATA_PATH))

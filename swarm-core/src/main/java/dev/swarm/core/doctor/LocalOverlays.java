@@ -1,0 +1,49 @@
+package dev.swarm.core.doctor;
+
+import dev.swarm.core.kernel.KernelNames;
+import dev.swarm.core.net.Subnet;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the overlay networks in a host's kernel. They exist while the daemon is stopped, and
+ * include the ingress network, which a worker's API does not list.
+ */
+public final class LocalOverlays {
+  private static final Pattern NAMESPACE = Pattern.compile("(?m)^(swarm-\\S+)");
+  private static final Pattern ADDRESS = Pattern.compile(" inet (\\S+)");
+  private static final Pattern PORT = Pattern.compile(" dstport (\\d{1,5})");
+
+  private LocalOverlays() {}
+
+  static boolean exist(Host host) {
+    return namespaces(host).findAny().isPresent();
+  }
+
+  /** Returns the subnets in which the node has an address. */
+  public static List<Subnet> subnets(Host host) {
+    return namespaces(host)
+        .flatMap(name -> find(ADDRESS, host.output("ip", "-n", name, "address", "show", KernelNames.BRIDGE)))
+        .flatMap(text -> Subnet.parse(text).stream())
+        .filter(subnet -> subnet.bits() < subnet.width()) // not the VIPs
+        .toList();
+  }
+
+  /** Returns the UDP port of the overlay networks. */
+  public static Optional<Integer> dataPathPort(Host host) {
+    return namespaces(host)
+        .flatMap(name -> find(PORT, host.output("ip", "-n", name, "-d", "link", "show", KernelNames.TUNNEL)))
+        .map(Integer::valueOf)
+        .findFirst();
+  }
+
+  private static Stream<String> namespaces(Host host) {
+    return find(NAMESPACE, host.output("ip", "netns", "list"));
+  }
+
+  private static Stream<String> find(Pattern pattern, Optional<String> output) {
+    return pattern.matcher(output.orElse("")).results().map(match -> match.group(1));
+  }
+}
