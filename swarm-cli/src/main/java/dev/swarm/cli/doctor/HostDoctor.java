@@ -7,6 +7,7 @@ import dev.swarm.core.doctor.Finding;
 import dev.swarm.core.doctor.FirewallChecks;
 import dev.swarm.core.doctor.Host;
 import dev.swarm.core.doctor.KernelChecks;
+import dev.swarm.core.doctor.LocalOverlays;
 import dev.swarm.core.doctor.PortChecks;
 import dev.swarm.core.doctor.SubnetChecks;
 import dev.swarm.core.doctor.SwarmPort;
@@ -23,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import dev.swarm.core.doctor.LocalOverlays;
 
 /** Runs the checks of a host in the order in which they are reported. */
 public final class HostDoctor {
@@ -88,7 +88,10 @@ public final class HostDoctor {
   private static int dataPathPort(Host host, Request request, Optional<DaemonReport> node) {
     return request.dataPathPort() != 0
         ? request.dataPathPort()
-        : node.map(DaemonReport::dataPathPort).filter(port -> port != 0).or(() -> LocalOverlays.dataPathPort(host)).orElse(VXLAN_PORT);
+        : node.map(DaemonReport::dataPathPort)
+            .filter(port -> port != 0)
+            .or(() -> LocalOverlays.dataPathPort(host))
+            .orElse(VXLAN_PORT);
   }
 
   private static List<Finding> subnets(Host host, Request request, Optional<DaemonReport> node) {
@@ -96,7 +99,8 @@ public final class HostDoctor {
     boolean member = node.isPresent() || !overlays.isEmpty();
     node.ifPresent(own -> overlays.addAll(own.subnets()));
     overlays.addAll(request.subnets());
-    List<Subnet> own = HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList();
+    List<Subnet> own =
+        HostNetworks.current().stream().flatMap(text -> Subnet.parse(text).stream()).toList();
     return SubnetChecks.of(own, overlays, member);
   }
 

@@ -34,8 +34,8 @@ public final class KernelChecks {
               "VXLAN, bridge and veth devices",
               "vxlan bridge veth",
               "ip -batch -",
-              "link add a type vxlan id 1 dstport 4789\nlink add b type bridge\n"
-                  + "link add c type veth peer name d\n"),
+              "link add name vx0 type vxlan id 1 dstport 4789\nlink add name br0 type bridge\n"
+                  + "link add name ve0 type veth peer name ve1\n"),
           new Feature(
               "load balancing with nftables",
               "nf_tables nft_ct nft_nat nft_masq nft_numgen nft_fib_ipv4 nft_reject_ipv4",

@@ -25,7 +25,9 @@ public final class LocalOverlays {
   /** Returns the subnets in which the node has an address. */
   public static List<Subnet> subnets(Host host) {
     return namespaces(host)
-        .flatMap(name -> find(ADDRESS, host.output("ip", "-n", name, "address", "show", KernelNames.BRIDGE)))
+        .flatMap(
+            name ->
+                find(ADDRESS, host.output("ip", "-n", name, "address", "show", KernelNames.BRIDGE)))
         .flatMap(text -> Subnet.parse(text).stream())
         .filter(subnet -> subnet.bits() < subnet.width()) // not the VIPs
         .toList();
@@ -34,7 +36,9 @@ public final class LocalOverlays {
   /** Returns the UDP port of the overlay networks. */
   public static Optional<Integer> dataPathPort(Host host) {
     return namespaces(host)
-        .flatMap(name -> find(PORT, host.output("ip", "-n", name, "-d", "link", "show", KernelNames.TUNNEL)))
+        .flatMap(
+            name ->
+                find(PORT, host.output("ip", "-n", name, "-d", "link", "show", KernelNames.TUNNEL)))
         .map(Integer::valueOf)
         .findFirst();
   }

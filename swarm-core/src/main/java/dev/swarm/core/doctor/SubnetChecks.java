@@ -36,6 +36,8 @@ public final class SubnetChecks {
                               + (member ? "" : "after this host has joined, ")
                               + "'swarm health' on a manager lists the steps")));
     }
-    return problems.isEmpty() ? List.of(Finding.ok(CHECK, "no overlay subnet overlaps this host's networks")) : problems.stream().distinct().toList();
+    return problems.isEmpty()
+        ? List.of(Finding.ok(CHECK, "no overlay subnet overlaps this host's networks"))
+        : problems.stream().distinct().toList();
   }
 }

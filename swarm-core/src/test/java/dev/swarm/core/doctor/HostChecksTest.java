@@ -161,10 +161,15 @@ class HostChecksTest {
   @Test
   void subnetsAndTheDataPathPortAreReadFromTheKernel() {
     prints("ip netns list", "other\nswarm-abc-def (id: 0)\n");
-    prints("ip -n swarm-abc-def address show br0", "    inet 10.0.1.2/24 scope global\n    inet 10.0.1.9/32 scope global");
-    prints("ip -n swarm-abc-def -d link show vxlan0", "    vxlan id 4097 srcport 0 0 dstport 7789 nolearning");
+    prints(
+        "ip -n swarm-abc-def address show br0",
+        "    inet 10.0.1.2/24 scope global\n    inet 10.0.1.9/32 scope global");
+    prints(
+        "ip -n swarm-abc-def -d link show vxlan0",
+        "    vxlan id 4097 srcport 0 0 dstport 7789 nolearning");
 
-    assertEquals(List.of("10.0.1.0/24"), LocalOverlays.subnets(host).stream().map(Subnet::prefix).toList());
+    assertEquals(
+        List.of("10.0.1.0/24"), LocalOverlays.subnets(host).stream().map(Subnet::prefix).toList());
     assertEquals(Optional.of(7789), LocalOverlays.dataPathPort(host));
   }
 

@@ -24,7 +24,8 @@ final class HostNetworksIT {
 
   private static Output doctor(Host host) {
     String program = Daemon.program().toString();
-    Output output = host.run(program, "-H", host.daemon().url(), "doctor", "--engine", host.engine().url());
+    Output output =
+        host.run(program, "-H", host.daemon().url(), "doctor", "--engine", host.engine().url());
     host.lab().journal().ran(output);
     return output;
   }
@@ -42,13 +43,17 @@ final class HostNetworksIT {
       lab.journal().step("the ingress network avoids the first manager's network");
       Swarms swarm = Swarms.init(manager);
       String subnet = "{{range .IPAM.Config}}{{.Subnet}}{{end}}";
-      assertEquals("10.0.1.0/24", manager.daemon().docker("network", "inspect", "-f", subnet, "ingress").line());
+      assertEquals(
+          "10.0.1.0/24",
+          manager.daemon().docker("network", "inspect", "-f", subnet, "ingress").line());
 
       lab.journal().step("a node whose network overlaps it joins");
       swarm.join(worker);
       String health = manager.swarm("health").out();
-      assertTrue(health.contains("network ingress overlaps 10.0.1.0/24, which node worker0"), health);
-      Until.holds("doctor reports it", LIMIT, () -> doctor(worker).out().contains("failed   subnets"));
+      assertTrue(
+          health.contains("network ingress overlaps 10.0.1.0/24, which node worker0"), health);
+      Until.holds(
+          "doctor reports it", LIMIT, () -> doctor(worker).out().contains("failed   subnets"));
 
       lab.journal().step("the remedy is applied");
       manager.daemon().reading("y", "network", "rm", "ingress").ok();
@@ -56,9 +61,22 @@ final class HostNetworksIT {
       swarm.join(stopped);
       swarm.joinStock(stock);
       SharedNetwork.create(manager);
-      manager.swarm(
-              "service", "create", "-d", "--name", "page", "-p", PORT + ":80", "--constraint",
-              "node.hostname==manager0", "busybox", "httpd", "-f", "-h", "/www")
+      manager
+          .swarm(
+              "service",
+              "create",
+              "-d",
+              "--name",
+              "page",
+              "-p",
+              PORT + ":80",
+              "--constraint",
+              "node.hostname==manager0",
+              "busybox",
+              "httpd",
+              "-f",
+              "-h",
+              "/www")
           .ok();
       swarm.awaitReplicas("web", 4);
       manager.run("ip", "route", "add", "10.0.1.0/24", "dev", "eth0").ok();
@@ -71,19 +89,29 @@ final class HostNetworksIT {
       assertTrue(doctor(stock).out().contains("already part of a Docker swarm"));
 
       lab.journal().step("one daemon stops and the only manager loses power");
-      Until.holds("all replicas resolve", LIMIT, () -> SharedNetwork.found(worker, "tasks.web") == 4);
+      Until.holds(
+          "all replicas resolve", LIMIT, () -> SharedNetwork.found(worker, "tasks.web") == 4);
       stopped.daemon().stop();
       manager.powerOff();
       Duration took =
-          Until.holds("one replica is left out", LIMIT, () -> SharedNetwork.found(worker, "tasks.web") == 3);
+          Until.holds(
+              "one replica is left out",
+              LIMIT,
+              () -> SharedNetwork.found(worker, "tasks.web") == 3);
       lab.journal().figure("a dead manager's replica leaves DNS", took, Duration.ofSeconds(10));
       String requests =
-          "for i in $(busybox seq 40); do busybox timeout 5 wget -q -O - http://web || exit 1; done";
+          "for i in $(busybox seq 40); do busybox timeout 5 wget -q -O - http://web || exit 1;"
+              + " done";
       Until.holds(
           "the VIP leads to the three reachable replicas only",
           LIMIT,
           () ->
-              SharedNetwork.inside(worker, requests).ok().lines().distinct().sorted().toList()
+              SharedNetwork.inside(worker, requests)
+                  .ok()
+                  .lines()
+                  .distinct()
+                  .sorted()
+                  .toList()
                   .equals(List.of("stock0", "worker0", "worker1")));
     }
   }
