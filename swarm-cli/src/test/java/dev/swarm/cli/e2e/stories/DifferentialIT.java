@@ -167,7 +167,7 @@ final class DifferentialIT {
     }
   }
 
-  private static Map<String, String> explained(String resource) throws IOException {
+  static Map<String, String> explained(String resource) throws IOException {
     Map<String, String> reasons = new TreeMap<>();
     String reason = "";
     for (String line : lines(resource)) {
@@ -180,7 +180,7 @@ final class DifferentialIT {
     return reasons;
   }
 
-  private static List<String> lines(String resource) throws IOException {
+  static List<String> lines(String resource) throws IOException {
     try (InputStream in =
         Objects.requireNonNull(DifferentialIT.class.getResourceAsStream(resource))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -26,6 +26,11 @@ final class Lookup {
 
   /** The words that run it. */
   static List<String> program() {
+    return program(Lookup.class);
+  }
+
+  /** The command line of a test program that uses the DNS library. */
+  static List<String> program(Class<?> main) {
     String classes =
         Stream.of(Lookup.class, Message.class, Logger.class)
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
@@ -37,7 +42,7 @@ final class Lookup {
         "-XX:TieredStopAtLevel=1",
         "-cp",
         classes,
-        Lookup.class.getName());
+        main.getName());
   }
 
   /**

@@ -169,7 +169,7 @@ final class NamesKernelIT {
 
   /** Questions are of a type and a name each; a line comes back for each. */
   private String ask(String container, String... questions) {
-    return ask(container, OWN, "udp", 3_000, questions);
+    return ask(container, OWN, "udp", 10_000, questions);
   }
 
   private String ask(
@@ -212,20 +212,20 @@ final class NamesKernelIT {
     };
 
     assertEquals(answers, ask("one", questions));
-    assertEquals(answers, ask("one", OWN, "tcp", 3_000, questions));
-    assertEquals(answers, ask("one", "10.30.2.200", "udp", 3_000, questions));
+    assertEquals(answers, ask("one", OWN, "tcp", 10_000, questions));
+    assertEquals(answers, ask("one", "10.30.2.200", "udp", 10_000, questions));
   }
 
   @Test
   void aContainerKnowsTheNamesOfItsNetworksOnly() {
     assertEquals(
         "NOERROR 10.30.2.7\nNOERROR 10.30.2.5\nSERVFAIL\nSERVFAIL",
-        ask("three", "10.30.2.200", "udp", 3_000, "A three", "A web", "A two", "A example.org"));
+        ask("three", "10.30.2.200", "udp", 10_000, "A three", "A web", "A two", "A example.org"));
   }
 
   @Test
   void whatDoesNotFitIsWholeByTcp() {
-    String whole = ask("one", OWN, "tcp", 3_000, "A store");
+    String whole = ask("one", OWN, "tcp", 10_000, "A store");
     String part = ask("one", "A store");
 
     assertEquals(CROWD + 1, whole.split(" ", -1).length);

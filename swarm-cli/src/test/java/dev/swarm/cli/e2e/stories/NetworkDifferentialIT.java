@@ -1,0 +1,133 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.Until;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the same networks and services on a Docker swarm and on this project's, and compares what
+ * the containers see. {@code network-scenario.txt} has the probes with Docker's results. Both
+ * swarms must give those results, except as listed in {@code network-differences.txt}.
+ */
+@NeedsHosts
+final class NetworkDifferentialIT {
+  private static final String SETUP = "$ docker ";
+  private static final String RESULT = " => ";
+  private static final String ENGINE_SERVER = "10.89.0.52";
+  private static final String HOST_SERVER = "10.89.0.53";
+
+  @Test
+  void containersSeeTheSameNetworksAsInDocker() throws Exception {
+    List<String> scenario = DifferentialIT.lines("network-scenario.txt");
+    List<String> setup = scenario.stream().filter(line -> line.startsWith(SETUP)).toList();
+    Map<String, String> inDocker =
+        results(scenario.stream().filter(line -> !line.startsWith(SETUP)).toList());
+    Map<String, String> inSwarm = new LinkedHashMap<>(inDocker);
+    results(List.copyOf(DifferentialIT.explained("network-differences.txt").keySet()))
+        .forEach(
+            (probe, result) -> {
+              assertTrue(inDocker.containsKey(probe), "not in the scenario: " + probe);
+              assertNotEquals(inSwarm.put(probe, result), result, "not a difference: " + probe);
+            });
+    try (Lab lab = Lab.open("network-differential");
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      startUpstreamServers(lab);
+      ComparedSwarm docker = swarm(lab, "docker", true);
+      ComparedSwarm swarm = swarm(lab, "swarm", false);
+      Future<String> dockerErrors = threads.submit(() -> run(docker, setup, inDocker));
+      Future<String> swarmErrors = threads.submit(() -> run(swarm, setup, inSwarm));
+
+      assertEquals("", dockerErrors.get() + swarmErrors.get());
+    }
+  }
+
+  private static Map<String, String> results(List<String> lines) {
+    Map<String, String> results = new LinkedHashMap<>();
+    for (String line : lines) {
+      String[] parts = line.split(RESULT, 2);
+      results.put(parts[0], parts[1]);
+    }
+    return results;
+  }
+
+  /** The outside host is the lab's first, so its address is 10.89.0.1. */
+  private static void startUpstreamServers(Lab lab) throws IOException {
+    Files.writeString(
+        lab.directory().resolve("resolv.conf"),
+        "nameserver " + HOST_SERVER + "\nsearch host.invalid\noptions rotate\n");
+    Host outside = lab.host("outside");
+    String[] servers = {
+      "engine=" + ENGINE_SERVER,
+      "host=" + HOST_SERVER,
+      "first=10.89.0.61",
+      "second=10.89.0.62",
+      "third=10.89.0.63"
+    };
+    for (String server : servers) {
+      outside.run("ip", "addr", "add", server.split("=", 2)[1] + "/24", "dev", "eth0").ok();
+    }
+    var _ = outside.start(UpstreamDns.program(servers), Map.of(), outside.log("dns"));
+    Until.holds(
+        "the upstream servers listen",
+        Swarms.LIMIT,
+        () ->
+            outside.run("ss", "-Hlun", "sport", "=", "53").ok().lines().count() == servers.length);
+    Files.writeString(outside.disk().resolve("index.html"), "outside\n");
+    List<String> web = List.of("busybox", "httpd", "-f", "-h", outside.disk().toString());
+    var _ = outside.start(web, Map.of(), outside.log("web"));
+  }
+
+  /** Only the manager's engine has DNS settings of its own: some as flags, some in its file. */
+  private static ComparedSwarm swarm(Lab lab, String name, boolean docker) throws IOException {
+    Host manager = lab.host(name + "0");
+    String config = "{\"dns\":[\"" + ENGINE_SERVER + "\"],\"dns-search\":[\"engine.invalid\"]}";
+    manager
+        .engine()
+        .with("--config-file=" + Files.writeString(manager.disk().resolve("daemon.json"), config))
+        .with("--dns-opt=edns0");
+    return new ComparedSwarm(manager, lab.host(name + "1"), docker);
+  }
+
+  /** Returns a line for each probe with an unexpected result. */
+  private static String run(ComparedSwarm swarm, List<String> setup, Map<String, String> expected) {
+    swarm.start();
+    setup.forEach(line -> swarm.docker(line.substring(SETUP.length()).split(" ", -1)).ok());
+    swarm.awaitContainers((int) setup.stream().filter(line -> line.contains(" busybox ")).count());
+    swarm.startIn("side", UpstreamDns.program("sidecar=127.0.0.1"));
+    List<String> errors = new ArrayList<>();
+    expected.forEach(
+        (probe, result) -> {
+          String[] parts = probe.split(": ", 2);
+          try {
+            // Names and routes take time to spread. After one error, the rest is only a report.
+            Until.holds(
+                probe,
+                errors.isEmpty() ? Swarms.LIMIT : Duration.ZERO,
+                () -> {
+                  assertEquals(result, swarm.probe(parts[0], parts[1]));
+                  return true;
+                });
+          } catch (AssertionError e) {
+            errors.add(swarm + ": " + e.getMessage() + "\n");
+          }
+        });
+    return String.join("", errors);
+  }
+}
