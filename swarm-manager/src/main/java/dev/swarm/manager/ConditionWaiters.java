@@ -12,9 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Callers that wait until the cluster's state meets a condition of theirs. Safe for many threads.
- */
+/** Completes futures when the cluster state meets their conditions. Thread-safe. */
 final class ConditionWaiters implements CommitListener {
   private record Waiter(Predicate<Snapshot> condition, CompletableFuture<Snapshot> result) {}
 
@@ -24,7 +22,7 @@ final class ConditionWaiters implements CommitListener {
   private volatile boolean closed;
 
   /**
-   * @param executor runs what depends on the stages, off the log's thread
+   * @param executor runs dependent stages, off the Raft log's thread
    */
   ConditionWaiters(Supplier<Snapshot> current, Executor executor) {
     this.current = current;
@@ -33,7 +31,7 @@ final class ConditionWaiters implements CommitListener {
 
   CompletionStage<Snapshot> when(Predicate<Snapshot> condition) {
     Waiter waiter = new Waiter(condition, new CompletableFuture<>());
-    // Listed first: a commit between the look and the listing would be missed.
+    // Register before checking, or a commit between the two steps would be missed.
     waiters.add(waiter);
     if (!closed) {
       completeIfMet(waiter, current.get());
@@ -49,7 +47,7 @@ final class ConditionWaiters implements CommitListener {
     try {
       holds = waiter.condition.test(snapshot);
     } catch (RuntimeException | Error fault) {
-      // The mistake is the caller's and must not stop the loop that commits.
+      // A bug in the caller's condition must not stop the committing thread.
       waiters.remove(waiter);
       tell(() -> waiter.result.completeExceptionally(fault));
       return;
@@ -77,7 +75,7 @@ final class ConditionWaiters implements CommitListener {
     waiters.forEach(waiter -> completeIfMet(waiter, snapshot));
   }
 
-  /** Nothing more will happen: whoever still waits is told so. */
+  /** Fails all pending and future waits. */
   void close() {
     closed = true;
     waiters.forEach(this::end);

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Follows who leads: founds the cluster where there is none, opens the gate when this manager
- * serves, and lets calls that wait for a leader go on, or end, when it is another.
+ * Starts and stops leader-only work when leadership changes. A new leader initializes the cluster
+ * if necessary, then accepts requests. Calls that wait for a leader are retried.
  */
 final class Leading implements CommitListener {
   private final Requests requests;
@@ -36,16 +36,16 @@ final class Leading implements CommitListener {
   private final Consumer<Throwable> fault;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-  /** Until that is decided, and not again: managers that join later are here to stay. */
+  /** Whether force-new-cluster is pending. It applies only once, so later managers stay. */
   private volatile boolean goesAlone;
 
   private volatile boolean serves;
-  private boolean leads; // under this
+  private boolean leads; // guarded by this
   private volatile boolean closed;
 
   /**
-   * @param events where what waits for a leader is looked at
-   * @param fault told why this manager cannot begin
+   * @param events runs the retries of calls that wait for a leader
+   * @param fault notified if the leader's first change fails
    */
   Leading(
       Requests requests,
@@ -68,14 +68,12 @@ final class Leading implements CommitListener {
     health.setServing("Control", false);
   }
 
-  /** Whether this manager leads a cluster that exists. Any thread. */
+  /** Returns whether this manager is the leader of an initialized cluster. Thread-safe. */
   boolean serves() {
     return serves;
   }
 
-  /**
-   * Completes once this manager serves: it leads, or is a voter of a cluster and knows who leads.
-   */
+  /** Completes once this manager is the leader, or is a voter that knows the leader. */
   CompletableFuture<Void> ready() {
     return ready;
   }
@@ -142,7 +140,7 @@ final class Leading implements CommitListener {
     }
   }
 
-  /** Decides before anybody else is served. */
+  /** Commits {@code first} before the leader accepts any request. */
   private void submit(Decision<Snapshot> first) {
     requests
         .submit(first)
@@ -160,7 +158,7 @@ final class Leading implements CommitListener {
     goesAlone = false;
     synchronized (this) {
       if (!leads || closed) {
-        return; // it ceased to while its first decision was committed
+        return; // leadership was lost during the first commit
       }
       serves = true;
       health.setServing("Control", true);
@@ -169,7 +167,7 @@ final class Leading implements CommitListener {
     events.execute(this::leaderChanged);
   }
 
-  /** Serves no more. */
+  /** Stops accepting requests as the leader. */
   synchronized void close() {
     closed = true;
     serves = false;

@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * An agent in the manager's own JVM: no network, no certificate, the identity is given. It ends
- * with its manager, like a connection.
+ * In-process connection from an agent to the manager in the same JVM, without network or
+ * certificate. It closes when the manager closes.
  */
 final class LocalAgentLink implements AgentLink {
   private final NodeId node;
@@ -47,7 +47,7 @@ final class LocalAgentLink implements AgentLink {
   private volatile String over = "";
 
   /**
-   * @param gone told when the link is closed
+   * @param gone notified when the link is closed
    */
   LocalAgentLink(
       NodeId node,
@@ -125,7 +125,7 @@ final class LocalAgentLink implements AgentLink {
     close("the in-process connection between the worker and its manager was closed");
   }
 
-  /** As if the connection broke: streams end with {@code why}, calls fail. */
+  /** Closes like a broken connection: streams end with {@code why} and calls fail. */
   void close(String why) {
     over = why;
     promises.close(new IllegalStateException(why));
@@ -138,14 +138,14 @@ final class LocalAgentLink implements AgentLink {
     Stream<T> stream = new Stream<>(receiver);
     open.add(stream);
     stream.begin(call.apply(stream));
-    // Listed first: a close between the look and the listing would be missed.
+    // Check after registering, or a close between the two steps would be missed.
     if (!over.isEmpty()) {
       stream.end(over);
     }
     return stream::cancel;
   }
 
-  /** One stream, which hears of its end once. */
+  /** Wraps a stream's receiver so that it is notified of the end at most once. */
   private final class Stream<T> implements StreamReceiver<T> {
     private final StreamReceiver<T> receiver;
     private final AtomicBoolean ended = new AtomicBoolean();

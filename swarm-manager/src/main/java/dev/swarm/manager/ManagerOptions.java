@@ -19,20 +19,19 @@ import java.util.function.Supplier;
  * Configuration of a manager. The two usual forms are {@link #onDisk} and {@link #inMemory}.
  *
  * @param identity this manager's certificate, replaced in place when it is renewed
- * @param directory where the log lives; without one the cluster lives in memory and dies with it
- * @param listen the one port; without one only workers in this JVM can join
- * @param advertise what other nodes are told
- * @param managers addresses of other managers, host:port, by which this one enters their log, or
- *     finds back into it; asked for anew whenever they are needed
- * @param founding the cluster to found if the log is empty
- * @param restored the state to begin with if the log is empty, in place of a cluster to found
- * @param forceNewCluster to become the only manager, keeping the data, after a majority was lost
- * @param comesBack the log that is there has ended for this manager: the others are asked first
- *     whether they still count on it, and where they do not it begins anew
- * @param unlock opens a log of a cluster whose managers are locked
- * @param sealing told of the key that this manager's secrets on disk are to be sealed with, and of
- *     none where they need not be, whenever that changes; may block; when it fails it is told again
- * @param certificateValidity in place of the cluster's own policy
+ * @param directory holds the Raft log; if empty, the state is kept only in memory
+ * @param listen the gRPC address; if empty, only workers in this JVM can join
+ * @param advertise the address that other nodes connect to
+ * @param managers other managers (host:port) through which to join or rejoin; called on every use
+ * @param founding the cluster to initialize if the log is empty
+ * @param restored the state to start from if the log is empty, instead of a new cluster
+ * @param forceNewCluster become the only manager and keep the data, after quorum was lost
+ * @param comesBack rejoin after the log has stopped: the local log is deleted if the other managers
+ *     confirm that this one is no longer a voter
+ * @param unlock decrypts the log if autolock is on
+ * @param sealing receives each new unlock key for this manager's secrets on disk, or empty if
+ *     autolock is turned off; may block, and is retried if it fails
+ * @param certificateValidity overrides the cluster's certificate lifetime
  */
 public record ManagerOptions(
     IdentityHolder identity,
@@ -48,7 +47,7 @@ public record ManagerOptions(
     Sealing sealing,
     Optional<Validity> certificateValidity) {
 
-  /** A manager whose cluster survives it. */
+  /** Returns options for a manager that stores the cluster state on disk. */
   public static ManagerOptions onDisk(
       IdentityHolder identity, Path directory, InetSocketAddress listen, HostPort advertise) {
     return new ManagerOptions(
@@ -84,7 +83,7 @@ public record ManagerOptions(
     return inMemory(identity, founding.toBootstrap());
   }
 
-  /** A manager without disk or network, for workers in the same JVM. */
+  /** Returns options for a manager without disk or network, for workers in the same JVM. */
   public static ManagerOptions inMemory(IdentityHolder identity, ClusterBootstrap founding) {
     return new ManagerOptions(
         identity,
@@ -113,7 +112,7 @@ public record ManagerOptions(
     return withFounding(cluster.toBootstrap());
   }
 
-  /** To go on from a state that was kept, in a log that begins with it. */
+  /** Returns a copy that starts a new Raft log from a restored state. */
   public ManagerOptions withRestored(Snapshot state) {
     return with(parts -> parts.restored = Optional.of(state));
   }
@@ -122,7 +121,10 @@ public record ManagerOptions(
     return with(parts -> parts.forceNewCluster = true);
   }
 
-  /** For one whose log has {@link Manager#ended ended} while it is to be a manager. */
+  /**
+   * Returns a copy for a node that is still a manager but whose log has {@link Manager#ended
+   * ended}.
+   */
   public ManagerOptions comingBack() {
     return with(parts -> parts.comesBack = true);
   }
@@ -136,9 +138,9 @@ public record ManagerOptions(
   }
 
   /**
-   * For an embedding that keeps secrets of its own beside this manager's.
+   * Returns a copy with autolock settings, for an application that encrypts its own secrets too.
    *
-   * @param opening the key that opens what is sealed on disk now
+   * @param opening the unlock key that decrypts the current files
    */
   public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing told) {
     return with(
@@ -166,7 +168,7 @@ public record ManagerOptions(
         parts.certificateValidity);
   }
 
-  /** What can be changed of options, while it is. */
+  /** Mutable copy of the options that the {@code with} methods can change. */
   private static final class Parts {
     private Supplier<List<String>> managers;
     private Optional<ClusterBootstrap> founding;
@@ -189,11 +191,11 @@ public record ManagerOptions(
     }
   }
 
-  /** Seals what else there is to seal on a manager's disk: its private key, in the program. */
+  /** Callback that re-encrypts a manager's other secrets on disk, such as its private key. */
   @FunctionalInterface
   public interface Sealing {
     /**
-     * @param key empty where managers are not locked
+     * @param key the new unlock key; empty if autolock is off
      */
     void seal(Optional<UnlockKey> key) throws IOException;
   }

@@ -5,8 +5,8 @@ import dev.swarm.core.port.IdSource;
 import java.security.SecureRandom;
 
 /**
- * Draws identifiers from a secure source, about 129 random bits each: as good as never the same
- * twice. Safe for use by many threads.
+ * Generates IDs from a secure random source. Each has about 129 random bits, so collisions are
+ * negligible. Thread-safe.
  */
 public final class RandomIds implements IdSource {
   private static final int BYTES = 17;
@@ -30,7 +30,7 @@ public final class RandomIds implements IdSource {
   public String next() {
     byte[] bytes = new byte[BYTES];
     random.nextBytes(bytes);
-    // The first of 27 digits takes only a few of its values; what follows it is evenly spread.
+    // Skip the first of the 27 digits, which is not uniformly distributed.
     return Base36.encode(bytes, DRAWN_DIGITS).substring(1, 1 + DIGITS);
   }
 }

@@ -1,4 +1,4 @@
-/** A manager: the effects around the core's decisions. */
+/** The swarm manager: connects the core's pure decision logic to threads, disk and network. */
 @NullMarked
 package dev.swarm.manager;
 

@@ -30,9 +30,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * A backup: a {@link BackupHead}, the compressed state in sealed frames, and a SHA-256 of all that.
- * Everybody can check that it is whole; only the key opens it, and proves that the head belongs to
- * it.
+ * Reads and writes backup files: a header ({@link BackupHead}), the compressed state in encrypted
+ * frames, and a SHA-256 checksum. Checking the checksum needs no key. The key decrypts the state
+ * and authenticates the header.
  */
 public final class BackupFile {
   private static final int BUFFER_BYTES = 64 << 10;
@@ -44,9 +44,9 @@ public final class BackupFile {
   private BackupFile() {}
 
   /**
-   * Writes {@code state}, and leaves {@code out} open.
+   * Writes a backup of {@code state}, and leaves {@code out} open.
    *
-   * @param program its version, for people
+   * @param program the software version, for display
    */
   public static void write(
       Snapshot state,
@@ -89,10 +89,10 @@ public final class BackupFile {
   }
 
   /**
-   * Reads a backup to its end.
+   * Reads a complete backup.
    *
-   * @throws IOException if it is none, not whole, another key's or a newer program's, in a sentence
-   *     for people
+   * @throws IOException with a user-facing message if the input is not a backup, is damaged, needs
+   *     another key, or is from a newer version
    */
   public static Snapshot read(InputStream in, BackupKey key, SecureRandom random)
       throws IOException {
@@ -126,7 +126,7 @@ public final class BackupFile {
     }
   }
 
-  /** Throws if the sum at the end is not right: that explains every other error. */
+  /** Reads to the end, which throws if the checksum is wrong. Damage explains any other error. */
   private static void rest(InputStream summed) throws IOException {
     summed.transferTo(OutputStream.nullOutputStream());
   }
@@ -137,7 +137,7 @@ public final class BackupFile {
     InputStream sealed = new SealedInput(marked, sealer, head.bytes(), "the backup");
     InputStream state = new BufferedInputStream(new GZIPInputStream(sealed), BUFFER_BYTES);
     Snapshot read = ImageReader.read(state);
-    rest(state); // Only its last frame proves that nothing is missing.
+    rest(state); // Only the last frame proves that nothing is missing.
     return read;
   }
 }

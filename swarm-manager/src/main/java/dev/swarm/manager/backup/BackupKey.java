@@ -4,7 +4,7 @@ import dev.swarm.manager.raft.storage.DataKeys;
 import java.security.SecureRandom;
 import java.util.Base64;
 
-/** The key of a backup as people keep it: {@code SWMBKP-1-} and 32 bytes in base 64. */
+/** The encryption key of a backup. Its text form is {@code SWMBKP-1-} and 32 bytes in Base64. */
 public final class BackupKey {
   private static final String PREFIX = "SWMBKP-1-";
   private static final int KEY_BYTES = 32;
@@ -15,7 +15,7 @@ public final class BackupKey {
     this.bytes = bytes;
   }
 
-  /** A new one. */
+  /** Generates a random key. */
   public static BackupKey create(SecureRandom random) {
     byte[] bytes = new byte[KEY_BYTES];
     random.nextBytes(bytes);
@@ -23,7 +23,7 @@ public final class BackupKey {
   }
 
   /**
-   * @throws IllegalArgumentException if it is no such key; the text is not in the message
+   * @throws IllegalArgumentException if the key is malformed; the message omits {@code text}
    */
   public static BackupKey parse(String text) {
     String key = text.strip();
@@ -34,14 +34,14 @@ public final class BackupKey {
           return new BackupKey(bytes);
         }
       } catch (IllegalArgumentException e) {
-        // Said below.
+        // Reported below.
       }
     }
     throw new IllegalArgumentException(
         "invalid backup key: expected " + PREFIX + " followed by 43 characters");
   }
 
-  /** What {@link #parse} reads: secret. */
+  /** Returns the secret text form that {@link #parse} accepts. */
   public String text() {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(bytes);
   }

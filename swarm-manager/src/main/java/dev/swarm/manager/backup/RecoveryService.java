@@ -26,14 +26,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What only the leader can say or do for backups and after a restore. */
+/**
+ * The leader's gRPC service for backup and recovery: read index, restore status and completion, and
+ * node readmission.
+ */
 public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Requests requests;
   private final ReplicatedLog log;
   private final Supplier<CompletionStage<List<Returned>>> returned;
 
   /**
-   * @param returned what the nodes have that are here now
+   * @param returned supplies the connected nodes and the tasks that they report
    */
   public RecoveryService(
       Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned) {

@@ -1,4 +1,6 @@
-/** The cluster's state as a file to keep, and how it is taken and read. */
+/**
+ * Writes and reads encrypted backups of the cluster state, and supports recovery after a restore.
+ */
 @NullMarked
 package dev.swarm.manager.backup;
 

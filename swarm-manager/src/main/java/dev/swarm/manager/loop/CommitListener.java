@@ -6,31 +6,30 @@ import dev.swarm.core.store.Snapshot;
 import java.util.List;
 
 /**
- * Listener to every commit and every change of leadership, in order, on the log's thread: it must
- * be quick and must not block. One that throws is told the whole state instead, by {@link
- * #restored}.
+ * Receives every commit and leadership change, in order, on the Raft log's thread. It must be quick
+ * and must not block. If {@link #committed} throws, the listener receives the full state through
+ * {@link #restored}.
  */
 public interface CommitListener {
   /**
-   * @param deltas what led to {@code snapshot}, in order
+   * @param deltas the changes that produced {@code snapshot}, in order
    */
   void committed(Snapshot snapshot, List<Delta> deltas);
 
   /**
-   * The whole state was replaced by an image, or what changed was not taken note of: nothing is
-   * known of what changed.
+   * Called with the full state after a Raft snapshot was loaded or this listener missed a commit.
    */
   default void restored(Snapshot snapshot) {}
 
   /**
-   * The state is no older any more than this manager's start: what it said before may long have
-   * been something else. Told once, and before this manager leads.
+   * Called once, when the state includes everything committed before this manager started. Earlier
+   * states may be stale. Precedes this manager becoming the leader.
    */
   default void current() {}
 
-  /** Who leads, as far as this manager knows, or who votes, is another. */
+  /** Called when the known leader or the set of voters changes. */
   default void leadership(Leadership now) {}
 
-  /** This manager begins or ceases to lead; told after {@link #leadership}. */
+  /** Called after {@link #leadership} when this manager gains or loses leadership. */
   default void leading(boolean leads) {}
 }

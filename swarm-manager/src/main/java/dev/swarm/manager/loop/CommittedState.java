@@ -18,13 +18,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed state on this manager. Written by the log's thread alone, read by everyone.
+ * Applies committed Raft entries to this manager's copy of the cluster state. Only the Raft log's
+ * thread writes it; any thread may read it.
  *
- * <p>Entries carry the number they were made for. One that comes out of turn was made by a manager
- * that no longer led, or is a second copy, and is passed over on every manager alike.
+ * <p>Each entry carries a sequence number. An out-of-sequence entry is a duplicate or comes from a
+ * deposed leader, and every manager skips it.
  */
 final class CommittedState implements StateMachine {
-  /** A number that a disk can be asked for. */
+  /** Upper limit on the number of old Raft snapshots to keep on disk. */
   private static final int SNAPSHOTS_MAX = 1000;
 
   private final Faults faults;
@@ -32,10 +33,12 @@ final class CommittedState implements StateMachine {
   private final List<CommitListener> listeners = new CopyOnWriteArrayList<>();
   private volatile Snapshot snapshot = Snapshot.EMPTY;
   private volatile @Nullable Proposal proposal;
-  private boolean current; // on the log's thread
-  private boolean led; // on the log's thread
+  private boolean current; // on the Raft log's thread
+  private boolean led; // on the Raft log's thread
 
-  /** What this manager proposed and has already worked out, so that it need not do so again. */
+  /**
+   * An entry that this manager proposed, with its precomputed result to avoid applying it twice.
+   */
   static final class Proposal {
     private final byte[] entry;
     private final Snapshot result;
@@ -44,7 +47,7 @@ final class CommittedState implements StateMachine {
     private volatile boolean applied;
 
     /**
-     * @param inEffect runs on the log's thread as soon as it is part of the history: must be short
+     * @param inEffect runs on the Raft log's thread once the entry is applied; must be quick
      */
     Proposal(byte[] entry, Snapshot result, List<Delta> deltas, Runnable inEffect) {
       this.entry = entry;
@@ -53,14 +56,14 @@ final class CommittedState implements StateMachine {
       this.inEffect = inEffect;
     }
 
-    /** Whether it became part of the history. */
+    /** Returns whether the entry was committed and applied. */
     boolean isApplied() {
       return applied;
     }
   }
 
   /**
-   * @param unexpected is told of entries other than the one expected
+   * @param unexpected notified of committed entries other than the expected proposal
    */
   CommittedState(Faults faults, CommitListener unexpected) {
     this.faults = faults;
@@ -88,7 +91,7 @@ final class CommittedState implements StateMachine {
       proposal = null;
       snapshot = own.result;
       own.applied = true;
-      // Who asked for it waits for no listener.
+      // Reply first, so that clients do not wait for listeners.
       own.inEffect.run();
       tell(own.result, own.deltas);
       return;
@@ -114,7 +117,7 @@ final class CommittedState implements StateMachine {
     }
   }
 
-  /** What is committed is applied; whoever fails to hear of it stops nobody else. */
+  /** Sends the full state to a listener. An exception does not affect other listeners. */
   private void restored(CommitListener listener, Snapshot next) {
     try {
       listener.restored(next);

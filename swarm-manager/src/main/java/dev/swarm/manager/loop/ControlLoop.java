@@ -34,21 +34,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides every change of the cluster's state. Turn by turn it takes what waits (requests, status
- * reports, keys to reconcile), makes one entry of it, has it committed, and answers.
+ * Decides every change to the cluster state. Each iteration ("turn") batches the queued requests,
+ * status reports and reconcile keys into one Raft entry (group commit), and replies after the
+ * commit.
  *
- * <p>One entry is in flight at a time; whatever comes meanwhile goes into the next. All fields are
- * touched by the event loop only, except where said.
+ * <p>One entry is in flight at a time; later work goes into the next. Only the event loop accesses
+ * the fields, unless noted.
  */
 public final class ControlLoop implements Requests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-  /** An entry takes no more requests, or keys, once it has come to so many bytes. */
+  /** Entry sizes at which no more requests, or reconcile keys, are added. */
   private static final int REQUESTS_UNTIL_BYTES = 512 << 10;
 
   private static final int KEYS_UNTIL_BYTES = 768 << 10;
 
-  /** What agents report takes so much of an entry, so that it leaves room for requests. */
+  /** The part of an entry that status reports may fill, which leaves room for requests. */
   private static final int REPORTS_BYTES = 256 << 10;
 
   private static final Duration RETRY = Duration.ofMillis(100);
@@ -96,7 +97,7 @@ public final class ControlLoop implements Requests {
         });
   }
 
-  /** What the log replicates; give it to {@link ReplicatedLog#start}. */
+  /** Returns the replicated state machine, to pass to {@link ReplicatedLog#start}. */
   public StateMachine stateMachine() {
     return replica;
   }
@@ -106,22 +107,22 @@ public final class ControlLoop implements Requests {
     replica.listen(listener);
   }
 
-  /** Has each turn run by {@code runner}, on the loop; call before the log is started. */
+  /** Wraps each iteration in {@code runner}, on the event loop; call before the log is started. */
   public void runTurnsBy(Consumer<Runnable> runner) {
     turns = runner;
   }
 
-  /** How many requests wait to be decided. Any thread. */
+  /** Returns the number of queued requests. Thread-safe. */
   public int waiting() {
     return requests.count();
   }
 
-  /** Where the parts of this manager note their faults. */
+  /** Returns this manager's handler for internal errors. */
   public Faults faults() {
     return faults;
   }
 
-  /** Whether another manager has answered lately, while this one leads. Any thread. */
+  /** Returns whether {@code manager} has recently responded to this leader. Thread-safe. */
   public boolean hears(NodeId manager) {
     return log.reachable(manager.value());
   }
@@ -163,11 +164,11 @@ public final class ControlLoop implements Requests {
   }
 
   /**
-   * Takes what an agent reports of its tasks. Several reports on one task in a turn become the
-   * highest. A report on a task that is unknown, or another node's, is dropped here; the dispatcher
-   * has refused it before.
+   * Queues an agent's task status reports. Reports on the same task are merged into the most
+   * advanced status. Reports on unknown tasks or other nodes' tasks are dropped; the dispatcher has
+   * already rejected them.
    *
-   * @return completes when what was reported is committed or superseded
+   * @return completes when the statuses are committed or superseded
    */
   public CompletionStage<Boolean> report(NodeId node, Map<TaskId, TaskStatus> statuses) {
     Reports.Reporter reporter = new Reports.Reporter(promises.open());
@@ -183,13 +184,13 @@ public final class ControlLoop implements Requests {
     return reporter.reply;
   }
 
-  /** What is set aside because its controller fails, in words for people. Any thread. */
+  /** Describes the objects that are quarantined because their controller throws. Thread-safe. */
   public List<String> setAside() {
     Snapshot now = snapshot();
     return setAside.stream().map(key -> key.describe(now)).toList();
   }
 
-  /** Ends with its event loop: what waits for an answer, or asks later, fails with {@code why}. */
+  /** Fails all pending and future calls with {@code why}. Call when the event loop stops. */
   public void close(Throwable why) {
     promises.close(why);
   }
@@ -201,7 +202,7 @@ public final class ControlLoop implements Requests {
     leading = leads;
     keys.clear();
     setAside = List.of();
-    inFlight = null; // its outcome still answers those who wait for it
+    inFlight = null; // its waiting callers still get the outcome
     replica.expect(null);
     LOG.info("this manager {}", leads ? "now leads the swarm" : "no longer leads the swarm");
     if (leads) {
@@ -213,8 +214,8 @@ public final class ControlLoop implements Requests {
   }
 
   /**
-   * An entry of ours that was given up was committed after all: what it changed was not looked at,
-   * or not as it is now.
+   * Queues the reconcile keys affected by an entry that was committed after this leader gave up on
+   * it.
    */
   private void takeOver(Snapshot snapshot, List<Delta> deltas) {
     if (leading) {
@@ -293,8 +294,8 @@ public final class ControlLoop implements Requests {
   }
 
   /**
-   * Nothing is to change. That is true only while this manager leads, and who asked is told no more
-   * than that.
+   * Replies to requests that changed nothing, after a majority has confirmed that this manager is
+   * still the leader.
    */
   private void settle(Turn turn) {
     if (!turn.isAsked()) {
@@ -335,7 +336,7 @@ public final class ControlLoop implements Requests {
     }
   }
 
-  // A log that throws has failed as one that says so: the next turn must not wait for this one.
+  // Turn an exception into a failed stage, so that the next iteration does not wait forever.
   private CompletionStage<Void> committed(byte[] entry) {
     try {
       return log.propose(entry);
@@ -351,11 +352,11 @@ public final class ControlLoop implements Requests {
       replica.expect(null);
     }
     if (proposal.isApplied()) {
-      // Who asked has been answered.
+      // The callers already have their replies.
       wakeUp();
       return;
     }
-    // Not known to be committed: whoever asked may try again, and the keys are looked at anew.
+    // The outcome is unknown: callers may retry, and all keys are reconciled again.
     LOG.warn(
         "a Raft entry was not committed: {}",
         failure == null ? "the entry reached the Raft log out of order" : Reason.of(failure));
@@ -373,7 +374,7 @@ public final class ControlLoop implements Requests {
     events.schedule(RETRY, this::wakeUp);
   }
 
-  /** Nothing to commit: goes on at once if keys are left, otherwise sleeps until the next timer. */
+  /** Runs another iteration if work remains, otherwise sleeps until the next timer. */
   private void rest(Instant now) {
     if (!keys.isEmpty() || !requests.isEmpty() || !reports.isEmpty()) {
       wakeUp();

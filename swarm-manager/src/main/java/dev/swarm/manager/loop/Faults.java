@@ -6,23 +6,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Classifies exceptions in a manager, and logs them. A fault of ours stays with whoever ran into
- * it: the request is answered with it, the key or the session is set aside, and the manager goes
- * on. Only what {@link #endsTheManager} ends it, and a fault in applying what is committed, which
- * no manager can go on after.
+ * Classifies and logs a manager's internal errors. An error affects only the request, reconcile key
+ * or session that caused it. The manager stops only if {@link #endsTheManager} is true or a
+ * committed entry cannot be applied.
  */
 public final class Faults {
   private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
   private static final int KINDS_MAX = 200;
 
-  /** How often each kind was seen, the oldest kind first. */
+  /** Occurrences of each kind of error, oldest kind first. */
   private final Map<String, Long> seen = new LinkedHashMap<>();
 
   private long total;
 
   /**
-   * Whether nothing in this JVM can be relied on any more. A stack that overflowed is not such an
-   * error: it was somebody's nested message, and the stack is empty again.
+   * Returns whether the error leaves the JVM unreliable. A stack overflow does not: it comes from a
+   * deeply nested message, and the stack has unwound.
    */
   public static boolean endsTheManager(Throwable fault) {
     return switch (fault) {
@@ -34,10 +33,10 @@ public final class Faults {
   }
 
   /**
-   * Throws what ends the manager, and notes anything else: with its stack the first time a kind of
-   * it is seen, in a line after that, ever more seldom. Any thread.
+   * Rethrows a fatal error and logs any other: the first of its kind with a stack trace, repeats in
+   * one line and at doubling counts. Thread-safe.
    *
-   * @param where what could not be done
+   * @param where describes the failed operation
    */
   public void contain(String where, Throwable fault) {
     if (endsTheManager(fault)) {
@@ -51,7 +50,7 @@ public final class Faults {
     }
   }
 
-  /** How many faults were contained. Any thread. */
+  /** Returns the number of non-fatal errors so far. Thread-safe. */
   public synchronized long total() {
     return total;
   }

@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs plans, failures and recoveries of keys. */
+/** Logs the controllers' plans, and the objects that enter or leave quarantine. */
 final class KeyLog implements KeyEvents {
   private static final Logger LOG = LoggerFactory.getLogger(KeyLog.class);
 
-  /** So many plans of one entry are told of one by one. */
+  /** Maximum number of plans per Raft entry that are logged individually. */
   private static final int LINES_MAX = 5;
 
   private final Faults faults;

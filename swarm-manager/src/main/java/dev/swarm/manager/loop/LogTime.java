@@ -4,10 +4,9 @@ import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
 /**
- * The time that decisions go by and entries carry. It follows this machine's clock but never goes
- * back. Where the clock is behind what the log has seen, because it was set or because one that led
- * before was ahead, time passes at half its speed until the clock has caught up: whoever waits for
- * a while waits for twice as long at most, and not for as long as a clock was wrong.
+ * Monotonic timestamps for decisions and Raft entries, based on the system clock. The clock can be
+ * behind the log if it was set back or a previous leader's was ahead. Time then advances at half
+ * speed until the clock catches up, so a delay at most doubles, however large the skew.
  */
 final class LogTime {
   private final Clock clock;
@@ -20,7 +19,7 @@ final class LogTime {
   }
 
   /**
-   * @param newest what the newest entry carries
+   * @param newest the timestamp of the latest Raft entry
    */
   Instant now(Instant newest) {
     long nanos = clock.nanoTime();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Turns status reports of agents into changes. A report that causes a fault fails alone, and its
- * agent is told so.
+ * Turns agents' task status reports into state changes. An internal error fails only the report
+ * that caused it.
  */
 final class ReportIntake {
   private final Reports reports;
@@ -19,7 +19,7 @@ final class ReportIntake {
   private final BiConsumer<Snapshot, Delta> effects;
 
   /**
-   * @param effects is told what a report changes
+   * @param effects receives the changes that each report causes
    */
   ReportIntake(Reports reports, Faults faults, BiConsumer<Snapshot, Delta> effects) {
     this.reports = reports;
@@ -27,7 +27,7 @@ final class ReportIntake {
     this.effects = effects;
   }
 
-  /** Takes what has waited longest, up to so many bytes. */
+  /** Adds the oldest reports to the entry, up to {@code bytesMax}. */
   void decide(Turn turn, int bytesMax) {
     List<Reports.Report> taken = reports.take(bytesMax);
     try {

@@ -11,24 +11,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Status reports of agents that wait to be decided, within bounds. Several reports on one task
- * become the highest, and the first that says it has ended.
+ * Bounded queue of task status reports from agents. Reports on the same task are merged: the most
+ * advanced status wins, and the first terminal status is final.
  */
 final class Reports {
-  /** Tasks that may wait to be reported on. */
+  /** Maximum number of tasks with a queued report. */
   static final int COUNT_MAX = 200_000;
 
-  /** What the texts of all that wait may take. */
+  /** Maximum estimated size of all queued reports. */
   static final long BYTES_MAX = 64 << 20;
 
-  /** Calls that may wait for an answer. */
+  /** Maximum number of calls that wait for a reply. */
   static final int CALLS_MAX = 20_000;
 
   private final Map<TaskId, Report> waiting = new LinkedHashMap<>();
   private long bytes;
   private int calls;
 
-  /** One agent's call, answered when the last of what it reported is. */
+  /** One agent's call, which completes when all its reports have been processed. */
   static final class Reporter {
     final CompletableFuture<Boolean> reply;
     private int left;
@@ -37,7 +37,7 @@ final class Reports {
       this.reply = reply;
     }
 
-    /** One of its reports is done with. */
+    /** Marks one of the call's reports as processed. */
     void done() {
       if (--left <= 0) {
         reply.complete(true);
@@ -46,9 +46,9 @@ final class Reports {
   }
 
   /**
-   * What is reported of one task.
+   * The reported status of one task.
    *
-   * @param from who waits for it to be committed
+   * @param from the calls that wait for its commit
    */
   record Report(NodeId node, TaskId task, TaskStatus status, List<Reporter> from) {
     int bytes() {
@@ -66,7 +66,7 @@ final class Reports {
     return waiting.isEmpty();
   }
 
-  /** Takes a call in; says whether there was room. */
+  /** Queues a call's reports; returns false if the queue is full. */
   boolean add(NodeId node, Map<TaskId, TaskStatus> statuses, Reporter reporter) {
     if (statuses.isEmpty()) {
       reporter.done();
@@ -101,7 +101,7 @@ final class Reports {
     }
   }
 
-  /** Takes what has waited longest, up to so many bytes; at least one report if any waits. */
+  /** Removes and returns the oldest reports, up to {@code bytesMax} but at least one, if any. */
   List<Report> take(int bytesMax) {
     List<Report> taken = new ArrayList<>();
     int size = 0;
@@ -118,7 +118,7 @@ final class Reports {
     return taken;
   }
 
-  /** Answers all that wait, and forgets them. */
+  /** Fails and removes all queued reports. */
   void refuse(Throwable why) {
     waiting.values().forEach(report -> fail(report, why));
     waiting.clear();

@@ -14,14 +14,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** Requests that wait to be decided. Touched by the event loop only, except where said. */
+/**
+ * Bounded queue of API requests for the control loop. Only the event loop uses it, unless noted.
+ */
 final class RequestQueue {
-  /** More waiting requests than this are turned away. */
+  /** Maximum queue length; further requests are rejected. */
   static final int COUNT_MAX = 20_000;
 
   /**
-   * What the changes of one request may take: the largest config with the most labels, or a large
-   * service with the spec it had before. With what may be in an entry already it fits into one.
+   * Maximum size of one request's changes. It allows the largest config with the most labels, or a
+   * large service with its previous spec, and still fits into a partly filled entry.
    */
   private static final int BYTES_MAX = ReplicatedLog.ENTRY_BYTES_MAX / 8 * 5;
 
@@ -34,8 +36,8 @@ final class RequestQueue {
   private record Pending<R>(Decision<R> decision, CompletableFuture<R> reply) {}
 
   /**
-   * @param committed the state that replies are made from
-   * @param effects is told what a request changes
+   * @param committed supplies the state from which replies are built
+   * @param effects receives the changes that each request causes
    */
   RequestQueue(Faults faults, Supplier<Snapshot> committed, BiConsumer<Snapshot, Delta> effects) {
     this.faults = faults;
@@ -47,12 +49,12 @@ final class RequestQueue {
     return waiting.isEmpty();
   }
 
-  /** How many there are. Any thread. */
+  /** Returns the number of queued requests. Thread-safe. */
   int count() {
     return count.get();
   }
 
-  /** Takes a place in the queue, to be used by {@link #add}. Any thread. */
+  /** Reserves capacity for one {@link #add}; returns false if the queue is full. Thread-safe. */
   boolean reserve() {
     if (count.incrementAndGet() > COUNT_MAX) {
       count.decrementAndGet();
@@ -65,14 +67,14 @@ final class RequestQueue {
     waiting.add(new Pending<>(decision, reply));
   }
 
-  /** Answers all that wait. */
+  /** Fails and removes all queued requests. */
   void refuse(Throwable why) {
     waiting.forEach(pending -> pending.reply.completeExceptionally(why));
     count.addAndGet(-waiting.size());
     waiting.clear();
   }
 
-  /** Decides in order, until the entry has come to so many bytes. */
+  /** Processes requests in order until the entry reaches {@code bytesMax}. */
   void decide(Turn turn, int bytesMax) {
     while (!waiting.isEmpty() && turn.draft().bytes() < bytesMax) {
       Pending<?> pending = waiting.poll();
@@ -90,7 +92,7 @@ final class RequestQueue {
         case Verdict.Accepted<R> accepted -> accept(pending, accepted, turn);
       }
     } catch (RuntimeException | Error fault) {
-      // The draft is untouched, so only the one who asked is told of our mistake.
+      // The draft is unchanged, so the internal error fails only this request.
       pending.reply.completeExceptionally(new Decision.FaultException(fault));
       faults.contain("the leader cannot process an API request", fault);
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * One turn of the control loop: the entry in the making, and the requests to answer once it is
+ * One iteration of the control loop: the Raft entry being built, and the replies to send once it is
  * committed.
  */
 final class Turn {
@@ -27,22 +27,22 @@ final class Turn {
     return draft;
   }
 
-  /** Answers a request once what it changed is committed. */
+  /** Registers a reply to send once the request's changes are committed. */
   <R> void answer(CompletableFuture<R> reply, Supplier<R> answer) {
     asked.add(reply);
     replies.add(() -> reply(reply, answer));
   }
 
   /**
-   * Refuses a request once the state that speaks against it is committed: until then it may yet
-   * come to nothing, and others are still told the one before.
+   * Registers a rejection to send after the commit. Until then the conflicting change may still
+   * fail, and readers see the previous state.
    */
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
     replies.add(() -> reply.completeExceptionally(why));
   }
 
-  /** Whether anybody waits to hear how a request did. */
+  /** Returns whether any request waits for a reply. */
   boolean isAsked() {
     return !asked.isEmpty();
   }
@@ -60,13 +60,13 @@ final class Turn {
     }
   }
 
-  /** All that was asked for is part of the state, or nothing had to change for it. */
+  /** Sends all replies. Call when the entry is committed or no change was needed. */
   void done() {
     replies.forEach(Runnable::run);
     reported.forEach(report -> report.from().forEach(Reports.Reporter::done));
   }
 
-  /** Nothing of it is known to have become part of the state. */
+  /** Fails all requests and reports of this iteration, whose commit was not confirmed. */
   void failed(Throwable why) {
     asked.forEach(reply -> reply.completeExceptionally(why));
     reported.forEach(report -> Reports.fail(report, why));

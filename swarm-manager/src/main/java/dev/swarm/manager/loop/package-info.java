@@ -1,6 +1,6 @@
 /**
- * The control loop: requests and plans become entries of the log, committed entries the next
- * snapshot.
+ * The control loop, which turns requests and controller plans into Raft entries, and applies
+ * committed entries to the cluster state.
  */
 @NullMarked
 package dev.swarm.manager.loop;

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection from a manager that does not lead to the one that does, made anew when another leads.
- * Calls carry the identity of their caller, so that the leader judges that. Safe for many threads.
+ * A follower's gRPC connection to the leader, reopened when the leader changes. Calls carry the
+ * original caller's identity, which the leader authorizes. Thread-safe.
  */
 public final class LeaderChannel implements AutoCloseable {
   private final ReplicatedLog log;
@@ -23,8 +23,8 @@ public final class LeaderChannel implements AutoCloseable {
   private @Nullable ManagedChannel channel;
 
   /**
-   * @param self this manager's node id
-   * @param dial makes a connection to a manager's one port; this object shuts it down
+   * @param self this manager's node ID
+   * @param dial opens a connection to a manager; this object shuts it down
    */
   public LeaderChannel(ReplicatedLog log, String self, Function<Peer, ManagedChannel> dial) {
     this.log = log;
@@ -32,7 +32,7 @@ public final class LeaderChannel implements AutoCloseable {
     this.dial = dial;
   }
 
-  /** Where the leader is, if there is one and it is another. */
+  /** Returns the leader, if it is known and is another manager. */
   public Optional<Peer> leader() {
     String id = log.leadership().leaderId();
     return id.isEmpty() || id.equals(self)
@@ -40,9 +40,12 @@ public final class LeaderChannel implements AutoCloseable {
         : log.peers().stream().filter(peer -> peer.id().equals(id)).findFirst();
   }
 
-  /** Reaches the leader, if there is one and it is another; for the caller of the current call. */
+  /**
+   * Returns a channel to the leader that forwards the current caller's identity; empty unless
+   * another manager is the leader.
+   */
   public synchronized Optional<Channel> get() {
-    // Under the lock: a leader found here and gone before the dial would never be dropped.
+    // Look up under the lock, or a connection to a just-deposed leader would never be closed.
     return leader().map(peer -> ClientInterceptors.intercept(open(peer), new ForwardedCaller()));
   }
 
@@ -55,15 +58,15 @@ public final class LeaderChannel implements AutoCloseable {
       to = leader;
     }
     if (current.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // Whoever calls wants to know now; gRPC's own pause of up to minutes would lie to it.
+      // Reconnect now: gRPC's backoff of up to minutes would fail calls to a live leader.
       current.resetConnectBackoff();
     }
     return current;
   }
 
   /**
-   * Gives calls up that wait for one who leads no longer: it may be gone without a word. To be
-   * called when another may lead.
+   * Closes the connection to a former leader, which may never respond, and so fails its calls. Call
+   * when the leader may have changed.
    */
   public synchronized void dropFormer() {
     if (channel != null && !leader().equals(Optional.ofNullable(to))) {

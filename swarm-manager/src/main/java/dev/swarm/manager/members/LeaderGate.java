@@ -16,16 +16,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Intercepts every service that only the leader can give, and on other managers passes the calls on
- * to the leader. While there is none, calls are held for about as long as it takes to elect one.
- * Exempt are those by which managers come to have a leader, and by which one sees whether they
- * have.
+ * A gRPC interceptor that runs calls on the leader and forwards them from followers. Without a
+ * leader, it holds calls for about the length of an election. The Raft and health check services
+ * are exempt, because they must work without a leader.
  */
 public final class LeaderGate implements ServerInterceptor {
   private static final Set<String> OPEN =
       Set.of("dev.swarm.v1.Raft", "dev.swarm.v1.ManagerCheckup", "docker.swarmkit.v1.Health");
 
-  /** The words are the engine's, because programs look for them. */
+  /** Docker Engine's exact error text, which clients match on. */
   public static final String NO_LEADER =
       "The swarm does not have a leader. It's possible that too few managers are online. Make sure"
           + " more than half of the managers are online.";
@@ -39,8 +38,8 @@ public final class LeaderGate implements ServerInterceptor {
   private final Set<PendingCall<?, ?>> held = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param leader reaches whoever leads now, where another does; called for each call
-   * @param events where calls that are held are refused in the end
+   * @param leader supplies a channel to the leader if that is another manager; called per call
+   * @param events runs the timeouts of held calls
    */
   public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, EventLoop events) {
     this.leads = leads;
@@ -59,7 +58,7 @@ public final class LeaderGate implements ServerInterceptor {
     if (begun.isPresent()) {
       return begun.get();
     }
-    // Passed on once only: two managers that each take the other for the leader must not play ball.
+    // Forward only once: two managers that each take the other for the leader would loop.
     if (ForwardedCaller.isForwarded(headers) || held.size() >= HELD_MAX) {
       return refuse(call);
     }
@@ -67,7 +66,7 @@ public final class LeaderGate implements ServerInterceptor {
         new PendingCall<>(call, () -> begin(call, headers, next), held::remove);
     held.add(waiting);
     waiting.endsWith(events.schedule(PATIENCE, waiting::refuse));
-    waiting.tryToBegin(); // a leader may have been found just before this one was held
+    waiting.tryToBegin(); // a leader may have appeared just before the call was held
     return waiting.listener();
   }
 
@@ -81,12 +80,12 @@ public final class LeaderGate implements ServerInterceptor {
         : leader.get().map(channel -> Relay.start(call, headers, channel));
   }
 
-  /** Begins the calls that are held and can go on; to be called when another may lead. */
+  /** Retries the held calls. Call when the leader may have changed. */
   public void retryPending() {
     held.forEach(PendingCall::tryToBegin);
   }
 
-  /** Refuses what is held, for good. */
+  /** Rejects all held calls. */
   public void close() {
     held.forEach(PendingCall::refuse);
   }

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster's feature level beside this manager's log, so that an older program sees it
- * before it opens the log. Lives on an event loop that may be blocked for as long as a file is
- * written.
+ * Records the cluster's feature level (data format version) in a file, so that an older release can
+ * check it before opening the Raft log. Runs on an event loop, which it blocks while writing.
  */
 public final class LevelFile implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(LevelFile.class);
@@ -33,9 +32,9 @@ public final class LevelFile implements CommitListener {
   }
 
   /**
-   * Says whether this program can read the log that {@code file} lies beside.
+   * Checks that this release supports the feature level in {@code file}.
    *
-   * @throws IOException if it cannot, in a sentence for people
+   * @throws IOException with a user-facing message if it does not
    */
   public static void requireKnown(Path file) throws IOException {
     if (!Files.exists(file)) {
@@ -77,7 +76,7 @@ public final class LevelFile implements CommitListener {
       DurableFiles.replace(file, (level + "\n").getBytes(StandardCharsets.UTF_8));
       written = level;
     } catch (IOException e) {
-      // An older program would then stop at the first entry that it does not know.
+      // Without the file, an older release stops at the first entry that it cannot read.
       LOG.warn(
           "cannot write the feature level (Raft log format version) to {}: {}", file, Reason.of(e));
     }

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's feature level while this manager leads, once every manager that votes has
- * said that its program knows a higher one. One that does not answer is waited for. Lives on an
- * event loop.
+ * Raises the cluster's feature level (data format version) once every voting manager reports that
+ * it supports a higher one. An unresponsive manager delays this. Runs on the leader, on an event
+ * loop.
  */
 public final class LevelKeeper implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(LevelKeeper.class);
@@ -36,9 +36,9 @@ public final class LevelKeeper implements CommitListener {
   private boolean asking; // on the event loop
 
   /**
-   * @param self this manager's node id
-   * @param known the newest level that its own program knows
-   * @param ask what another manager's program knows
+   * @param self this manager's node ID
+   * @param known the highest level that this manager supports
+   * @param ask fetches the highest level that another manager supports
    */
   public LevelKeeper(
       ReplicatedLog log,
@@ -66,7 +66,7 @@ public final class LevelKeeper implements CommitListener {
 
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
-    // Founded, or held no longer.
+    // The cluster may have been initialized, or its level cap lifted.
     if (deltas.stream().anyMatch(delta -> !delta.clusters().isEmpty())) {
       events.execute(this::look);
     }
@@ -94,7 +94,7 @@ public final class LevelKeeper implements CommitListener {
   }
 
   private void heard(List<Peer> asked, List<Integer> levels, Throwable failure) {
-    // One that has entered meanwhile may know less.
+    // A manager that joined in the meantime may support only a lower level.
     if (failure != null || !asked.equals(log.peers())) {
       LOG.debug(
           "not raising the feature level (Raft log format version): not every manager responded",

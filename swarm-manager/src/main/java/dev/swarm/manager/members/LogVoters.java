@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Membership of the log in the terms of requests, of operators and of agents. Safe for many
- * threads.
+ * Read-only view of the Raft membership for request validation, node status and agents' manager
+ * lists. Thread-safe.
  */
 public final class LogVoters implements Voters {
-  /** Managers are all alike to an agent; the number is what stock managers say. */
+  /** All managers have the same weight, the value that Docker Engine managers send. */
   private static final int WEIGHT = 10;
 
   private final ReplicatedLog log;
   private final boolean shared;
 
   /**
-   * @param shared whether other managers can take part in the log
+   * @param shared whether other managers can join the Raft log
    */
   public LogVoters(ReplicatedLog log, boolean shared) {
     this.log = log;
@@ -55,7 +55,9 @@ public final class LogVoters implements Voters {
     return log.peers().stream().filter(peer -> peer.id().equals(node.value())).findFirst();
   }
 
-  /** How {@code node} does as a member; empty for one that is none. Right on the leader only. */
+  /**
+   * Returns the node's manager status, or empty if it is not a voter. Accurate only on the leader.
+   */
   public Optional<ManagerStatus> status(NodeId node) {
     String leader = log.leadership().leaderId();
     return peer(node)
@@ -71,7 +73,7 @@ public final class LogVoters implements Voters {
                     .build());
   }
 
-  /** Where agents find managers. */
+  /** Returns the list of managers that is sent to agents. */
   public List<WeightedPeer> weighted() {
     return log.peers().stream()
         .map(

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins this manager to a log that others keep: asks the managers it knows, and goes on asking
- * until it is a voter at its present address. Methods block; interrupting them is safe.
+ * Joins this manager to an existing Raft group. It retries the known managers until it is a voter
+ * at its current address. Methods block and can be interrupted safely.
  */
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
@@ -48,7 +48,7 @@ public final class ManagerJoin {
   private final Clock clock;
 
   /**
-   * @param managers addresses of managers, asked for anew before each round
+   * @param managers supplies the managers' addresses before each round of attempts
    */
   public ManagerJoin(
       Peer self,
@@ -66,15 +66,14 @@ public final class ManagerJoin {
   }
 
   /**
-   * What the others say to one that is about to start its log.
+   * The leader's response to a manager that is about to start its Raft log.
    *
-   * @param keys what the log is sealed with
-   * @param outside the log does not count this manager as a voter: what it may still have of it was
-   *     left for good
+   * @param keys the log's encryption keys
+   * @param outside true if this manager is not a voter, so its old log may be deleted
    */
   public record Prepared(DataKeys keys, boolean outside) {}
 
-  /** Fetches what this manager's log needs before it can start. */
+  /** Fetches the encryption keys and the voter status that this manager needs to start its log. */
   public Prepared prepare() throws IOException {
     PrepareManagerResponse told =
         ask(
@@ -89,9 +88,8 @@ public final class ManagerJoin {
   }
 
   /**
-   * Fetches the keys for a log that is to begin here. One that the others count as a voter has had
-   * a log: without it, it would vote as if it had acknowledged nothing, and what a majority with it
-   * has committed could be lost.
+   * Fetches the keys for a new, empty log. Fails if this manager is already a voter: it would vote
+   * as if it had acknowledged nothing, and committed entries could be lost.
    */
   public DataKeys begin() throws IOException {
     Prepared prepared = prepare();
@@ -104,9 +102,9 @@ public final class ManagerJoin {
   }
 
   /**
-   * Returns once {@code log} counts this manager as a voter at its address.
+   * Blocks until {@code log} lists this manager as a voter at its current address.
    *
-   * @param alone does the same where there is no other manager to ask
+   * @param alone updates the membership locally if this is the only voter
    */
   public void enter(ReplicatedLog log, Function<Peer, CompletionStage<Void>> alone)
       throws IOException {
@@ -152,7 +150,7 @@ public final class ManagerJoin {
     }
   }
 
-  /** Asks one manager after the other, and all of them again until {@code patience} is over. */
+  /** Tries each manager in turn until one succeeds, and repeats until {@code patience} elapses. */
   private <T> T ask(Duration patience, Question<T> question) throws IOException {
     long startNanos = clock.nanoTime();
     while (true) {

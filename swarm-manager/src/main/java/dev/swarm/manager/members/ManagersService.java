@@ -36,7 +36,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds managers to the log when they ask. */
+/**
+ * The gRPC service through which new managers fetch the encryption keys and join the Raft group.
+ */
 public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(ManagersService.class);
   private static final int DIAL_SECONDS_MAX = 5;
@@ -50,7 +52,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private final Function<Peer, CompletionStage<Void>> enter;
 
   /**
-   * @param keys what entries are sealed with
+   * @param keys supplies the Raft log's encryption keys
    * @param enter makes a manager a voter; see {@link RoleKeeper#enter}
    */
   public ManagersService(
@@ -158,7 +160,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
             });
   }
 
-  /** Why nobody answers there, before a voter is added that the others cannot reach. */
+  /** Probes a prospective voter's address; returns the error if it is unreachable. */
   private Optional<String> silent(Peer peer) {
     ManagedChannel channel = dial.apply(peer);
     try {
@@ -168,7 +170,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
               .check(HealthCheckRequest.getDefaultInstance());
       return Optional.empty();
     } catch (StatusRuntimeException e) {
-      // It may not know this manager yet; a refusal is an answer too.
+      // A rejection also proves reachability: the peer may not know this manager yet.
       return switch (e.getStatus().getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED -> Optional.of(reason(e));
         default -> Optional.empty();

@@ -9,15 +9,15 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes one call on to another manager, message by message, each side as fast as the other takes
- * it. Deadline and cancellation follow the caller's context.
+ * Proxies one gRPC call to the leader, with flow control in both directions. The deadline and
+ * cancellation follow the caller's context.
  */
 final class Relay<Q, R> {
   private final ServerCall<Q, R> caller;
   private final ClientCall<Q, R> leader;
   private final Object lock = new Object();
-  private boolean requestsWait; // under lock
-  private boolean responsesWait; // under lock
+  private boolean requestsWait; // guarded by lock
+  private boolean responsesWait; // guarded by lock
 
   private Relay(ServerCall<Q, R> caller, ClientCall<Q, R> leader) {
     this.caller = caller;

@@ -13,15 +13,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Proves that a node is no longer in the log, so that what it still has of the log may be deleted.
- * The members that a leader sees may be a change it has only begun, or those of a time when it did
- * lead: a node that is a voter by the next leader's count and deletes what it has acknowledged
- * takes committed entries with it. An entry that the leader commits after it looked, and in the
- * same term, proves both: that it led when it looked, and that these members, which stand before
- * that entry, are committed.
+ * Confirms that a node is no longer a Raft voter, so that it can safely delete its log. The
+ * leader's member list may be uncommitted or stale, and a voter that deletes its log can lose
+ * committed entries. So the leader reads the list, then commits a no-op entry in the same term.
+ * That proves that it was still the leader and that the list is committed.
  */
 final class RemovalProof {
-  /** In turn nowhere, so that all managers pass it over. */
+  /** A no-op entry: its sequence number 0 is never valid, so all managers skip it. */
   static final byte[] PASSED_OVER =
       EntryCodec.encode(FeatureLevel.FIRST, 0, Instant.EPOCH, List.of());
 
@@ -32,9 +30,9 @@ final class RemovalProof {
   }
 
   /**
-   * Whether {@code node} is certainly no voter.
+   * Checks whether {@code node} is definitely not a voter.
    *
-   * @return fails when that cannot be known now; to be asked again
+   * @return fails if that cannot be determined now; the caller should retry
    */
   CompletionStage<Boolean> confirm(NodeId node) {
     Leadership before = log.leadership();

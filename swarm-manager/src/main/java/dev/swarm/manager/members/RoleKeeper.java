@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out changes of roles while this manager leads. A node to be promoted is recorded as a
- * manager, which lets it renew its certificate as one and enter the log. A manager to be demoted
- * first leaves the log and then loses the role, so that no voter is ever without the rights of one.
- * A manager that enters and the same one's demotion come one after the other here: a voter that is
- * gone before the log knows of it would count against the majority for ever. Level-triggered: what
- * fails is tried again. Lives on an event loop.
+ * Promotes and demotes nodes while this manager is the leader. A promoted node first gets the
+ * manager role, so that it can renew its certificate and join the Raft group. A demoted node first
+ * leaves the group, so that no voter lacks manager permissions.
+ *
+ * <p>Joins and demotions are serialized; otherwise a demoted node could stay a voter and count
+ * against the quorum forever. Level-triggered: failures are retried. Runs on an event loop.
  */
 public final class RoleKeeper implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
@@ -51,8 +51,8 @@ public final class RoleKeeper implements CommitListener {
   private record Entering(Peer peer, CompletableFuture<Void> done) {}
 
   /**
-   * @param self this manager's node id
-   * @param membersChanged run on the event loop after a manager has entered or left the log
+   * @param self this manager's node ID
+   * @param membersChanged runs on the event loop after a manager joins or leaves the Raft group
    */
   public RoleKeeper(
       ReplicatedLog log,
@@ -77,7 +77,7 @@ public final class RoleKeeper implements CommitListener {
                 .filter(RoleDecisions::differs)
                 .map(Node::id)
                 .forEach(toCheck::add);
-            // The leader before may have let one in that it could not look after any more.
+            // The previous leader may have added a voter and not finished its role change.
             log.peers().forEach(peer -> toCheck.add(new NodeId(peer.id())));
             startNext();
           });
@@ -87,10 +87,10 @@ public final class RoleKeeper implements CommitListener {
   }
 
   /**
-   * Makes {@code peer} a voter, if it is to be a manager when its turn comes. Any thread.
+   * Queues a request to make {@code peer} a voter. Thread-safe.
    *
-   * @return fails with a {@link Rejection.RejectedException} where it is not to be one, or where
-   *     this manager does not lead; otherwise as {@link ReplicatedLog#addPeer} does
+   * @return fails with a {@link Rejection.RejectedException} if the node's desired role is not
+   *     manager or this manager is not the leader; otherwise like {@link ReplicatedLog#addPeer}
    */
   public CompletionStage<Void> enter(Peer peer) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -137,7 +137,7 @@ public final class RoleKeeper implements CommitListener {
     leading(leading);
   }
 
-  /** One at a time: a log changes its members one by one. */
+  /** Starts the next join or role change. Raft allows one membership change at a time. */
   private void startNext() {
     if (!leading) {
       refuseEntering();
@@ -181,7 +181,7 @@ public final class RoleKeeper implements CommitListener {
                     }));
   }
 
-  /** Does what is to be done about a node, if anything is. */
+  /** Starts the next step of the node's role change, if one is needed. */
   private Optional<CompletionStage<?>> change(NodeId id) {
     return switch (RoleDecisions.next(
         requests.snapshot().nodes().find(id), votes(id), id.value().equals(self))) {

@@ -1,4 +1,4 @@
-/** Cooperation of several managers: who votes, who leads, and how calls get to the leader. */
+/** Raft membership, node role changes, and forwarding of calls to the leader. */
 @NullMarked
 package dev.swarm.manager.members;
 

@@ -9,13 +9,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * The one thread that calls the state machine, in the order it was asked. Entries wait in it up to
- * a number of bytes; a thread that brings more is made to wait.
+ * The single thread that calls the Raft state machine, in submission order. Queued entries are
+ * limited by size; submitters block while the queue is full.
  */
 final class ApplyLoop implements AutoCloseable {
   private static final int WAITING_KIB_MAX = 16 << 10;
 
-  /** What runs on the loop; only {@link #call} hands its failure to somebody. */
+  /** A task for {@link #call}, which rethrows its failure to the caller. */
   interface Task {
     void run() throws IOException;
   }
@@ -27,7 +27,7 @@ final class ApplyLoop implements AutoCloseable {
   private volatile boolean stopping;
 
   /**
-   * @param faults told what a task threw; the loop itself goes on
+   * @param faults receives exceptions from tasks; the loop continues
    */
   ApplyLoop(String peerId, Consumer<Throwable> faults) {
     this.faults = faults;
@@ -35,15 +35,15 @@ final class ApplyLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Runs {@code task} after all before it. Never waits; for what is rare. */
+  /** Queues {@code task} without blocking or a size limit; for infrequent tasks. */
   void execute(Runnable task) {
     queue.add(task);
   }
 
-  /** Runs {@code task} after all before it; waits while too many bytes wait already. */
+  /** Queues {@code task}; blocks while the queue is over its size limit. */
   void submit(int bytes, Runnable task) {
     int kib = Math.min(WAITING_KIB_MAX, 1 + bytes / 1024);
-    // An interrupt must not make an entry disappear; and the loop always comes round to it.
+    // An interrupt must not lose an entry, and the loop always frees space eventually.
     room.acquireUninterruptibly(kib);
     queue.add(
         () -> {
@@ -55,7 +55,7 @@ final class ApplyLoop implements AutoCloseable {
         });
   }
 
-  /** Runs {@code task} after all before it, and waits for it. */
+  /** Queues {@code task} and waits for it to finish. */
   void call(Task task) throws IOException {
     var done = new CompletableFuture<Void>();
     execute(
@@ -77,7 +77,7 @@ final class ApplyLoop implements AutoCloseable {
     }
   }
 
-  /** Runs what was asked before, then ends. Waits for it unless called from the loop itself. */
+  /** Runs the queued tasks, then stops. Waits for that unless called from the loop itself. */
   @Override
   public void close() {
     queue.add(() -> stopping = true);
@@ -102,7 +102,7 @@ final class ApplyLoop implements AutoCloseable {
       try {
         queue.take().run();
       } catch (InterruptedException e) {
-        // Nobody interrupts this thread but a state machine gone wrong; the queue decides.
+        // Only a faulty state machine interrupts this thread; only close() may stop it.
       } catch (RuntimeException | Error e) {
         faults.accept(e);
       }

@@ -4,29 +4,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Detects that this replica has applied all that was committed when it started. A follower learns
- * from its leader how far the log is committed; a leader that is new may not know that yet, but
- * what it commits in its own term stands behind everything that was committed before. Safe for many
- * threads.
+ * Detects when this Raft replica has applied everything that was committed before it started. The
+ * target is the leader's commit index. A new leader's index may be too low, so the replica must
+ * also apply an entry of that leader's term. Thread-safe.
  */
 final class CatchUp {
   private static final long NOTHING = -1;
 
   private final CompletableFuture<Void> reached = new CompletableFuture<>();
-  private long targetTerm = NOTHING; // under this
-  private long targetIndex = NOTHING; // under this
-  private long appliedTerm = NOTHING; // under this
-  private long appliedIndex = NOTHING; // under this
+  private long targetTerm = NOTHING; // guarded by this
+  private long targetIndex = NOTHING; // guarded by this
+  private long appliedTerm = NOTHING; // guarded by this
+  private long appliedIndex = NOTHING; // guarded by this
 
   /**
-   * A leader's message was accepted.
+   * Records an accepted message from the leader. The first one sets the target.
    *
-   * @param term the leader's
-   * @param committed the last entry that it knows to be committed
+   * @param term the leader's term
+   * @param committed the leader's commit index
    */
   void heard(long term, long committed) {
     if (isReached()) {
-      return; // as with every message from then on
+      return; // the usual case after startup
     }
     synchronized (this) {
       if (targetTerm == NOTHING) {
@@ -37,7 +36,7 @@ final class CatchUp {
     checkReached();
   }
 
-  /** The state has everything up to this entry. */
+  /** Records that all entries up to this one are applied. */
   void applied(long term, long index) {
     if (isReached()) {
       return;
@@ -63,7 +62,7 @@ final class CatchUp {
     return reached.isDone();
   }
 
-  /** Completes once, on the thread that brought the last piece of news. */
+  /** Completes when the replica has caught up, on the thread that detects it. */
   CompletionStage<Void> reached() {
     return reached;
   }

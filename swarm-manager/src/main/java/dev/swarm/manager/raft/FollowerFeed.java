@@ -26,10 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one follower up to date while this manager leads. One batch of entries is under way at a
- * time; heartbeats go beside it on their own connection, so that a follower whose disk is slow
- * still counts as alive and a large batch does not cost the leadership. Replies are handled on the
- * feed's own thread.
+ * Replicates the leader's Raft log to one follower, one batch at a time. Heartbeats use a separate
+ * connection, so that a slow follower disk or a large batch does not cause an election. Replies are
+ * handled on this appender's thread.
  */
 final class FollowerFeed extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(FollowerFeed.class);
@@ -39,7 +38,7 @@ final class FollowerFeed extends LogAppenderBase {
   private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
   private static final long FILLING_MILLIS = 1000;
 
-  /** The news of a commit waits so long for further entries, which would bring it for nothing. */
+  /** How long a commit notification waits for new entries that would carry it for free. */
   private static final long COMMIT_TOLD_MILLIS = 15;
 
   private final RaftTransport transport;
@@ -85,14 +84,14 @@ final class FollowerFeed extends LogAppenderBase {
   }
 
   /**
-   * The library's own signal is lost if it comes just before the wait: until the next heartbeat.
+   * Replaces Ratis's signal, which is lost until the next heartbeat if it just precedes the wait.
    */
   @Override
   public void notifyLogAppender() {
     signals.release();
   }
 
-  /** How long nothing is due unless a signal comes. */
+  /** Returns how long the appender may sleep unless it is signalled. */
   private long waitMillis() {
     long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
     long pause = pauseLeftMillis();
@@ -100,7 +99,7 @@ final class FollowerFeed extends LogAppenderBase {
     return Math.max(1, wantsEntries && pause > 0 ? Math.min(pause, heartbeat) : heartbeat);
   }
 
-  /** Sooner than usual where the follower has all entries, and waits to hear that they count. */
+  /** Returns the time until the next heartbeat, shortened if the follower lacks only a commit. */
   private long heartbeatDueMillis() {
     long usual = getHeartbeatWaitTimeMs();
     if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= commitTold) {
@@ -151,8 +150,8 @@ final class FollowerFeed extends LogAppenderBase {
   }
 
   /**
-   * The next entries that fit in one request; null where the previous entry is gone. The library
-   * would make it a heartbeat instead whenever one is due, which we send apart.
+   * Builds a request with the next entries; null if the previous entry was purged. Stops Ratis from
+   * substituting a due heartbeat, since heartbeats are sent separately.
    */
   private @Nullable AppendEntriesRequestProto nextEntries() throws RaftLogIOException {
     filling = true;
@@ -252,7 +251,7 @@ final class FollowerFeed extends LogAppenderBase {
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
   }
 
-  /** A small snapshot is there at once; about a large one the follower is asked ever less often. */
+  /** Backs off between polls of a follower's snapshot download, starting short for small ones. */
   private void pauseForSnapshot() {
     pause(snapshotPauseMillis);
     snapshotPauseMillis =
@@ -268,7 +267,7 @@ final class FollowerFeed extends LogAppenderBase {
     return Math.max(0, pauseMillis - pausedSince.elapsedTimeMs());
   }
 
-  /** Notes at once that the follower lives, and leaves the rest to the feed's thread. */
+  /** Records the follower's response time immediately, and queues the reply for this appender. */
   private <R> void onReply(
       CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {
     CompletableFuture<R> _ =
@@ -310,7 +309,7 @@ final class FollowerFeed extends LogAppenderBase {
     return Comparator.naturalOrder();
   }
 
-  /** Unused: replaced by the pauses above. */
+  /** Disables Ratis's own wait, because this class does its own backoff. */
   @Override
   protected TimeDuration getRemainingWaitTime() {
     return TimeDuration.ZERO;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Directory of one replica: held by one process, checked, and prepared for the way it starts. */
+/** Locks and validates a Raft replica's directory, and prepares it for the start mode. */
 final class LogDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
   private static final Set<StandardOpenOption> LOCK_FILE =
@@ -53,8 +53,8 @@ final class LogDirectory implements AutoCloseable {
   }
 
   /**
-   * @throws IOException when the directory is in use, is damaged, belongs to another cluster, or
-   *     does not hold what the start needs
+   * @throws IOException if the directory is in use, is damaged, belongs to another cluster, or does
+   *     not suit the start mode
    */
   static LogDirectory open(RaftOptions options, Sealer sealer) throws IOException {
     DurableFiles.createDirectory(options.directory());
@@ -67,17 +67,17 @@ final class LogDirectory implements AutoCloseable {
     }
   }
 
-  /** Where the Raft library keeps its part. */
+  /** Returns the subdirectory that Ratis stores its files in. */
   static Path storage(Path directory) {
     return directory.resolve("raft");
   }
 
-  /** Writes the state that a log begins with, as the snapshot before its first entry. */
+  /** Writes a new log's initial state as the snapshot before its first entry. */
   static void begin(Path directory, Sealer sealer, StateMachine.Image image) throws IOException {
     new Snapshots(directory.resolve(SNAPSHOTS), sealer, 1).begin(image);
   }
 
-  /** Deletes all of it; a crash half way leaves nothing that would be taken for a log. */
+  /** Deletes the directory. It is renamed first, so that a crash leaves no partial log. */
   static void delete(Path directory) throws IOException {
     Path left = directory.resolveSibling(directory.getFileName() + ".left");
     deleteTree(left);
@@ -115,7 +115,7 @@ final class LogDirectory implements AutoCloseable {
       }
       case RESTART, FORCE_NEW_CLUSTER -> require(exists, options, "contains no Raft log");
       case JOIN -> {
-        // A join that was broken off leaves a part of the leader's log, which is welcome.
+        // An interrupted join may have left part of the leader's log, which is reused.
       }
     }
     files.dropCovered(covered(snapshots));
@@ -138,7 +138,7 @@ final class LogDirectory implements AutoCloseable {
     return snapshots.latest().map(Snapshots.Stored::index).orElse(-1L);
   }
 
-  /** What was lost is said at once and, in a file beside what was set aside, from then on. */
+  /** Moves damaged segments aside, and reports the lost entries in the daemon log and a file. */
   private static void dropDamaged(Path directory, LogFiles files, long covered) throws IOException {
     Path aside = directory.resolve(DROPPED);
     Optional<LogFiles.Lost> lost = files.setAsideDamaged(aside, covered);
@@ -151,15 +151,15 @@ final class LogDirectory implements AutoCloseable {
     }
   }
 
-  /** What the log in {@code directory} had to do without, in words for people; empty if nothing. */
+  /** Returns a description of the entries lost to damage; empty if none were lost. */
   static Optional<String> dropped(Path directory) throws IOException {
     Path what = directory.resolve(DROPPED).resolve(WHAT);
     return Files.exists(what) ? Optional.of(Files.readString(what)) : Optional.empty();
   }
 
   /**
-   * The last entry of the log or the snapshot. A snapshot that was fetched just before a crash is
-   * ahead of the log, to which the library could then add nothing: what it covers is dropped.
+   * Returns the last entry of the log or the snapshot. A snapshot fetched just before a crash can
+   * be ahead of the log. Ratis could not append to that log, so its entries are dropped.
    */
   private static LastEntry lastEntry(LogFiles files, Snapshots snapshots) throws IOException {
     LastEntry last = files.check();
@@ -183,14 +183,14 @@ final class LogDirectory implements AutoCloseable {
   private static FileChannel lock(Path directory) throws IOException {
     Path file = directory.resolve("lock");
     FileChannel channel = FileChannel.open(file, LOCK_FILE, OWNER_ONLY);
-    // Whoever may read a file can lock it; one that an older manager made may be open to all.
+    // Any user who can read a file can lock it, and older versions left it world-readable.
     Files.setPosixFilePermissions(file, OWNER_ONLY.value());
     try {
       if (channel.tryLock() != null) {
         return channel;
       }
     } catch (OverlappingFileLockException e) {
-      // Held by another log of this process: the same to whoever asks.
+      // Another log in this process holds the lock; report the same error.
     }
     channel.close();
     throw new IOException(directory + " is in use by another manager");
@@ -208,7 +208,7 @@ final class LogDirectory implements AutoCloseable {
     return snapshots;
   }
 
-  /** Whether there is, as far as can be told, no other voter to wait for. */
+  /** Returns whether this replica appears to be the only voter. */
   boolean startsAlone() {
     return startsAlone;
   }

@@ -22,10 +22,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/**
- * Reads the Raft library's directory while the library does not run: whether there is a log at all,
- * whether it is whole, who votes.
- */
+/** Inspects and repairs Ratis's log segments and voter list on disk, while Ratis is not running. */
 final class LogFiles {
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
@@ -36,7 +33,7 @@ final class LogFiles {
   private final Path current;
 
   /**
-   * @param storage the library's storage directory; may be absent
+   * @param storage Ratis's storage directory; may be absent
    */
   LogFiles(Path storage, UUID group) {
     this.storage = storage;
@@ -44,17 +41,17 @@ final class LogFiles {
     this.current = storage.resolve(group.toString()).resolve("current");
   }
 
-  /** The library's name of a cluster. */
+  /** Derives the Ratis group ID from a cluster ID. */
   static UUID group(String clusterId) {
     return UUID.nameUUIDFromBytes(("swarm " + clusterId).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Whether an entry, or who votes, was ever stored. */
+  /** Returns whether a log segment or a voter list is stored. */
   boolean exist() throws IOException {
     return Files.exists(current.resolve(VOTERS)) || !segments().isEmpty();
   }
 
-  /** Refuses a directory in which another cluster's log is. */
+  /** Throws if the directory contains another cluster's log. */
   void checkCluster() throws IOException {
     if (!Files.isDirectory(storage)) {
       return;
@@ -69,9 +66,9 @@ final class LogFiles {
   }
 
   /**
-   * Checks every entry, and cuts off one that a crash left unfinished. What a killed process wrote
-   * may be in memory only, while the library takes all that it reads for what is on disk, and
-   * acknowledges it: so it is brought there first.
+   * Verifies every entry, truncates a torn write, and returns the last entry. Also fsyncs the
+   * segments: a killed process's writes may be only in the page cache, but Ratis acknowledges all
+   * that it reads as durable.
    */
   LastEntry check() throws IOException {
     LastEntry last = new LastEntry(0, -1);
@@ -84,8 +81,8 @@ final class LogFiles {
   }
 
   /**
-   * Drops files before a gap that a snapshot covers: the library deletes what a snapshot covers
-   * beginning with the newest, and may have been stopped half way.
+   * Deletes the segments before a gap that a snapshot covers. Ratis purges the newest covered
+   * segment first, so an interrupted purge leaves such a gap.
    *
    * @param covered the last entry that a snapshot covers; -1 without one
    */
@@ -104,18 +101,18 @@ final class LogFiles {
   }
 
   /**
-   * Entries that are lost for good.
+   * A range of permanently lost entries.
    *
-   * @param last the newest that is known to have been there
+   * @param last the newest entry known to have existed
    */
   record Lost(long first, long last) {}
 
   /**
-   * Keeps what can be read without a gap, and sets aside the first file that is damaged, or comes
-   * after a gap, and all that follow. For a manager that goes on alone, as nobody has more.
+   * Keeps the readable prefix of the log, and moves all segments from the first damage or gap
+   * onward to {@code aside}. Used for force-new-cluster, when no other copy exists.
    *
    * @param covered the last entry that a snapshot covers; -1 without one
-   * @return what neither the log nor the snapshot has any more
+   * @return the entries that are now in neither the log nor the snapshot
    */
   Optional<Lost> setAsideDamaged(Path aside, long covered) throws IOException {
     List<Segment> all = segments();
@@ -163,7 +160,7 @@ final class LogFiles {
   }
 
   /**
-   * Refuses a log in which entries are missing before the last one.
+   * Throws if the log has a gap.
    *
    * @param covered the last entry that a snapshot covers; -1 without one
    */
@@ -180,7 +177,7 @@ final class LogFiles {
     }
   }
 
-  /** Drops all entries: a snapshot covers them. */
+  /** Deletes all segments. Call only if a snapshot covers them. */
   void drop() throws IOException {
     for (Segment segment : segments()) {
       Files.delete(segment.file());
@@ -191,13 +188,15 @@ final class LogFiles {
   }
 
   /**
-   * An entry's place.
+   * The term and index of the last entry in a log or segment.
    *
-   * @param index -1 for none
+   * @param index -1 if there is no entry
    */
   record LastEntry(long term, long index) {}
 
-  /** Whether {@code peerId} was the only voter when last noted. Only a hint: the log knows more. */
+  /**
+   * Returns whether the stored voter list has only {@code peerId}. A hint: the log may be newer.
+   */
   boolean isOnlyVoter(String peerId) throws IOException {
     Path file = current.resolve(VOTERS);
     if (!Files.exists(file)) {
@@ -212,9 +211,9 @@ final class LogFiles {
   }
 
   /**
-   * Notes that {@code self} alone votes, in force after all that is in the log.
+   * Stores a voter list with only {@code self}, which overrides all lists in the log.
    *
-   * @param last the last entry there is
+   * @param last the log's last entry
    */
   void makeOnlyVoter(Peer self, LastEntry last) throws IOException {
     var voters =
@@ -233,13 +232,13 @@ final class LogFiles {
   }
 
   /**
-   * A file of entries.
+   * One file of Raft log entries.
    *
-   * @param end its last entry; of one that is open, its first
+   * @param end the last entry's index; equals {@code start} for an open segment
    */
   private record Segment(Path file, long start, long end, boolean open) {}
 
-  /** In the order of their entries. */
+  /** Returns the segments in log order. */
   private List<Segment> segments() throws IOException {
     if (!Files.isDirectory(current)) {
       return List.of();

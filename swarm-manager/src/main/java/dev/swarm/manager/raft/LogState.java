@@ -4,7 +4,7 @@ import dev.swarm.core.port.ReplicatedLog.Leadership;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** State of one log as its users see it: who leads, whether it failed, whether it has ended. */
+/** Tracks a Raft log's status: the current leader, and whether the log has failed or stopped. */
 final class LogState implements ReplicaMachine.Listener {
   static final Leadership NOBODY = new Leadership("", 0, false);
 
@@ -13,22 +13,22 @@ final class LogState implements ReplicaMachine.Listener {
   private volatile Leadership announced = NOBODY;
   private volatile boolean expected;
 
-  /** The first thing that made the log stop. */
+  /** Completes with the first failure that stopped the log. */
   CompletableFuture<Throwable> failure() {
     return failure;
   }
 
-  /** Ends as the log does. */
+  /** Completes when the log stops; exceptionally if it failed. */
   CompletableFuture<Void> end() {
     return ended;
   }
 
-  /** What the state machine was last told. */
+  /** Returns the leadership that was last reported to the state machine. */
   Leadership announced() {
     return announced;
   }
 
-  /** The log is being closed, or another manager says that this one was removed. */
+  /** Marks the coming stop as normal: the log is being closed, or this manager was removed. */
   void expectEnd() {
     expected = true;
   }

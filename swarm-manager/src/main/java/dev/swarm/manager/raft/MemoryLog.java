@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * A log of one voter in memory, for benchmarks and embedded tests: it always leads, keeps nothing,
- * and forgets all when closed. Every call to the machine runs on the executor it is given, which
- * must run one task at a time in order, or on the caller's thread with {@code Runnable::run}.
+ * An in-memory Raft log with one voter, for benchmarks and embedded tests. It is always the leader
+ * and stores nothing. State machine calls run on the given executor, which must run tasks serially
+ * and in order, or on the caller's thread with {@code Runnable::run}.
  */
 public final class MemoryLog implements ReplicatedLog {
   private static final long TERM = 1;

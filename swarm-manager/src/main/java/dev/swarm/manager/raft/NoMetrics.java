@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Discards the Raft library's own measurements. The library insists on a place for them, and its
- * default keeps every one of them for the whole JVM. Found through {@link java.util.ServiceLoader}.
+ * Discards Ratis's metrics. Ratis requires a registry, and its default keeps all metrics for the
+ * whole JVM. Loaded through {@link java.util.ServiceLoader}.
  */
 public final class NoMetrics extends MetricRegistries {
   /** For the service loader only. */

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Addresses of the other managers, and the connections to them: one for each lane, made when first
- * used. Safe for use by many threads.
+ * Holds the other managers' addresses and lazily opens Raft connections to them, one per traffic
+ * class ({@link Lane}). Thread-safe.
  */
 final class PeerConnections implements AutoCloseable {
-  /** Lanes do not share a connection, so that the one never waits behind the other's bytes. */
+  /** Traffic classes. Each has its own connection, so heartbeats never queue behind bulk data. */
   enum Lane {
     CONTROL,
     BULK
@@ -32,7 +32,7 @@ final class PeerConnections implements AutoCloseable {
     this.dial = dial;
   }
 
-  /** Learns where {@code peer} is; drops connections to where it was before. */
+  /** Records the peer's address, and closes connections to its previous address. */
   synchronized void learn(Peer peer) {
     Peer before = peers.put(peer.id(), peer);
     if (before != null && !before.equals(peer)) {
@@ -40,7 +40,7 @@ final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /** A connection of {@code lane} to {@code peerId}, told to try again at once if it is down. */
+  /** Returns the peer's connection for {@code lane}, resetting its backoff if it is down. */
   synchronized ManagedChannel to(String peerId, Lane lane) throws IOException {
     if (closed) {
       throw new IOException("the Raft log is closed");
@@ -54,7 +54,7 @@ final class PeerConnections implements AutoCloseable {
             .computeIfAbsent(peerId, id -> new EnumMap<>(Lane.class))
             .computeIfAbsent(lane, key -> dial.apply(peer));
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // The callers bound how often they try; gRPC's own pause of up to minutes would add to it.
+      // Callers limit their own retry rate; gRPC's backoff would add up to minutes.
       channel.resetConnectBackoff();
     }
     return channel;

@@ -4,8 +4,8 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * A sealed entry on its way into the log. It remembers whether the log took it: only then may it
- * still be committed after its proposer has been told of a failure.
+ * An encrypted entry that is proposed to the Raft log. It records whether it was appended, because
+ * only an appended entry can still be committed after its proposal has failed.
  */
 final class Proposal implements Message {
   private final ByteString sealed;

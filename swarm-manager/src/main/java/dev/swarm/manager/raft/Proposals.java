@@ -26,10 +26,9 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests under way in the Raft library: each ends within its bound, and all of them when the log
- * stops. Safe for use by many threads; requests from one thread keep their order. What depends on
- * an outcome runs on threads of ours: the library tells outcomes while it holds its locks, and
- * whoever calls it from there, or waits for another thread that does, stops it for good.
+ * Submits requests to Ratis, and fails them on timeout or when the log stops. Thread-safe; requests
+ * from one thread keep their order. Results complete on a separate executor: Ratis holds its locks
+ * during callbacks, so calling it from one could deadlock.
  */
 final class Proposals {
   private final RaftServer server;
@@ -43,7 +42,7 @@ final class Proposals {
   private volatile @Nullable Throwable stopped;
 
   /**
-   * @param outcomes runs what depends on an outcome; may be kept waiting
+   * @param outcomes runs dependent stages, which may block
    */
   Proposals(
       RaftServer server, RaftGroupId group, ScheduledExecutorService timer, Executor outcomes) {
@@ -66,7 +65,7 @@ final class Proposals {
     return track(() -> server.submitClientRequestAsync(request), proposal, timeout);
   }
 
-  /** Reads nothing: that a read is let pass is all that is asked. */
+  /** Performs an empty linearizable read, which confirms leadership (read index). */
   CompletableFuture<Void> read(Duration timeout) {
     RaftClientRequest request = request(Message.EMPTY, RaftClientRequest.readRequestType());
     return administer(() -> server.submitClientRequestAsync(request), timeout);
@@ -83,12 +82,12 @@ final class Proposals {
         .build();
   }
 
-  /** Something the library answers with a reply, or throws at once. */
+  /** A call to Ratis that returns a future reply or throws immediately. */
   interface Submission {
     CompletableFuture<RaftClientReply> submit() throws IOException;
   }
 
-  /** A request about the cluster itself: the library refuses it whole or does it. */
+  /** Submits an administrative request, which Ratis either carries out or rejects entirely. */
   CompletableFuture<Void> administer(Submission submission, Duration timeout) {
     return track(submission, null, timeout);
   }
@@ -126,7 +125,7 @@ final class Proposals {
     return result;
   }
 
-  /** Ends all that is under way and all that will come. */
+  /** Fails all pending and future requests. */
   void stop(Throwable cause) {
     stopped = cause;
     for (CompletableFuture<Void> request : underWay.values()) {

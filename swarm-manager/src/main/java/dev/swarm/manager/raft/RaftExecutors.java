@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads of one log beside those of the Raft library. Elections and heartbeats have their own,
- * entries theirs, and snapshots theirs, so that none delays the other. Idle threads end.
+ * Thread pools of one Raft log, in addition to Ratis's own. Votes and heartbeats, entries, and
+ * snapshots use separate pools so that they cannot delay each other. Idle threads exit.
  */
 final class RaftExecutors implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(10);
@@ -24,27 +24,27 @@ final class RaftExecutors implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   RaftExecutors(String peerId) {
-    // What comes after the close has to be answered all the same: by whoever brings it.
+    // Calls that arrive after shutdown still need a reply, so they run on the caller's thread.
     control = pool("raft-control-" + peerId, 4, (task, closed) -> task.run());
     bulk = pool("raft-bulk-" + peerId, 4, (task, closed) -> task.run());
-    // One writes, one fetches: a joining manager does not wait for an image in the making.
+    // One thread writes and one fetches, so a download does not wait for a snapshot write.
     snapshots = pool("raft-snapshot-" + peerId, 2, new ThreadPoolExecutor.AbortPolicy());
     var scheduled = new ScheduledThreadPoolExecutor(1, named("raft-timer-" + peerId));
     scheduled.setRemoveOnCancelPolicy(true);
     timer = scheduled;
   }
 
-  /** Votes, heartbeats, and what ends the log. */
+  /** Returns the pool for votes, heartbeats and shutdown. */
   ExecutorService control() {
     return control;
   }
 
-  /** Entries. */
+  /** Returns the pool for log entries and for serving snapshot chunks. */
   ExecutorService bulk() {
     return bulk;
   }
 
-  /** Writing, sending and fetching snapshots. */
+  /** Returns the pool for writing and fetching snapshots. */
   ExecutorService snapshots() {
     return snapshots;
   }

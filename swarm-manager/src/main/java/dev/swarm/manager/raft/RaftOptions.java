@@ -7,16 +7,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Configuration of one replica of the log.
+ * Configuration of one replica of the Raft log.
  *
- * @param directory everything it stores; for its owner only
- * @param clusterId replicas of different clusters refuse each other
- * @param self this manager's id, and where the others reach it
- * @param start where its state comes from
- * @param electionTimeoutMin how long a follower waits at least for its leader
- * @param electionTimeoutMax how long at most; also how long a leader leads without a majority
- * @param proposeTimeout after which a proposal's outcome is unknown
- * @param membershipTimeout the same for adding and removing a peer, which has to catch up
+ * @param directory holds all its files; accessible only to the owner
+ * @param clusterId replicas of different clusters reject each other
+ * @param self this manager's ID and address
+ * @param start the start mode
+ * @param electionTimeoutMin the minimum time that a follower waits for the leader
+ * @param electionTimeoutMax the maximum; also how long a leader lasts without a majority
+ * @param proposeTimeout after this time, a proposal fails with an unknown outcome
+ * @param membershipTimeout the same for membership changes, which include a new peer's catch-up
  * @param snapshots when a snapshot is taken
  * @param entriesKept how many entries before the newest snapshot are kept for slow followers
  */
@@ -32,25 +32,23 @@ public record RaftOptions(
     SnapshotLimits snapshots,
     int entriesKept) {
 
-  /** Where the state of a replica comes from. */
+  /** The start mode of a Raft replica, which determines the source of its initial state. */
   public enum Start {
-    /**
-     * Nowhere: it becomes the only voter of a new cluster. Refused where there is a log already.
-     */
+    /** Starts empty, as the only voter of a new cluster. Fails if a log already exists. */
     NEW_CLUSTER,
-    /** From the state that {@link RatisLog#begin} left there: it becomes the only voter. */
+    /** Starts from the state that {@link RatisLog#begin} wrote, as the only voter. */
     RESTORED,
-    /** From the leader that will add it; until then it does not vote. */
+    /** Receives its state from the leader, and does not vote until the leader adds it. */
     JOIN,
-    /** From its directory, where it must be. */
+    /** Starts from the log in its directory, which must exist. */
     RESTART,
     /**
-     * From its directory, after the majority was lost for good: it becomes the only voter, and what
-     * it has in its log counts as committed. The lost managers must not come back.
+     * Starts from its directory as the only voter, after quorum was permanently lost. All entries
+     * in its log count as committed. The lost managers must not come back.
      */
     FORCE_NEW_CLUSTER;
 
-    /** Whether this replica is the first and only voter of a log that begins now. */
+    /** Returns whether this mode creates a new log with this replica as its only voter. */
     boolean isNewLog() {
       return this == NEW_CLUSTER || this == RESTORED;
     }
@@ -70,7 +68,7 @@ public record RaftOptions(
     require(entriesKept >= 0, "the number of Raft entries to keep must not be negative");
   }
 
-  /** The defaults of a manager. */
+  /** Returns a manager's default options. */
   public static RaftOptions of(Path directory, String clusterId, Peer self, Start start) {
     return new RaftOptions(
         directory,

@@ -19,7 +19,9 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
-/** Reads and changes the voters of the log. Only a leader can change them. */
+/**
+ * Reads and changes the Raft voters, and transfers leadership. Only the leader can make changes.
+ */
 final class RaftPeers {
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -28,7 +30,7 @@ final class RaftPeers {
   private final Duration transferTimeout;
 
   /**
-   * @param transferTimeout within which a chosen manager takes over, or the next one is asked
+   * @param transferTimeout how long a candidate gets to take over before the next is tried
    */
   RaftPeers(
       RaftServer server,
@@ -47,7 +49,7 @@ final class RaftPeers {
     return raftPeer(peer, 0);
   }
 
-  /** Managers are all alike, so they all have the same priority, whatever it is. */
+  /** Converts a peer for Ratis. The priority is arbitrary but must be the same for all managers. */
   private static RaftPeer raftPeer(Peer peer, int priority) {
     return RaftPeer.newBuilder()
         .setId(peer.id())
@@ -63,13 +65,13 @@ final class RaftPeers {
         .toList();
   }
 
-  /** Whether this replica is the only voter, in the newest list that any leader can have made. */
+  /** Returns whether there is only one voter and no membership change is in progress. */
   boolean isAlone() {
     RaftConfiguration voters = division.getRaftConf();
     return voters.getCurrentPeers().size() == 1 && voters.getPreviousPeers().isEmpty();
   }
 
-  /** One that votes already is only told of where its address has changed. */
+  /** Adds a voter, or updates the address of an existing one. */
   CompletableFuture<Void> add(Peer peer) {
     List<Peer> before = all();
     int priority = priority();
@@ -79,7 +81,7 @@ final class RaftPeers {
     if (before.contains(peer)) {
       return CompletableFuture.completedFuture(null);
     }
-    // The library takes a change of address alone for no change at all.
+    // Ratis ignores a change of only the address, so toggle all priorities too.
     List<RaftPeer> after =
         before.stream()
             .map(voter -> voter.id().equals(peer.id()) ? peer : voter)
@@ -95,7 +97,7 @@ final class RaftPeers {
         .orElse(0);
   }
 
-  /** Nothing to do for one that is no voter. The last voter cannot go. */
+  /** Removes a voter; does nothing for a non-voter. Fails for the last voter. */
   CompletableFuture<Void> remove(String peerId) {
     List<RaftPeer> left = new ArrayList<>(division.getRaftConf().getCurrentPeers());
     if (!left.removeIf(peer -> peer.getId().toString().equals(peerId))) {
@@ -124,7 +126,7 @@ final class RaftPeers {
     return proposals.administer(() -> server.setConfigurationAsync(request), timeout);
   }
 
-  /** To {@code peerId}, or where that is empty to those that have the most of the log in turn. */
+  /** Transfers leadership to {@code peerId}. If it is empty, tries the most up-to-date first. */
   CompletableFuture<Void> transfer(String peerId) {
     if (!division.getInfo().isLeader()) {
       RaftPeerId leader = division.getInfo().getLeaderId();

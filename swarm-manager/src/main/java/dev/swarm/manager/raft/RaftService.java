@@ -27,8 +27,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
 
 /**
- * Passes the messages of other managers to the Raft library, on the log's own threads: the thread
- * of a call is given back at once. Callers were already checked to be managers of this cluster.
+ * The gRPC service that passes other managers' Raft messages to Ratis. It runs them on the log's
+ * own pools and does not block the calling thread. Callers are already authorized as managers of
+ * this cluster.
  */
 final class RaftService extends RaftGrpc.RaftImplBase {
   private final String clusterId;
@@ -39,7 +40,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
 
   /**
    * @param server empty before the log has started and after it was closed
-   * @param catchUp told of how far the leader is
+   * @param catchUp receives the leader's commit index
    */
   RaftService(
       String clusterId,
@@ -96,8 +97,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   /**
-   * The last entry that the leader knows to be committed. What it tells as its own commit is cut
-   * off at the last entry that the receiver has with this message, which may be far behind.
+   * Returns the leader's real commit index. The request's {@code leaderCommit} is capped at the
+   * receiver's last entry, which may be far behind.
    */
   static long committed(AppendEntriesRequestProto append) {
     return append.getCommitInfosList().stream()

@@ -44,15 +44,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transport of the Raft library to other managers: its messages inside ours, over gRPC. Its
- * protobuf classes are shaded, so a message crosses as bytes.
+ * Sends Ratis's messages to other managers over gRPC. Ratis's protobuf classes are shaded, so each
+ * message is wrapped as bytes.
  */
 final class RaftTransport implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
 
   private static final Duration VOTE_AGAIN_AFTER = Duration.ofMillis(50);
 
-  /** Two bounds for one reason: no call may hang for longer than its sender can use the answer. */
+  /** Deadlines for control and bulk calls, so that no call outlives the use of its reply. */
   record Deadlines(Duration control, Duration bulk) {}
 
   private final RaftPeerId self;
@@ -65,8 +65,8 @@ final class RaftTransport implements RaftServerRpc {
   private final Map<String, Timestamp> answeredAt = new ConcurrentHashMap<>();
 
   /**
-   * @param candidate told that this manager asks for a vote: it knows of no leader
-   * @param removed run when another manager says that this one is no voter any more
+   * @param candidate runs when this manager requests a vote, and so knows no leader
+   * @param removed runs when another manager reports that this one is no longer a voter
    */
   RaftTransport(
       Peer self,
@@ -85,7 +85,7 @@ final class RaftTransport implements RaftServerRpc {
     this.removed = removed;
   }
 
-  /** Whether {@code peerId} answered anything within the last {@code within}. */
+  /** Returns whether {@code peerId} responded to any call in the last {@code within}. */
   boolean answered(String peerId, Duration within) {
     Timestamp at = answeredAt.get(peerId);
     return at != null && at.elapsedTimeMs() < within.toMillis();
@@ -140,7 +140,7 @@ final class RaftTransport implements RaftServerRpc {
     return reply;
   }
 
-  /** Has connections to {@code peerId} ready, unless it is this manager. */
+  /** Opens connections to {@code peerId} in advance, unless it is this manager. */
   void connect(String peerId) {
     if (!peerId.equals(self.toString())) {
       try {
@@ -163,9 +163,9 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   /**
-   * Whether to ask again for a vote that binds nobody yet. Who has heard the leader a moment longer
-   * than this manager says no, and yes a moment later; the library would wait for the lost leader's
-   * vote meanwhile, and begin anew only after a whole election timeout.
+   * Returns whether to retry a rejected pre-vote. A peer whose last heartbeat came slightly later
+   * rejects it now but grants it shortly. Ratis would instead wait for the failed leader's vote,
+   * and retry only after a full election timeout.
    */
   private boolean mayAgreeSoon(
       RequestVoteRequestProto request, RequestVoteReplyProto reply, Timestamp asked) {
@@ -235,7 +235,7 @@ final class RaftTransport implements RaftServerRpc {
 
   @Override
   public void start() {
-    // The manager's one gRPC server listens, not the log.
+    // The manager's gRPC server does the listening.
   }
 
   @Override

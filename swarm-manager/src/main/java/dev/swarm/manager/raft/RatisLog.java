@@ -16,11 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * The replicated log on Apache Ratis. What it stores is sealed before the library sees it. Its
- * threads are its own; the stages it returns complete on them, so what depends on a stage must be
- * short or go elsewhere. When its disk, a seal or the state machine fails, it stops: it gives up
- * leadership, fails what is under way and all that comes, and says so through {@link #ended}.
- * Started once and closed once, and not closed from a call to the state machine.
+ * The replicated Raft log, built on Apache Ratis. Entries are encrypted before Ratis sees them.
+ * Returned stages complete on the log's own threads, so dependent actions must be quick or run
+ * elsewhere.
+ *
+ * <p>If the disk, decryption or the state machine fails, the log gives up leadership, fails all
+ * requests and completes {@link #ended}. Start and close it once, and never close it from a state
+ * machine callback.
  */
 public final class RatisLog implements ReplicatedLog {
   private final RaftOptions options;
@@ -36,8 +38,8 @@ public final class RatisLog implements ReplicatedLog {
   private boolean closed;
 
   /**
-   * @param dial makes a connection to a manager's one port, as this manager; called for each lane,
-   *     and the log shuts down what it returned
+   * @param dial opens an authenticated connection to a manager, once per traffic class; the log
+   *     shuts it down
    */
   public RatisLog(RaftOptions options, Sealer sealer, Function<Peer, ManagedChannel> dial) {
     this.options = options;
@@ -63,16 +65,16 @@ public final class RatisLog implements ReplicatedLog {
             catchUp);
   }
 
-  /** Whether there is a log in {@code directory} to restart from. */
+  /** Returns whether {@code directory} contains a log to restart from. */
   public static boolean exists(Path directory, String clusterId) throws IOException {
     Path storage = LogDirectory.storage(directory);
     return new LogFiles(storage, LogFiles.group(clusterId)).exist();
   }
 
   /**
-   * Lays a state into an empty directory, from which a log with {@code Start.RESTORED} begins.
+   * Writes an initial state into an empty directory, for a start with {@code Start.RESTORED}.
    *
-   * @param image the state
+   * @param image the serialized state
    */
   public static void begin(Path directory, Sealer sealer, StateMachine.Image image)
       throws IOException {
@@ -81,31 +83,31 @@ public final class RatisLog implements ReplicatedLog {
   }
 
   /**
-   * What was lost when the log in {@code directory} went on alone though it was damaged, in words
-   * for people; empty if nothing was.
+   * Returns a description of the entries that were lost when a new cluster was forced from a
+   * damaged log; empty if none were lost.
    */
   public static Optional<String> dropped(Path directory) throws IOException {
     return LogDirectory.dropped(directory);
   }
 
-  /** Deletes what this replica has of a log that it left. Nothing may have it open. */
+  /** Deletes the log of a replica that has left the Raft group. The log must not be open. */
   public static void delete(Path directory) throws IOException {
     LogDirectory.delete(directory);
   }
 
-  /** What other managers call; to be registered on the manager's port, for managers only. */
+  /** Returns the Raft gRPC service. Register it on the manager's port, for managers only. */
   public BindableService service() {
     return service;
   }
 
-  /** Threads for the calls of {@link #service} that the other services cannot use up. */
+  /** Returns an executor for {@link #service} calls that other services cannot exhaust. */
   public Executor callExecutor() {
     return executors.control();
   }
 
   /**
-   * Completes when the log has ended: normally after {@link #close} or when this replica was
-   * removed from the cluster, exceptionally with what made it stop.
+   * Completes when the log stops: normally after {@link #close} or removal from the Raft group,
+   * otherwise exceptionally.
    */
   public CompletionStage<Void> ended() {
     return state.end().minimalCompletionStage();

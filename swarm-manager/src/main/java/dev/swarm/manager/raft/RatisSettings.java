@@ -12,13 +12,14 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The Raft library's settings. Its defaults are for a server of its own with gigabytes to spend.
+ * Builds the Ratis configuration. Ratis's defaults assume a dedicated server with gigabytes of
+ * memory.
  */
 final class RatisSettings {
   private static final Duration FIRST_ELECTION_ALONE_MIN = Duration.ofMillis(20);
   private static final Duration FIRST_ELECTION_ALONE_MAX = Duration.ofMillis(40);
 
-  /** Entries are framed by the library with their term, index and client: far less than this. */
+  /** One largest entry, plus ample room for Ratis's framing (term, index and client). */
   private static final int BATCH_BYTES = ReplicatedLog.ENTRY_BYTES_MAX + (64 << 10);
 
   private static final int SEGMENT_BYTES = 2 << 20;
@@ -29,7 +30,7 @@ final class RatisSettings {
   private RatisSettings() {}
 
   /**
-   * @param alone no other voter is known, so there is nobody to wait for before electing itself
+   * @param alone true if no other voter is known, which shortens the first election timeout
    */
   static RaftProperties of(RaftOptions options, Path storage, boolean alone) {
     var properties = new RaftProperties();
@@ -56,17 +57,16 @@ final class RatisSettings {
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, FOREVER);
     RaftServerConfigKeys.setStagingTimeout(properties, time(max.multipliedBy(10)));
-    // A machine that slept for a minute is no reason to give up the log for good.
+    // A machine that was suspended for a minute must not close its log permanently.
     RaftServerConfigKeys.setCloseThreshold(properties, FOREVER);
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, time(min));
   }
 
   /**
-   * To be called when the server is there and its log is about to be made. One setting has two
-   * readers. The server's watch over pauses reads it first: after a pause that long a leader would
-   * step down, but one that leads alone has nobody to step down for, and another hears of a new
-   * leader with the first answer. The log reads it later: a leader that lost its followers does not
-   * stand again for so long.
+   * Sets the step-down wait time; call after the server is built and before its log is created.
+   * Ratis reads this setting twice. Its JVM pause monitor reads it first and must see "forever": a
+   * sole leader has no successor, and a deposed leader learns so from the first reply. The log
+   * reads it later, as the time before a leader that lost its majority runs for election again.
    */
   static void forLog(RaftProperties properties, RaftOptions options) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
@@ -74,12 +74,12 @@ final class RatisSettings {
   }
 
   private static void memory(RaftProperties properties) {
-    // Its answers to retried requests; ours are never retried with the same id.
+    // Keep the retry cache small: requests are never retried with the same ID.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(1)));
     RaftServerConfigKeys.Write.setElementLimit(properties, 4096);
     RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf(PENDING_BYTES));
-    // Above what may be pending, so that an append never waits for the disk under the lock
-    // that votes and heartbeats need.
+    // Larger than the pending limits, so that an append never waits for the disk while holding the
+    // lock that votes and heartbeats need.
     RaftServerConfigKeys.Log.setQueueElementLimit(properties, 8192);
     RaftServerConfigKeys.Log.setQueueByteLimit(properties, 2 * PENDING_BYTES);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
@@ -103,13 +103,13 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    // Would write the commit index as an entry of its own, synced, after every entry.
+    // If enabled, Ratis fsyncs an extra commit index entry after every entry.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, options.entriesKept());
-    // Followers are told that they lack entries and fetch the snapshot themselves: the library's
-    // own way writes the pieces under its lock and swaps directories without syncing them.
+    // Followers are only notified and fetch the snapshot themselves. Ratis's own transfer writes
+    // chunks under its lock and swaps directories without fsync.
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
   }
 

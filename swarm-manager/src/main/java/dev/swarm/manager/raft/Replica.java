@@ -28,7 +28,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running replica: the objects that exist between the start and the close of a log. */
+/**
+ * A running Raft replica: the Ratis server and the objects that live from its start to its close.
+ */
 final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
@@ -84,7 +86,7 @@ final class Replica implements AutoCloseable {
                 (end, failure) -> proposals.stop(new IOException("the Raft log has shut down")));
   }
 
-  /** Starts the Raft library on {@code directory}; leaves nothing running when it fails. */
+  /** Starts Ratis on {@code directory}; leaves nothing running if that fails. */
   static Replica start(
       RaftOptions options,
       Sealer sealer,
@@ -160,7 +162,7 @@ final class Replica implements AutoCloseable {
     }
   }
 
-  /** The library wraps what we threw inside it several times. */
+  /** Unwraps a startup failure, which Ratis wraps several times. */
   private static IOException explain(Exception failure, LogState state) {
     Throwable ours = state.failure().getNow(failure);
     if (ours instanceof UnsealException unseal) {
@@ -203,21 +205,21 @@ final class Replica implements AutoCloseable {
         });
   }
 
-  /** A read of nothing, which the library answers when {@link RatisLog#confirm} completes. */
+  /** Implements {@link RatisLog#confirm} with an empty linearizable read (read index). */
   CompletableFuture<Void> confirm() {
     Leadership leadership = leadership();
     if (!leadership.self()) {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
     }
-    // Nobody else can have been elected without the only voter's own vote.
+    // No other leader can have been elected without the only voter's vote.
     return members.isAlone()
         ? CompletableFuture.completedFuture(null)
         : proposals.read(options.proposeTimeout());
   }
 
   /**
-   * A leader whose own disk does not come back goes on sending heartbeats and commits nothing: to
-   * everybody else it is well. So it makes way by itself.
+   * Transfers leadership if the local disk is behind. A leader with a hung disk commits nothing but
+   * still sends heartbeats, so followers would never replace it.
    */
   private void yieldWhenDiskHangs() {
     RaftLog log = division.getRaftLog();
@@ -242,12 +244,12 @@ final class Replica implements AutoCloseable {
     }
   }
 
-  /** This replica asks for votes. Any thread. */
+  /** Reports that this replica is requesting votes and so has no leader. Thread-safe. */
   void leaderless() {
     machine.leaderless();
   }
 
-  /** As announced while this replica leads, otherwise as the library knows at this moment. */
+  /** Returns the announced leadership on the leader, otherwise Ratis's current view. */
   Leadership leadership() {
     Leadership announced = state.announced();
     if (announced.self() || state.failure().isDone() || state.end().isDone()) {
@@ -259,7 +261,10 @@ final class Replica implements AutoCloseable {
     return new Leadership(other ? leader.toString() : "", info.getCurrentTerm(), false);
   }
 
-  /** Stops loudly: what is under way fails, the others elect a leader, the owner is told. */
+  /**
+   * Logs the failure, fails pending requests and closes the server, so that another manager can
+   * lead.
+   */
   private void stop(Throwable cause, RaftExecutors executors) {
     LOG.error(
         "the Raft log stopped after a failure; this manager no longer accepts changes", cause);
@@ -267,7 +272,7 @@ final class Replica implements AutoCloseable {
     executors.control().execute(this::closeServer);
   }
 
-  /** Waits until it is closed, whoever closes it. */
+  /** Closes the Ratis server, or waits for a concurrent close to finish. */
   private synchronized void closeServer() {
     try (WriterWaker _ = new WriterWaker(division, timer)) {
       server.close();

@@ -37,26 +37,26 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adapts our state machine to the Raft library. Calls of the library from its several threads, some
- * under its locks, go through the {@link ApplyLoop}, which alone calls the machine: entries are
- * opened there, leadership is announced there, and after enough entries the image is taken there.
+ * Adapts the manager's state machine to Ratis. Ratis calls it from several threads, sometimes under
+ * its locks, so the work is handed to the {@link ApplyLoop}. Only that thread decrypts and applies
+ * entries, announces leadership and captures snapshots.
  */
 final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Outcome {
-  /** What a sealed entry is, so that nothing else sealed with the same key passes for one. */
+  /** Associated data for log entries, so that other ciphertext under the same key is rejected. */
   static final byte[] ENTRY = "swarm log entry 1".getBytes(StandardCharsets.US_ASCII);
 
-  /** What the log as a whole has to know. Called from any thread; must not wait. */
+  /** Receives a replica's failures, shutdown and leader changes, on any thread. Must not block. */
   interface Listener {
-    /** The disk, the seal or the state machine failed: nothing may be acknowledged any more. */
+    /** Called when the disk, decryption or the state machine fails. Acknowledgements must stop. */
     void failed(Throwable cause);
 
-    /** Whether it did. */
+    /** Returns whether {@link #failed} was called. */
     boolean stopped();
 
     /**
-     * The library ended the replica: closed by us, removed from the cluster, or failed.
+     * Called when Ratis stops the replica because it was closed, was removed, or failed.
      *
-     * @param votes whether it still is a voter, as far as it knows
+     * @param votes whether the replica's last known voter list includes it
      */
     void ended(boolean votes);
 
@@ -74,20 +74,20 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
   private final CatchUp catchUp;
 
   /**
-   * The newest snapshot that the machine is at or past. A fetched one is on disk before the machine
-   * continues from it; the library would take the entries up to it for applied.
+   * The newest snapshot that the state machine has reached. Excludes a fetched snapshot that is not
+   * loaded yet, whose entries Ratis would otherwise treat as applied.
    */
   private volatile Optional<Snapshots.Stored> inEffect = Optional.empty();
 
-  // Only on the thread that applies, which the library calls for these.
+  // Accessed only by Ratis's applying thread.
   private long votersTerm;
 
-  // Only on the loop.
+  // Accessed only by the apply loop.
   private long lostTerm = -1;
   private Leadership known = LogState.NOBODY;
 
   /**
-   * @param learn told where a leader is that is in no known list of voters
+   * @param learn receives the address of a leader that may not be in any known voter list
    */
   ReplicaMachine(
       String self,
@@ -118,7 +118,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     getLifeCycle().startAndTransition(this::restoreLatest, IOException.class);
   }
 
-  /** After a snapshot was fetched: the machine continues from it. */
+  /** Loads a snapshot that was just fetched into the state machine. */
   @Override
   public void reinitialize() throws IOException {
     getLifeCycle().startAndTransition(this::restoreLatest, IOException.class);
@@ -190,7 +190,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
         .build();
   }
 
-  /** Called when the entry takes its place in the log. */
+  /** Called when the entry is appended to the log. */
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
     if (transaction.getStateMachineContext() instanceof Proposal proposal) {
@@ -220,13 +220,13 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
       keeper.applied(term, index, sealed.size(), machine, this);
       done.complete(Message.EMPTY);
     } catch (IOException | RuntimeException | Error e) {
-      // The entry is committed but not applied here: to go on would be to diverge.
+      // The entry is committed but not applied here, so continuing would diverge.
       listener.failed(e);
       done.completeExceptionally(new CompletionException(e));
     }
   }
 
-  /** Entries of the library itself are no part of our state, but have their place in the log. */
+  /** Counts Ratis's internal entries toward catching up, although they change no state. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     if (!catchUp.isReached()) {
@@ -240,12 +240,12 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     loop.execute(
         () -> {
           if (!known.self()) {
-            announce(known); // where a leader is, and whether this replica votes, may be new
+            announce(known); // the leader's address or this replica's voter status may have changed
           }
         });
   }
 
-  /** Called right after the first entry of this manager's own term was handed to be applied. */
+  /** Called right after the first entry of this leader's term was queued to be applied. */
   @Override
   public void notifyLeaderReady() {
     long term = votersTerm;
@@ -257,7 +257,9 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
         });
   }
 
-  /** Called before the term moves on, so the current one is the one that was lost. */
+  /**
+   * Called on loss of leadership, before the term advances, so the current term is the lost one.
+   */
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
     long term = info().getCurrentTerm();
@@ -276,7 +278,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     }
   }
 
-  /** No leader answers: this replica asks for votes. Any thread. */
+  /** Announces that there is no leader, because this replica is requesting votes. Thread-safe. */
   void leaderless() {
     loop.execute(
         () -> {
@@ -318,7 +320,7 @@ final class ReplicaMachine extends BaseStateMachine implements SnapshotKeeper.Ou
     listener.failed(cause);
   }
 
-  /** The disk refused an entry or a segment. */
+  /** Called when writing an entry or a segment to disk fails. */
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     listener.failed(cause);

@@ -15,23 +15,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one segment of the Raft library's log before the library does: a file of length, entry and
- * CRC-32C, then zeros. An entry that a loss of power tore apart was never acknowledged and is cut
- * off, which the library does not do inside the space it allocates ahead. Everything else that does
- * not check is damage, and is reported with the file and the entry.
+ * Verifies one Ratis log segment before Ratis opens it. A segment holds records of length, entry
+ * and CRC-32C, then zeros. A write torn by power loss was never acknowledged and is truncated,
+ * which Ratis does not do in preallocated space. Any other corruption is reported with its file and
+ * entry.
  */
 final class SegmentScan {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int CHECKSUM_BYTES = 4;
 
-  /** An entry begins with its term, field 1, a number. */
+  /** The protobuf tag that starts every entry: field 1 (the term), a varint. */
   private static final byte FIRST_TAG = 1 << 3;
 
-  /** What a disk writes at once, or not at all. */
+  /** The unit that a disk writes atomically. */
   private static final int SECTOR_BYTES = 512;
 
-  /** So many zeros do not occur in sealed bytes. */
+  /** A run of this many zeros does not occur in ciphertext. */
   private static final int ZEROS_MIN = 16;
 
   private final Path file;
@@ -45,9 +45,7 @@ final class SegmentScan {
     this.bytes = Files.readAllBytes(file);
   }
 
-  /**
-   * @return where its last entry is; index -1 when it has none
-   */
+  /** Verifies a segment and returns its last entry; index -1 if it has none. */
   static LogFiles.LastEntry check(Path file, boolean open) throws IOException {
     var scan = new SegmentScan(file);
     scan.entries(open);
@@ -55,11 +53,11 @@ final class SegmentScan {
   }
 
   /**
-   * How far a file can be read that is damaged.
+   * The readable prefix of a damaged segment.
    *
-   * @param last the last entry before the damage; index -1 when there is none
-   * @param bytes up to the end of that entry
-   * @param newest the last entry that is whole, wherever it is
+   * @param last the last entry before the damage; index -1 if there is none
+   * @param bytes the offset of that entry's end
+   * @param newest the index of the last intact entry anywhere in the file
    */
   record Readable(LogFiles.LastEntry last, int bytes, long newest) {}
 
@@ -103,7 +101,7 @@ final class SegmentScan {
     }
   }
 
-  /** False when a crash left the header unfinished, which the library sees itself. */
+  /** Checks the header; returns false if a crash left it incomplete, which Ratis handles. */
   private boolean header() throws IOException {
     for (int i = 0; i < HEADER.length; i++) {
       if (i >= bytes.length || (bytes[i] == 0 && isZero(i, bytes.length))) {
@@ -116,7 +114,7 @@ final class SegmentScan {
     return true;
   }
 
-  /** The end of the entry at the position, or -1 when it does not check. */
+  /** Parses the entry at the current position; returns its end offset, or -1 if it is invalid. */
   private int entry() {
     try {
       var in = CodedInputStream.newInstance(bytes, position, bytes.length - position);
@@ -141,8 +139,8 @@ final class SegmentScan {
   }
 
   /**
-   * Whether what is at the position is a write of which some sectors never arrived: one of them is
-   * zero although there is data after it, or the data stops with a sector before the entry ends.
+   * Returns whether the current entry is a torn write: a sector is zero although data follows, or
+   * the data stops at a sector boundary before the entry ends.
    */
   private boolean isTorn() {
     int end = bytes.length;
@@ -155,7 +153,7 @@ final class SegmentScan {
     }
     int toSectorEnd = (SECTOR_BYTES - end % SECTOR_BYTES) % SECTOR_BYTES;
     boolean stops = toSectorEnd < ZEROS_MIN || end == bytes.length;
-    // A changed length can claim as much; but then the entries after it are still there.
+    // A corrupt length looks the same, but then intact entries follow.
     return claimed > end && stops && !isFollowed(end);
   }
 
@@ -170,7 +168,7 @@ final class SegmentScan {
     return false;
   }
 
-  /** Whether a whole entry is somewhere between the position and {@code end}. */
+  /** Returns whether an intact entry starts between the current position and {@code end}. */
   private boolean isFollowed(int end) {
     int start = position;
     long index = lastIndex;
@@ -189,7 +187,7 @@ final class SegmentScan {
     }
   }
 
-  /** Where the entry at the position says that it ends; far off when its length is not there. */
+  /** Returns the end offset from the entry's length field, or Long.MAX_VALUE if it is missing. */
   private long claimedEnd() {
     if (bytes[position] == 0) {
       return Long.MAX_VALUE;

@@ -24,25 +24,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another manager lead as soon as the leader has been silent for a while. The library looks for
- * that only when one of its own timeouts has passed, and may take two of them. As it does, this
- * asks the others first, and begins an election only where a majority misses the leader, too.
+ * Speeds up failover by starting an election soon after the leader's heartbeats stop. Ratis checks
+ * only when its own timeout expires, which can take two timeouts. Like Ratis, this class holds a
+ * pre-vote and proceeds only if a majority has lost the leader.
  *
- * <p>The successors take their turns, so that two of them do not split the votes. A leader that has
- * not led for long is left to the library: where machines stand still now and then, an election
- * after each time would do more harm than a longer wait.
+ * <p>Followers try at staggered times to avoid split votes. A recently elected leader is left to
+ * Ratis's timeouts, because machines that often pause would otherwise cause constant elections.
  *
- * <p>Followers keep connections to each other, so that an election does not wait for them.
+ * <p>Followers stay connected to each other, so that an election does not wait for connections.
  */
 final class Succession {
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
   private static final Duration LOOK_EVERY = Duration.ofMillis(50);
   private static final Duration TURN = Duration.ofMillis(150);
 
-  /** So much longer than others hold on to a leader it may be silent. */
+  /** Added to the minimum election timeout, before which peers reject a pre-vote. */
   private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
 
-  /** A leader that has led for so many of the shortest election timeouts has proved itself. */
+  /** A leader counts as established after this many minimum election timeouts. */
   private static final int PROVED = 10;
 
   private static final Duration CONNECT_EVERY = Duration.ofSeconds(5);
@@ -53,7 +52,7 @@ final class Succession {
   private final Duration patience;
   private final Duration ledForMin;
 
-  // On the timer's thread.
+  // Accessed only by the timer's thread.
   private String leader = "";
   private long term;
   private Timestamp leadsSince = Timestamp.currentTime();
@@ -61,7 +60,7 @@ final class Succession {
   private Timestamp connectedAt = Timestamp.currentTime();
 
   /**
-   * @param timeoutMin how long each manager holds on to a silent leader at least
+   * @param timeoutMin the minimum election timeout
    */
   Succession(
       RaftServer server,
@@ -75,7 +74,7 @@ final class Succession {
     ledForMin = timeoutMin.multipliedBy(PROVED);
   }
 
-  /** Looks from now on, until {@code timer} ends. */
+  /** Checks the leader periodically until {@code timer} shuts down. */
   void watch(ScheduledExecutorService timer) {
     var _ =
         timer.scheduleWithFixedDelay(
@@ -142,7 +141,7 @@ final class Succession {
     }
   }
 
-  /** In the order of their turns. */
+  /** Returns the followers in the order in which they may start an election. */
   private List<RaftPeerId> successors(RaftPeerId leader) {
     return division.getRaftConf().getCurrentPeers().stream()
         .map(RaftPeer::getId)
@@ -151,7 +150,7 @@ final class Succession {
         .toList();
   }
 
-  /** For a vote that binds nobody. */
+  /** Builds a pre-vote request. */
   private RequestVoteRequestProto question(RaftPeerId peer, TermIndex last) {
     return RequestVoteRequestProto.newBuilder()
         .setServerRequest(from(server.getId(), peer))
@@ -161,7 +160,7 @@ final class Succession {
         .build();
   }
 
-  /** As if the lost leader had asked for it, which is how one makes way in good order. */
+  /** Starts an election by simulating a leadership transfer from the failed leader. */
   private void begin(RaftPeerId lost, TermIndex last) {
     try {
       var _ =

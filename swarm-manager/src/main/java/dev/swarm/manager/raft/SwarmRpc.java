@@ -11,13 +11,13 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Registers our transport with the Raft library, which makes this class from its name; the
- * transport of one log travels in the parameters.
+ * Plugs the gRPC transport into Ratis, which instantiates this class by name. Each log passes its
+ * own transport in the Ratis parameters.
  */
 public final class SwarmRpc implements RpcType {
   private static final String TRANSPORT = "swarm.transport";
 
-  /** For the Raft library only. */
+  /** For Ratis only. */
   public SwarmRpc() {}
 
   static Parameters parameters(RaftTransport transport) {

@@ -10,9 +10,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 
 /**
- * The library's thread that writes entries looks once a second whether its log was closed, and
- * whoever closes the log waits for it. This wakes it as soon as that is so. It is never disturbed
- * at work: an interrupt would close the file under its hands.
+ * Speeds up closing the Raft log by waking Ratis's writer thread, which otherwise checks for the
+ * close only once a second. The thread is interrupted only while it waits, because an interrupt
+ * during I/O would close its file.
  */
 final class WriterWaker implements Runnable, AutoCloseable {
   private static final Duration EVERY = Duration.ofMillis(10);
@@ -21,7 +21,7 @@ final class WriterWaker implements Runnable, AutoCloseable {
   private final Future<?> looks;
   private boolean closedBefore;
 
-  /** Begins to look; to be closed when the log is. */
+  /** Starts polling; close this object once the log is closed. */
   WriterWaker(RaftServer.Division division, ScheduledExecutorService timer) {
     this.division = division;
     looks = begin(timer);
@@ -39,7 +39,7 @@ final class WriterWaker implements Runnable, AutoCloseable {
   @Override
   public void run() {
     boolean closed = division.getRaftLog() instanceof RaftLogBase log && !log.isOpened();
-    // The log is closed a moment before its writer is told.
+    // Wait one more poll: the log is marked closed just before its writer is told to stop.
     if (closed && closedBefore) {
       wake();
     }

@@ -1,6 +1,6 @@
 /**
- * The replicated log: Apache Ratis behind {@link dev.swarm.core.port.ReplicatedLog}, the only
- * package that knows the library, and a log in memory for one manager.
+ * Implementations of the Raft log ({@link dev.swarm.core.port.ReplicatedLog}): one on Apache Ratis,
+ * which no other package uses, and one in memory for a single manager.
  */
 @NullMarked
 package dev.swarm.manager.raft;

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches another manager's newest snapshot piece by piece. */
+/** Downloads another manager's newest Raft snapshot in chunks. */
 public final class SnapshotFetch {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
 
@@ -16,8 +16,8 @@ public final class SnapshotFetch {
   private final SnapshotSource source;
 
   /**
-   * @param clusterId managers of another cluster refuse
-   * @param snapshots where what is fetched is kept
+   * @param clusterId managers of another cluster reject the download
+   * @param snapshots stores the downloaded snapshot
    */
   public SnapshotFetch(String clusterId, Snapshots snapshots, SnapshotSource source) {
     this.clusterId = clusterId;
@@ -26,7 +26,7 @@ public final class SnapshotFetch {
   }
 
   /**
-   * The snapshot of {@code managerId} on this disk; empty when it ends not after {@code applied}.
+   * Downloads and stores the manager's snapshot; empty if it has none newer than {@code applied}.
    */
   Optional<Snapshots.Stored> from(String managerId, long applied) throws IOException {
     ReadSnapshotRequest request = ReadSnapshotRequest.newBuilder().setClusterId(clusterId).build();

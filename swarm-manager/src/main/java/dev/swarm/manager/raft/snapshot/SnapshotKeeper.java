@@ -16,13 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots when they are due, written while the state machine goes on, and lets the log drop
- * what they cover; fetches the leader's where this replica lags too far behind.
+ * Writes Raft snapshots in the background when they are due, so that the log can be compacted. Also
+ * fetches the leader's snapshot if this replica lags too far behind.
  */
 public final class SnapshotKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotKeeper.class);
 
-  /** A disk may refuse a file once and take it a little later; a log that only grows must stop. */
+  /**
+   * Consecutive write failures that stop the log. A few may be transient, but the log must not grow
+   * forever.
+   */
   private static final int FAILURES_MAX = 3;
 
   private final SnapshotLimits limits;
@@ -31,13 +34,13 @@ public final class SnapshotKeeper {
   private final SnapshotFetch fetch;
   private final AtomicInteger failures = new AtomicInteger();
 
-  // Only on the loop, except that the writer resets the flag.
+  // Accessed only by the apply loop, except that the writer resets the flag.
   private long entries;
   private long bytes;
   private volatile boolean writing;
 
   /**
-   * @param executor for what takes long: writing a snapshot, fetching one
+   * @param executor writes and fetches snapshots
    */
   public SnapshotKeeper(
       SnapshotLimits limits, Snapshots snapshots, ExecutorService executor, SnapshotFetch fetch) {
@@ -47,16 +50,18 @@ public final class SnapshotKeeper {
     this.fetch = fetch;
   }
 
-  /** What becomes of a snapshot. */
+  /** Receives the result of writing or fetching a Raft snapshot. */
   public interface Outcome {
-    /** It is on disk: the log may drop the entries that it covers. */
+    /** Called when a snapshot is on disk, so the log may drop the entries that it covers. */
     void covered(Snapshots.Stored stored);
 
-    /** Several in a row could not be written, or a fetched one does not open. */
+    /**
+     * Called after several consecutive write failures, or if a fetched snapshot fails to decrypt.
+     */
     void failed(Throwable cause);
   }
 
-  /** An entry was applied. On the loop. */
+  /** Counts an applied entry and starts a snapshot if one is due. Call on the apply loop. */
   public void applied(long term, long index, int sizeBytes, StateMachine machine, Outcome outcome) {
     entries++;
     bytes += sizeBytes;
@@ -80,7 +85,7 @@ public final class SnapshotKeeper {
     }
   }
 
-  /** The machine continues from this snapshot. On the loop. */
+  /** Resets the counters after a snapshot was loaded. Call on the apply loop. */
   public void restored(long term, long index) {
     entries = 0;
     bytes = 0;
@@ -106,9 +111,8 @@ public final class SnapshotKeeper {
   /**
    * Fetches the leader's newest snapshot.
    *
-   * @param applied the entry the machine is at
-   * @return the snapshot, which the machine is to continue from; empty when there is none to gain
-   *     by
+   * @param applied the index of the last applied entry
+   * @return the snapshot to load; empty if the leader has no newer one
    */
   public CompletableFuture<Optional<Snapshots.Stored>> fetch(
       String leaderId, long applied, Outcome outcome) {
@@ -118,8 +122,8 @@ public final class SnapshotKeeper {
             try {
               return fetch.from(leaderId, applied);
             } catch (UnsealException e) {
-              // Trying again would give the same: the key is missing here, or its disk is bad
-              // there.
+              // A retry would fail too: this manager lacks the key, or the leader's file is
+              // corrupt.
               outcome.failed(e);
               throw new CompletionException(e);
             } catch (IOException | RuntimeException e) {

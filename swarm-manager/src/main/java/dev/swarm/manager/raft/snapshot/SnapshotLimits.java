@@ -1,12 +1,12 @@
 package dev.swarm.manager.raft.snapshot;
 
 /**
- * Number of entries and bytes after which a snapshot is taken, and number of snapshots that are
- * kept, unless the state has a rule for it.
+ * Default thresholds for taking Raft snapshots, and the number to keep. The cluster's settings can
+ * override the counts.
  *
- * @param entries a snapshot is taken after so many entries
- * @param bytes or after so many bytes of them
- * @param kept how many snapshots are kept; the newest always is
+ * @param entries the number of entries that triggers a snapshot
+ * @param bytes the total entry size that triggers a snapshot
+ * @param kept how many snapshots are kept, including the newest
  */
 public record SnapshotLimits(int entries, long bytes, int kept) {
   public SnapshotLimits {

@@ -6,17 +6,17 @@ import dev.swarm.v1.ReadSnapshotResponse;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Serves this manager's newest snapshot piece by piece to one that lags too far behind. */
+/** Serves this manager's newest Raft snapshot in chunks to a lagging manager. */
 public final class SnapshotPieces {
   private static final int PIECE_BYTES = 512 << 10;
 
   private SnapshotPieces() {}
 
   /**
-   * The piece that {@code request} asks for: the first is of the newest snapshot and says which one
-   * that is; no size means that there is none.
+   * Returns the requested chunk. Offset 0 selects the newest snapshot, which the response
+   * identifies. Size 0 means that there is no snapshot.
    *
-   * @throws java.nio.file.NoSuchFileException when that snapshot was dropped in the meantime
+   * @throws java.nio.file.NoSuchFileException if the snapshot was deleted in the meantime
    */
   public static ReadSnapshotResponse read(Snapshots stored, ReadSnapshotRequest request)
       throws IOException {

@@ -4,12 +4,12 @@ import dev.swarm.v1.ReadSnapshotRequest;
 import dev.swarm.v1.ReadSnapshotResponse;
 import java.io.IOException;
 
-/** The other managers, each asked for a piece of its newest snapshot. Blocks. */
+/** Reads chunks of Raft snapshots from other managers. Calls block. */
 @FunctionalInterface
 public interface SnapshotSource {
   /**
-   * @param managerId whom to ask
-   * @throws IOException when there is no answer in time, or no such snapshot any more
+   * @param managerId the manager to read from
+   * @throws IOException on timeout, or if the snapshot no longer exists
    */
   ReadSnapshotResponse read(String managerId, ReadSnapshotRequest request) throws IOException;
 }

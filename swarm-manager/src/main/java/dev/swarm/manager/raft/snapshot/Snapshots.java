@@ -28,18 +28,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The snapshots of one replica: sealed files in one directory, each named by the last entry it
- * covers, complete from the moment it has its name. Safe for use by many threads.
+ * Stores a replica's Raft snapshots as encrypted files in one directory. Each file is named after
+ * the last entry that it covers, and appears atomically. Thread-safe.
  */
 public final class Snapshots {
   private static final Pattern NAME = Pattern.compile("snapshot-([0-9a-f]{16})-([0-9a-f]{16})");
   private static final byte[] FORMAT = {'s', 'w', 's', 'n', 'a', 'p', 0, 1};
 
   /**
-   * A snapshot on disk.
+   * A Raft snapshot file on disk.
    *
    * @param index the last entry it covers
-   * @param sizeBytes of the sealed file
+   * @param sizeBytes the size of the encrypted file
    */
   public record Stored(Path file, long term, long index, long sizeBytes) {}
 
@@ -48,7 +48,7 @@ public final class Snapshots {
   private volatile int snapshotsMax;
   private volatile Optional<Stored> latest;
 
-  /** Opens {@code directory}, makes it where absent, and drops what a crash left half written. */
+  /** Opens or creates {@code directory}, and deletes temporary files left by a crash. */
   public Snapshots(Path directory, Sealer sealer, int snapshotsMax) throws IOException {
     this.directory = directory;
     this.sealer = sealer;
@@ -62,7 +62,7 @@ public final class Snapshots {
     this.latest = list().stream().findFirst();
   }
 
-  /** From the next snapshot on so many are kept, the newest among them. */
+  /** Sets how many snapshots to keep, including the newest. Applies from the next snapshot. */
   void keep(int max) {
     snapshotsMax = max;
   }
@@ -71,7 +71,7 @@ public final class Snapshots {
     return latest;
   }
 
-  /** Writes the state that a log begins with, before its first entry. */
+  /** Writes a new log's initial state as the snapshot before its first entry. */
   public void begin(Image image) throws IOException {
     write(0, 0, image);
   }
@@ -93,7 +93,7 @@ public final class Snapshots {
     return publish(temporary, term, index);
   }
 
-  /** Its content, opened; closed by the caller. */
+  /** Returns a stream of the snapshot's decrypted content; the caller closes it. */
   public InputStream open(Stored stored) throws IOException {
     return open(stored.file(), stored.term(), stored.index());
   }
@@ -109,9 +109,9 @@ public final class Snapshots {
   }
 
   /**
-   * A piece of a snapshot as it is on disk; at most {@code bytesMax}, empty at its end.
+   * Reads up to {@code bytesMax} encrypted bytes of a snapshot; empty at its end.
    *
-   * @throws NoSuchFileException when that snapshot was dropped in the meantime
+   * @throws NoSuchFileException if the snapshot was deleted in the meantime
    */
   byte[] read(long term, long index, long offset, int bytesMax) throws IOException {
     Path file = directory.resolve(name(term, index));
@@ -119,18 +119,18 @@ public final class Snapshots {
       long left = Math.max(0, channel.size() - offset);
       ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(left, bytesMax));
       while (buffer.hasRemaining() && channel.read(buffer, offset + buffer.position()) >= 0) {
-        // Until full: a snapshot never shrinks.
+        // Read until the buffer is full: a snapshot never shrinks.
       }
       return Arrays.copyOf(buffer.array(), buffer.position());
     }
   }
 
-  /** Takes in a snapshot from another replica. One at a time. */
+  /** Starts receiving a snapshot from another replica. Only one may be received at a time. */
   Incoming receive(long term, long index) throws IOException {
     return new Incoming(term, index);
   }
 
-  /** A snapshot that arrives piece by piece and counts for nothing until {@link #finish}. */
+  /** A snapshot download in a temporary file, which is not used until {@link #finish}. */
   final class Incoming implements AutoCloseable {
     private final long term;
     private final long index;
@@ -151,7 +151,7 @@ public final class Snapshots {
       }
     }
 
-    /** Puts it on the disk, checks that all of it opens, and makes it one of the snapshots. */
+    /** Fsyncs the file, checks that all of it decrypts, and adds it to the stored snapshots. */
     Stored finish() throws IOException {
       channel.force(true);
       try (InputStream in = open(temporary, term, index)) {
@@ -178,7 +178,7 @@ public final class Snapshots {
     return new Stored(file, term, index, Files.size(file));
   }
 
-  /** The newest first. */
+  /** Returns the stored snapshots, newest first. */
   private List<Stored> list() throws IOException {
     List<Stored> all = new ArrayList<>();
     for (Path file : files()) {
@@ -207,7 +207,7 @@ public final class Snapshots {
     return "snapshot-%016x-%016x".formatted(term, index);
   }
 
-  /** Binds the frames of a file to the entry it ends with: no snapshot passes for another one. */
+  /** Returns the associated data for a snapshot's frames, which prevents swapping snapshots. */
   private static byte[] identity(long term, long index) {
     return ByteBuffer.allocate(FORMAT.length + 2 * Long.BYTES)
         .put(FORMAT)

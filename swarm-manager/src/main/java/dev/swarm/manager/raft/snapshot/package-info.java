@@ -1,6 +1,5 @@
 /**
- * Snapshots of the log: when they are due, sealed files on disk, and how a manager that lags behind
- * fetches one.
+ * Raft snapshots: when to take them, their encrypted files, and their transfer to lagging managers.
  */
 @NullMarked
 package dev.swarm.manager.raft.snapshot;

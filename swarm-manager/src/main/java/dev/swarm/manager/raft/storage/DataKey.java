@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** One AES-256 key under which entries and snapshots are sealed. Its text never shows the key. */
+/** An AES-256 key that encrypts Raft entries and snapshots. {@code toString} never reveals it. */
 public final class DataKey {
   static final int KEY_BYTES = 32;
 
@@ -26,7 +26,7 @@ public final class DataKey {
     return new DataKey(random.nextLong(), key);
   }
 
-  /** Names the key in the header of whatever it sealed. Random, and no secret. */
+  /** Returns the random, non-secret ID that identifies this key in ciphertext headers. */
   public long id() {
     return id;
   }

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster's data keys, the newest first: the first one seals, all of them open. Every manager
- * of a cluster must hold the same ones, so a joining manager is given {@link #encode} over its
- * authenticated connection before its log starts. Immutable.
+ * The cluster's Raft log encryption keys, newest first. The newest encrypts, and all decrypt. All
+ * managers need the same keys, so a joining manager receives them over its authenticated connection
+ * before its log starts. Immutable.
  */
 public final class DataKeys {
   private static final int KEYS_MAX = 64;
@@ -41,12 +41,12 @@ public final class DataKeys {
     this.keys = List.copyOf(keys);
   }
 
-  /** One new random key. */
+  /** Creates a key set with one random key. */
   public static DataKeys create(SecureRandom random) {
     return new DataKeys(List.of(DataKey.create(random)));
   }
 
-  /** A key that somebody keeps elsewhere, named by its hash. */
+  /** Wraps an externally stored key. Its ID is derived from its SHA-256 hash. */
   public static DataKeys of(byte[] key) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
@@ -57,8 +57,8 @@ public final class DataKeys {
   }
 
   /**
-   * A new key in front of these. To be done before one key has sealed 2^32 entries, the bound of
-   * random nonces. Every manager must hold the new keys before a leader seals with them.
+   * Returns a copy with a new encryption key. Rotate before a key has encrypted 2^32 entries, the
+   * limit for random nonces. Every manager must hold the new keys before the leader uses them.
    */
   public DataKeys rotated(SecureRandom random) {
     List<DataKey> all = new ArrayList<>();
@@ -67,9 +67,7 @@ public final class DataKeys {
     return new DataKeys(all);
   }
 
-  /**
-   * Only the newest key; for when no entry or snapshot sealed with an older one is left anywhere.
-   */
+  /** Returns only the newest key. Use once no entry or snapshot needs an older one. */
   public DataKeys newestOnly() {
     return new DataKeys(List.of(newest()));
   }
@@ -82,7 +80,7 @@ public final class DataKeys {
     return keys.stream().filter(key -> key.id() == id).findFirst();
   }
 
-  /** The keys themselves, as bytes: secret. */
+  /** Serializes the keys without encryption. The result is secret. */
   public byte[] encode() {
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {
@@ -114,9 +112,9 @@ public final class DataKeys {
   }
 
   /**
-   * Writes the keys to {@code file}, readable by its owner only, atomically and to the disk.
+   * Writes the keys to {@code file} atomically and durably, readable only by its owner.
    *
-   * @param unlock seals the file; empty leaves the keys readable to whoever can read the file
+   * @param unlock encrypts the file; if empty, the keys are stored unencrypted
    */
   public void store(Path file, Optional<UnlockKey> unlock, SecureRandom random) throws IOException {
     byte[] body =
@@ -130,9 +128,9 @@ public final class DataKeys {
   }
 
   /**
-   * Reads what {@link #store} wrote.
+   * Reads a file that {@link #store} wrote.
    *
-   * @throws LockedException when the file is sealed and {@code unlock} is empty or not its key
+   * @throws LockedException if the file is encrypted and {@code unlock} is empty or wrong
    */
   public static DataKeys load(Path file, Optional<UnlockKey> unlock) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
@@ -151,7 +149,7 @@ public final class DataKeys {
     };
   }
 
-  /** Whether {@link #load} needs a key for what {@link #store} wrote to {@code file}. */
+  /** Returns whether {@code file} is encrypted with an unlock key. */
   static boolean isSealed(Path file) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
     return !lines.isEmpty() && lines.getFirst().equals(SEALED);

@@ -8,9 +8,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * File of the cluster's data keys on one manager. Sealed anew in two steps, with whatever else must
- * change its seal in between: a crash at any moment leaves a file that opens with the old unlock
- * key or one that opens with the new.
+ * The file in which a manager stores the Raft log's encryption keys. It is re-encrypted in two
+ * steps, and other secrets are re-encrypted in between. After a crash, either the old or the new
+ * unlock key therefore opens everything.
  */
 public final class DataKeysFile {
   private static final String NEXT = ".next";
@@ -30,24 +30,24 @@ public final class DataKeysFile {
   }
 
   public void store(DataKeys keys, Optional<UnlockKey> unlock) throws IOException {
-    // Of keys that were here before, a change of their seal may have been left half done.
+    // Discard any unfinished re-encryption of earlier keys.
     Files.deleteIfExists(next);
     keys.store(file, unlock, random);
   }
 
   /**
-   * @param unlock what the rest of this manager's secrets are sealed with now; empty for nothing
-   * @throws LockedException when nothing opens with {@code unlock}
+   * @param unlock the key that currently encrypts this manager's other secrets, if any
+   * @throws LockedException if {@code unlock} cannot decrypt the file
    */
   public DataKeys load(Optional<UnlockKey> unlock) throws IOException {
-    // Open keys open with anything: that the next ones do says only then that they are in force.
+    // An unencrypted file loads with any key, so it counts only if no unlock key is in use.
     if (Files.exists(next) && DataKeys.isSealed(next) == unlock.isPresent()) {
       try {
         DataKeys keys = DataKeys.load(next, unlock);
         finish();
         return keys;
       } catch (LockedException e) {
-        // What was to come after this step never did: the old seal is the one in force.
+        // The other secrets were never re-encrypted, so the old file still applies.
       }
     }
     return DataKeys.load(file, unlock);
@@ -58,12 +58,12 @@ public final class DataKeysFile {
     return DataKeys.isSealed(file);
   }
 
-  /** The first step: both seals open what they open. */
+  /** Step one: writes a second file with the new unlock key, and keeps the old file. */
   public void prepare(DataKeys keys, Optional<UnlockKey> unlock) throws IOException {
     keys.store(next, unlock, random);
   }
 
-  /** The second step: only the new seal is left. */
+  /** Step two: atomically replaces the old file with the new one. */
   public void finish() throws IOException {
     DurableFiles.publish(next, file);
   }

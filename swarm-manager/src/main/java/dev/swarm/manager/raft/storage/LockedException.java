@@ -2,7 +2,7 @@ package dev.swarm.manager.raft.storage;
 
 import java.io.IOException;
 
-/** Data keys that are sealed while the unlock key is missing or wrong. */
+/** Thrown if the Raft log's keys are encrypted and the unlock key is missing or wrong. */
 public final class LockedException extends IOException {
   private static final long serialVersionUID = 1L;
 

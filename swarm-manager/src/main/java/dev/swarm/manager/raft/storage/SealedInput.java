@@ -5,7 +5,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads what {@link SealedOutput} wrote. Ends only after the last frame was seen and opened. */
+/**
+ * Decrypts a stream that {@link SealedOutput} wrote. Reports the end only after authenticating the
+ * last frame.
+ */
 public final class SealedInput extends InputStream {
   private static final int SEALED_FRAME_BYTES_MAX =
       SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
@@ -53,7 +56,7 @@ public final class SealedInput extends InputStream {
     in.close();
   }
 
-  /** Makes a byte available; false at the end. */
+  /** Reads frames until a byte is available; returns false at the end of the stream. */
   private boolean advance() throws IOException {
     while (position == frame.length) {
       if (last) {
@@ -66,7 +69,7 @@ public final class SealedInput extends InputStream {
 
   private void readFrame() throws IOException {
     byte[] sealed = readSealed();
-    // Whether a frame is the last is known from where the file ends, and proved by its seal.
+    // The end of the input marks the last frame, and authentication confirms it.
     last = atEnd();
     frame = sealer.open(sealed, SealedOutput.context(identity, frames, last), frameName());
     position = 0;

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Writes a stream as sealed frames. Each frame is bound to the stream it belongs to, to its place
- * and to being the last one or not, so that a changed, moved, missing or cut-off frame is found.
- * {@link #finish} must be called; {@link #close} alone leaves a stream that does not open.
+ * Encrypts a stream in authenticated frames. Each frame is bound to its stream, its position and
+ * whether it is the last, so that tampering, reordering and truncation are detected. Call {@link
+ * #finish}: {@link #close} alone leaves a stream that cannot be decrypted.
  */
 public final class SealedOutput extends OutputStream {
   static final int FRAME_BYTES = 64 << 10;
@@ -22,7 +22,7 @@ public final class SealedOutput extends OutputStream {
   private long frames;
 
   /**
-   * @param identity what this stream is: the same bytes open it
+   * @param identity associated data that identifies the stream; decryption needs the same bytes
    */
   public SealedOutput(OutputStream out, Sealer sealer, byte[] identity) {
     this.out = new DataOutputStream(out);

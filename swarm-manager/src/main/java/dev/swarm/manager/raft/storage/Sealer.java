@@ -12,8 +12,8 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * Seals and opens bytes with AES-256-GCM. A sealed value is a format byte, the key's id, a random
- * nonce, the cipher text and its tag. Safe for use by many threads.
+ * Encrypts ("seals") and decrypts ("opens") bytes with AES-256-GCM. The output is a format byte,
+ * the key ID, a random nonce, the ciphertext and its tag. Thread-safe.
  */
 public final class Sealer {
   private static final byte FORMAT = 1;
@@ -21,12 +21,12 @@ public final class Sealer {
   private static final int TAG_BYTES = 16;
   private static final int HEADER_BYTES = 1 + Long.BYTES + NONCE_BYTES;
 
-  /** By how much sealed bytes are longer than plain ones. */
+  /** The number of bytes that encryption adds. */
   public static final int OVERHEAD_BYTES = HEADER_BYTES + TAG_BYTES;
 
   private final SecureRandom random;
 
-  /** Kept between uses: to find a cipher and expand its key takes longer than to seal an entry. */
+  /** Pooled ciphers: creating one and expanding its key costs more than encrypting an entry. */
   private final Queue<Cipher> idle = new ConcurrentLinkedQueue<>();
 
   private volatile DataKeys keys;
@@ -36,13 +36,13 @@ public final class Sealer {
     this.random = random;
   }
 
-  /** From now on seals with the newest of {@code keys} and opens with any of them. */
+  /** Switches to {@code keys}: the newest encrypts, and any of them decrypts. */
   public void use(DataKeys keys) {
     this.keys = keys;
   }
 
   /**
-   * @param context opens only with an equal one; not part of the result
+   * @param context associated data, needed again to decrypt; not included in the result
    */
   public byte[] seal(byte[] plain, byte[] context) {
     Cipher cipher = take();
@@ -52,8 +52,8 @@ public final class Sealer {
   }
 
   /**
-   * @param what names the sealed bytes in the exception
-   * @throws UnsealException when they were changed, or belong to another context or another key
+   * @param what names the data in the exception
+   * @throws UnsealException if the data was modified, or the context or key is wrong
    */
   public byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {
     Cipher cipher = take();

@@ -2,12 +2,12 @@ package dev.swarm.manager.raft.storage;
 
 import java.io.IOException;
 
-/** Sealed bytes that do not open: changed since they were sealed, or sealed with a key not held. */
+/** Thrown if data cannot be decrypted, because it was modified or its key is not available. */
 public final class UnsealException extends IOException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param what the file or the log index that does not open, for the operator.
+   * @param what names the file or log entry in the message
    */
   public UnsealException(String what, String why) {
     super("cannot open " + what + ": " + why);

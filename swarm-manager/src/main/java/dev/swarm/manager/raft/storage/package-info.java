@@ -1,7 +1,4 @@
-/**
- * Protects the log from strangers and from loss: data keys and what is sealed with them, and files
- * that a crash leaves whole.
- */
+/** Encryption at rest for the Raft log: data keys, their crash-safe file, and encrypted streams. */
 @NullMarked
 package dev.swarm.manager.raft.storage;
 
