@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A manager whose state is behind comes back, whoever the others have become in the meantime. */
+/** Tests that a manager restarted from a stale snapshot catches up, despite later role changes. */
 class BehindTest {
   @TempDir Path directory;
   private RealSwarm swarm;
@@ -52,9 +52,7 @@ class BehindTest {
     swarm.close();
   }
 
-  /**
-   * Has the first manager write what it knows now to its disk, as a snapshot, and nothing later.
-   */
+  /** Makes the first manager write a Raft snapshot now, and no more afterwards. */
   private void takeSnapshot() throws IOException {
     swarm.updateSpec(spec -> spec.getRaftBuilder().setSnapshotInterval(5));
     List<Path> before = snapshots();
@@ -75,11 +73,11 @@ class BehindTest {
     try (Stream<Path> files = Files.list(home)) {
       return files.filter(file -> !file.toString().endsWith(".tmp")).sorted().toList();
     } catch (IOException e) {
-      return List.of(); // It is just being replaced.
+      return List.of(); // The snapshot is being replaced.
     }
   }
 
-  /** The first one ends, the others go on; it starts again, and has to hear from them. */
+  /** Stops the first manager, commits a change, restarts it and waits until it has caught up. */
   private void firstComesBack() throws IOException {
     swarm.stop(first);
     swarm.updateSpec(spec -> spec.getAnnotationsBuilder().putLabels("without", "m1"));
@@ -113,7 +111,7 @@ class BehindTest {
         .getCode();
   }
 
-  /** The others were workers when its snapshot was taken, and are the majority by now. */
+  /** The other two were workers in the snapshot, and now form the majority. */
   @Test
   void aSnapshotFromBeforeThePromotions() throws Exception {
     takeSnapshot();
@@ -122,7 +120,7 @@ class BehindTest {
     firstComesBack();
   }
 
-  /** What its disk is sealed with is newer than what it remembers of that. */
+  /** The unlock key that encrypts its disk is newer than its snapshot. */
   @Test
   void aSnapshotFromBeforeTheManagersWereLocked() throws Exception {
     takeSnapshot();
@@ -143,7 +141,7 @@ class BehindTest {
     }
     firstComesBack();
     assertEquals(once, first.seals);
-    // It has caught up, and follows the next one.
+    // Having caught up, it applies the next key rotation.
     UnlockKey next = new UnlockKey(filled(7));
     var now = swarm.state().cluster().orElseThrow();
     swarm.commit(
@@ -176,7 +174,7 @@ class BehindTest {
     swarm.promote(third);
     firstComesBack();
 
-    // By its serial the certificate is known to be older than the demotion, on every manager.
+    // Every manager can tell from the serial number that the certificate predates the demotion.
     for (Machine to : List.of(first, second, third)) {
       assertEquals(Status.Code.PERMISSION_DENIED, logMessage(old, to));
       assertNotEquals(Status.Code.PERMISSION_DENIED, logMessage(second.identity, to));
@@ -196,7 +194,7 @@ class BehindTest {
     firstComesBack();
   }
 
-  /** Known removals are certain; the node's certificate stays good for TLS. */
+  /** The removed node's certificate still passes TLS, so authorization must reject it. */
   @Test
   void aRemovedManagerIsRefusedByEveryoneWhoKnows() throws Exception {
     swarm.promote(second);

@@ -43,7 +43,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A manager with a little of everything in its cluster, and the calls that are made to it. */
+/**
+ * Fuzzing fixture: an in-memory manager with a node, network and service, and valid base requests.
+ */
 final class Besieged implements AutoCloseable {
   private static final int WRITE_SECONDS_MAX = 60;
 
@@ -95,7 +97,7 @@ final class Besieged implements AutoCloseable {
         });
   }
 
-  /** So that the node stays up, if it still may. */
+  /** Sends a heartbeat to keep the node up, if its session is still valid. */
   private void beat() {
     try {
       var _ = dispatcher.heartbeat(HeartbeatRequest.newBuilder().setSessionId(session).build());
@@ -125,7 +127,7 @@ final class Besieged implements AutoCloseable {
     return spec.build();
   }
 
-  /** A request that is in order, where that takes more than an empty one. */
+  /** Returns a valid request for {@code method}, or an empty one by default. */
   Message base(MethodDescriptor<?, ?> method) {
     String first =
         state().tasks().stream().map(task -> task.id().value()).sorted().findFirst().orElse("none");
@@ -212,7 +214,9 @@ final class Besieged implements AutoCloseable {
     };
   }
 
-  /** Makes the call, then a write; what was created is removed again. */
+  /**
+   * Makes the call, checks that a write still succeeds, and removes any service that it created.
+   */
   Calls.Answer attack(MethodDescriptor<?, ?> method, Message message) {
     return attack(method, List.of(named(message).toByteArray()));
   }
@@ -229,7 +233,7 @@ final class Besieged implements AutoCloseable {
     return answer;
   }
 
-  /** Names are taken once: another one each time, where the name is not the attack. */
+  /** Gives each new service a unique name, unless the name is the field under test. */
   private Message named(Message message) {
     if (message instanceof CreateServiceRequest create
         && create.getSpec().getAnnotations().getName().equals("made")) {

@@ -30,11 +30,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls a manager as a program may that is not one of ours: any bytes, to any method. */
+/** Test helper that sends arbitrary bytes to any gRPC method of a manager. */
 final class Calls {
   private static final int ANSWER_SECONDS_MAX = 60;
 
-  /** How a log stream ends of which a part is missing, on stock managers too. */
+  /** The error that ends an incomplete log stream, as on Docker Engine managers. */
   private static final String INCOMPLETE = "warning: incomplete log stream";
 
   private static final List<ServiceDescriptor> SERVICES =
@@ -69,9 +69,9 @@ final class Calls {
   private Calls() {}
 
   /**
-   * What a call came to.
+   * The result of a gRPC call.
    *
-   * @param message the first one that was answered
+   * @param message the first response, if any
    */
   record Answer(Status status, Optional<byte[]> message) {
     boolean isOurMistake() {
@@ -83,7 +83,7 @@ final class Calls {
     }
   }
 
-  /** Every method of every service. */
+  /** Returns all methods of the SwarmKit services. */
   static Stream<MethodDescriptor<?, ?>> methods() {
     return SERVICES.stream().flatMap(service -> service.getMethods().stream());
   }
@@ -97,8 +97,8 @@ final class Calls {
   }
 
   /**
-   * Sends the messages, and waits for the first answer or the end; a stream that is silent is ended
-   * after {@code meanwhile}.
+   * Sends the messages and waits for the call to end. A server stream is cancelled after {@code
+   * meanwhile} has run.
    */
   static Answer call(
       Channel channel, MethodDescriptor<?, ?> method, List<byte[]> messages, Runnable meanwhile) {
@@ -118,7 +118,7 @@ final class Calls {
     return answer.join();
   }
 
-  /** Begins a call, and goes before it has said all. */
+  /** Starts a call, sends the messages and cancels it without half-closing. */
   static void half(Channel channel, MethodDescriptor<?, ?> method, List<byte[]> messages) {
     ClientCall<byte[], byte[]> call =
         channel.newCall(method.toBuilder(BYTES, BYTES).build(), CallOptions.DEFAULT);

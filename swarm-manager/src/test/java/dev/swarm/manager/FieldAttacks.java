@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** A message with each of its fields, however deep, too long, too many, out of range or half. */
+/**
+ * Generates invalid variants of a protobuf message: each nested field in turn is oversized,
+ * repeated too often, out of range or missing.
+ */
 final class FieldAttacks {
   private static final int DEPTH_MAX = 8;
   private static final int TOO_MANY = 30_000;
@@ -24,7 +27,7 @@ final class FieldAttacks {
   }
 
   /**
-   * @param attack is given each message, and what is wrong with it
+   * @param attack receives a description of each variant, and the variant
    */
   static void on(Message base, BiConsumer<String, Message> attack) {
     new FieldAttacks(base, attack).descend(List.of(), base.getDescriptorForType());
@@ -100,7 +103,7 @@ final class FieldAttacks {
     }
   }
 
-  /** The last one is small. */
+  /** Returns extreme values for the field's type. The last one is small enough to repeat. */
   private static List<?> values(FieldDescriptor field) {
     return switch (field.getJavaType()) {
       case INT -> List.of(Integer.MIN_VALUE, -1, 0, Integer.MAX_VALUE);

@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Messages that were in order until somebody meddled with their bytes. */
+/** Fuzzer that applies random byte-level mutations to serialized protobuf messages. */
 final class FuzzedMessages {
   private static final int EDITS_MAX = 6;
   private static final int DEEP = 120;
@@ -99,7 +99,7 @@ final class FuzzedMessages {
     return written(out -> out.writeByteArray(1 + dice.nextInt(30), value));
   }
 
-  /** Nested as deep as a reader goes, or a little deeper. */
+  /** Returns groups nested to about the parser's recursion limit, or beyond it. */
   private byte[] groups() {
     int depth = DEEP - dice.nextInt(DEEP / 2);
     return written(
@@ -113,7 +113,7 @@ final class FuzzedMessages {
         });
   }
 
-  /** Whether a reader can make something of the bytes. */
+  /** Returns whether the bytes parse as a message of the given type. */
   static boolean isMessage(Message kind, byte[] bytes) {
     try {
       return kind.getParserForType().parseFrom(bytes) != null;

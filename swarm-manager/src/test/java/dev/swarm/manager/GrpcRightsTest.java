@@ -58,14 +58,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The table of rights on the managers' port: every method that the server has against every kind of
- * caller, over real connections. A method without a row here fails.
+ * Tests authorization of every gRPC method on the manager's port for every kind of caller, over
+ * real connections. A method that is missing from the tables fails the test.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrpcRightsTest {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** Cut off within its first field: whoever reads it has let the call in, and does nothing. */
+  /** A truncated message: an authorized call fails to parse it, and so has no effect. */
   private static final byte[] HALF_A_MESSAGE = {0x0a, 0x7f};
 
   private static final Set<String> FOR_ANYONE =
@@ -85,7 +85,7 @@ class GrpcRightsTest {
           NodeUpdates/Follow NodeUpdates/Applied NodeUpdates/TellTasks NodeUpdates/TakeBreak
           """);
 
-  /** By these a manager comes up to date; no state that may be behind judges them. */
+  /** A manager needs these to catch up, so its possibly stale state must not restrict them. */
   private static final Set<String> FOR_THE_LOG =
       rows(
           """
@@ -133,11 +133,11 @@ class GrpcRightsTest {
   private String clusterId = "";
   private List<MethodDescriptor<?, ?>> methods = List.of();
 
-  /** Who may what, by the rows above. */
+  /** The kinds of caller by description, with their permitted methods. */
   private final Map<String, Caller> callers = new LinkedHashMap<>();
 
   /**
-   * @param open what it is let in for; nothing where TLS already refuses it
+   * @param open the methods that the caller may use; empty if TLS rejects it
    */
   private record Caller(Set<String> open, Dial dial) {}
 
@@ -225,7 +225,7 @@ class GrpcRightsTest {
     return new Caller(open, machine -> swarm.channel(holder, machine));
   }
 
-  /** With the header by which managers pass calls on. */
+  /** Returns a caller that impersonates {@code victim} with the managers' forwarding header. */
   private Caller speaking(NodeIdentity identity, NodeId victim) {
     Metadata headers = new Metadata();
     headers.put(
@@ -281,7 +281,9 @@ class GrpcRightsTest {
         Instant.now().minus(Duration.ofHours(2)));
   }
 
-  /** Signed by a root named as ours is, but not ours; it believes our managers. */
+  /**
+   * Returns an identity from another root CA of the same name. It also trusts this cluster's CA.
+   */
   private NodeIdentity foreign(String cluster, NodeId manager) throws CredentialException {
     CertificateAuthority theirs = CertificateAuthority.create(Instant.now(), RANDOM);
     return identity(
@@ -325,7 +327,7 @@ class GrpcRightsTest {
     assertEquals(expected, letIn);
   }
 
-  /** A follower passes on, and the leader judges the one who asked. */
+  /** A follower forwards the call, and the leader authorizes the original caller. */
   @Test
   void aDetourOverAnotherManagerGetsNobodyFurther() throws IOException {
     Map<String, Set<String>> wrongly = new TreeMap<>();
@@ -349,7 +351,7 @@ class GrpcRightsTest {
     assertEquals(Map.of(), wrongly);
   }
 
-  /** Whole where it is passed on, so that it comes to where it is judged. */
+  /** Returns a parseable message for forwarded methods, so that the call reaches the leader. */
   private static byte[] onItsWay(MethodDescriptor<?, ?> method) {
     return FOR_THE_LOG.contains(name(method)) ? HALF_A_MESSAGE : new byte[0];
   }
@@ -360,7 +362,7 @@ class GrpcRightsTest {
     }
   }
 
-  /** TLS says no by closing the connection. */
+  /** Returns whether the call was authorized. A TLS rejection appears as UNAVAILABLE. */
   private static boolean isLetIn(Status status) {
     return switch (status.getCode()) {
       case PERMISSION_DENIED, UNAVAILABLE -> false;

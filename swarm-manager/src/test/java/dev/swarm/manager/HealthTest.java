@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What real managers say of each other while one after the other goes. */
+/** Tests the health reports of three real managers while they stop one by one. */
 class HealthTest {
   @Test
   void everyManagerTellsTheSameUntilThereIsNoMajority(@TempDir Path directory) throws Exception {

@@ -15,9 +15,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /**
- * Whatever bytes are sent to whatever method: the manager goes on leading, a write succeeds, and
- * what is a message gets an answer that is no mistake of ours. A short run; for a long one set
- * {@code -Dswarm.fuzz.messages} to the number of messages a try.
+ * Fuzzes every gRPC method. The manager must stay leader, accept writes, and return no internal
+ * error for a parseable message. For a longer run, set {@code -Dswarm.fuzz.messages} to the number
+ * of messages per try.
  */
 class HostileMessagesProperties {
   private static final int MESSAGES_A_TRY = Integer.getInteger("swarm.fuzz.messages", 10);

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each field of each message that a manager takes, too long, too many, out of range, or missing:
- * the caller is told, and afterwards the leader still leads and a write succeeds.
+ * Sends requests in which each field in turn is oversized, out of range or missing. The manager
+ * must return no internal error, stay leader and accept writes.
  */
 @Timeout(300)
 class HostileMessagesTest {

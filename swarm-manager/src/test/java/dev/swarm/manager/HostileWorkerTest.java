@@ -64,7 +64,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A worker with a good certificate that turned, over the network. */
+/** Tests that a manager withstands bad calls from a compromised worker with a valid certificate. */
 @Timeout(120)
 class HostileWorkerTest {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -86,7 +86,7 @@ class HostileWorkerTest {
   private final Worker turned;
   private int names;
 
-  /** A node as the manager knows it, and its connection. */
+  /** A joined worker's ID, certificate and connection to the manager. */
   private record Worker(NodeId id, IdentityHolder identity, ManagedChannel channel) {}
 
   HostileWorkerTest() throws IOException, CredentialException {

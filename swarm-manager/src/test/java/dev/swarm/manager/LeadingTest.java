@@ -33,7 +33,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** A manager serves from its first decision on, for as long as it leads. */
+/**
+ * Tests that a manager serves requests from its first commit as leader until it loses leadership.
+ */
 class LeadingTest {
   private final CompletableFuture<Snapshot> founded = new CompletableFuture<>();
   private final List<Throwable> faults = new ArrayList<>();
@@ -47,7 +49,7 @@ class LeadingTest {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the only decision here is the one that founds the cluster
+    @SuppressWarnings("unchecked") // the only decision here initializes the cluster
     public <R> CompletionStage<R> submit(Decision<R> decision) {
       return (CompletionStage<R>) founded;
     }

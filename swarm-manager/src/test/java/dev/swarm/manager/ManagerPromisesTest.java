@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every stage that a manager and its links hand out completes or fails. */
+/** Tests that every future returned by a manager or its agent links completes or fails. */
 @Timeout(60)
 class ManagerPromisesTest {
   private static final String CLOSED = "the manager has been shut down";
@@ -115,7 +115,7 @@ class ManagerPromisesTest {
             .toList();
     closing.join();
     for (CompletableFuture<NodeId> one : asked) {
-      // Admitted, refused or closed: anything but silence.
+      // Any outcome is fine, as long as the future completes.
       one.handle((id, error) -> true).get(10, TimeUnit.SECONDS);
     }
   }
@@ -173,7 +173,7 @@ class ManagerPromisesTest {
     return new java.util.ArrayList<>(List.of(session, assignments, subscriptions));
   }
 
-  /** Hears how a stream ended. */
+  /** Records why a stream ended. */
   private static final class Ends<T> implements StreamReceiver<T> {
     private final CompletableFuture<String> cause = new CompletableFuture<>();
 

@@ -11,7 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of identifiers. */
+/** Property tests for the format and uniqueness of random IDs. */
 class RandomIdsProperties {
   @Property
   void anyBytesMakeAnId(@ForAll @Size(17) byte[] bytes) {

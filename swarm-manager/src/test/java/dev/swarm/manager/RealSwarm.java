@@ -53,7 +53,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Real managers on loopback, with mutual TLS between them and their logs on disk. */
+/** Test cluster of real managers on loopback, with mutual TLS and Raft logs on disk. */
 final class RealSwarm implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 60;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -68,16 +68,14 @@ final class RealSwarm implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** A machine that is a node of the swarm, and a manager while it runs one. */
+  /** One node of the test cluster, with its manager if one is running. */
   static final class Machine {
     final IdentityHolder identity;
     final Path home;
     final int port;
     Optional<Manager> manager = Optional.empty();
 
-    /**
-     * What its disk was sealed with, one after the other; the last one is what it is sealed with.
-     */
+    /** The unlock keys that have encrypted its disk, in order; the last one is current. */
     final List<Optional<UnlockKey>> seals = new CopyOnWriteArrayList<>(List.of(Optional.empty()));
 
     private Machine(IdentityHolder identity, Path home, int port) {
@@ -103,7 +101,7 @@ final class RealSwarm implements AutoCloseable {
     return stage.toCompletableFuture().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /** Waits for what nobody announces. */
+  /** Polls until {@code condition} is true, or fails after a minute. */
   static void until(BooleanSupplier condition) {
     Object monitor = new Object();
     for (int tries = 0; tries < PATIENCE_SECONDS * 20; tries++) {
@@ -150,7 +148,7 @@ final class RealSwarm implements AutoCloseable {
     return machine;
   }
 
-  /** Starts the machine's manager, from its disk where there is a log. */
+  /** Starts the machine's manager, from its existing Raft log if it has one. */
   void start(Machine machine) throws IOException {
     run(machine, options -> options);
   }
@@ -174,7 +172,7 @@ final class RealSwarm implements AutoCloseable {
     done(manager.ready());
   }
 
-  /** Ends the machine's manager; what is on its disk stays. */
+  /** Stops the machine's manager and keeps its files. */
   void stop(Machine machine) {
     Manager manager = machine.running();
     machine.manager = Optional.empty();
@@ -194,7 +192,7 @@ final class RealSwarm implements AutoCloseable {
     return leading.getFirst();
   }
 
-  /** The machine whose manager leads. */
+  /** Returns the machine that runs the leader. */
   Machine leading() {
     Manager leader = leader();
     return machines.values().stream()
@@ -231,7 +229,7 @@ final class RealSwarm implements AutoCloseable {
     done(leader().when(condition));
   }
 
-  /** A machine that came with the worker's token. */
+  /** Joins a new machine with the worker token. */
   Machine join(String name) throws CredentialException {
     JoinTokens tokens = state().cluster().orElseThrow().object().getRootCa().getJoinTokens();
     KeyPair keys = PrivateKeys.generate(RANDOM);
@@ -273,7 +271,7 @@ final class RealSwarm implements AutoCloseable {
         keys.getPrivate());
   }
 
-  /** Gives the machine the certificate that it is entitled to now, over the wire. */
+  /** Renews the machine's certificate for its current role, over the network. */
   void renew(Machine machine) throws CredentialException {
     Machine at =
         machines.values().stream()
@@ -288,7 +286,7 @@ final class RealSwarm implements AutoCloseable {
             IssueNodeCertificateRequest.newBuilder()));
   }
 
-  /** A connection to the port of {@code to}, as whoever has {@code identity}. */
+  /** Opens a connection to the manager on {@code to}, authenticated as {@code identity}. */
   ManagedChannel channel(IdentityHolder identity, Machine to) {
     ManagedChannel channel =
         new ManagerChannels(identity, loops, Runnable::run)
@@ -297,14 +295,14 @@ final class RealSwarm implements AutoCloseable {
     return channel;
   }
 
-  /** Makes a worker a manager that runs, as its program would. */
+  /** Promotes a worker and starts its manager, as the daemon would. */
   void promote(Machine machine) throws CredentialException, IOException {
     wish(machine, NodeRole.MANAGER);
     renew(machine);
     start(machine);
   }
 
-  /** Makes a manager a worker, as its program would. */
+  /** Demotes a manager, stops it and deletes its data, as the daemon would. */
   void demote(Machine machine) throws CredentialException, IOException {
     wish(machine, NodeRole.WORKER);
     stop(machine);
@@ -312,7 +310,7 @@ final class RealSwarm implements AutoCloseable {
     renew(machine);
   }
 
-  /** Says what the machine is to be, and waits until it is. */
+  /** Sets the machine's desired role, and waits until it has that role. */
   void wish(Machine machine, NodeRole role) {
     Node node = node(machine);
     commit(new Change.PutNode(node.withSpec(node.spec().toBuilder().setDesiredRole(role).build())));

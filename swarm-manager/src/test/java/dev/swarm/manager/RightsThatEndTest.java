@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Open streams last no longer than the right to them, on whichever manager they were opened. */
+/** Tests that open streams, direct or forwarded, end when the caller loses its permission. */
 class RightsThatEndTest {
   @TempDir Path directory;
 
-  /** A stream that is followed to its end. */
+  /** Records when a gRPC stream starts and how it ends. */
   private static final class Followed<M extends Message> implements StreamObserver<M> {
     final CompletableFuture<Boolean> begun = new CompletableFuture<>();
     final CompletableFuture<Status> ended = new CompletableFuture<>();
@@ -132,7 +132,7 @@ class RightsThatEndTest {
         assertEnded("this call is for managers; node " + manager.id() + " is a worker", stream);
       }
       RealSwarm.until(() -> leader.running().streamsOf(manager.id()) == 0);
-      // What a worker may have goes on for one that was a manager.
+      // A demoted manager can still open the streams that workers may use.
       Followed<?> still = subscriptions(swarm, manager.identity, leader);
       RealSwarm.until(() -> leader.running().streamsOf(manager.id()) == 1);
 

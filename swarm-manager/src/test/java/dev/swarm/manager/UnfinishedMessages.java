@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/** A connection on which calls are begun with messages that never end. */
+/** Raw HTTP/2 test client that starts gRPC calls and never finishes their messages. */
 final class UnfinishedMessages implements AutoCloseable {
   private static final int PREFIX_BYTES = 5;
 
@@ -66,7 +66,7 @@ final class UnfinishedMessages implements AutoCloseable {
   }
 
   /**
-   * Begins a call with a message of which the last byte is missing.
+   * Starts a call with a message that lacks its last byte.
    *
    * @return the status that the call ends with, or "reset"
    */

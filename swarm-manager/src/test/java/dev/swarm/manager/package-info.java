@@ -1,4 +1,4 @@
-/** Laws of a manager's adapters. */
+/** Tests of a complete manager: lifecycle, authorization, recovery and malformed input. */
 @NullMarked
 package dev.swarm.manager;
 

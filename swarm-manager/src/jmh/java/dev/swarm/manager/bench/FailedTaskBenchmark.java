@@ -32,8 +32,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One task of a big service fails: the report, the decision to replace it, the replacement's node,
- * each applied to the store. On ten nodes, so that what varies is the number of replicas.
+ * Measures replacing one failed task of a large service: applying the report, creating the
+ * replacement and scheduling it. Uses ten nodes and varies the number of replicas.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

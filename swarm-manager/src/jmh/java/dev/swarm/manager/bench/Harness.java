@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
-/** The production control loop on a log in memory. */
+/** Runs the production control loop on an in-memory Raft log, for benchmarks. */
 final class Harness implements AutoCloseable {
   private final AtomicReference<Throwable> fault = new AtomicReference<>();
   private final CountDownLatch reached = new CountDownLatch(1);
@@ -33,7 +33,7 @@ final class Harness implements AutoCloseable {
   final ControlLoop control;
 
   /**
-   * @param image the state to begin with
+   * @param image the serialized initial state
    */
   Harness(byte[] image, Predicate<Snapshot> goal) {
     control =
@@ -55,7 +55,7 @@ final class Harness implements AutoCloseable {
     }
   }
 
-  /** Leads, and returns once the goal is reached. */
+  /** Starts the loop as the leader, and blocks until the goal is reached. */
   Snapshot run() throws InterruptedException {
     log.start(control.stateMachine());
     return await();

@@ -42,9 +42,9 @@ import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Changes acknowledged a second by one manager: decided by its control loop, sealed, fsynced to its
- * disk (the temporary directory's), committed by the Raft library and applied. By one client that
- * waits for each answer, and by 256, whose changes share entries.
+ * Measures one manager's write throughput: each change is decided, encrypted, fsynced to the
+ * temporary directory, committed and applied. Runs with one synchronous client, and with 256, whose
+ * changes share entries (group commit).
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)

@@ -15,8 +15,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Heap that the state of a cluster takes for each running task, indexes included: see the counter
- * {@code bytesPerTask}; the time is that of building the state.
+ * Measures the cluster state's heap use per running task, including indexes, as the counter {@code
+ * bytesPerTask}. The reported time is for building the state.
  */
 @BenchmarkMode(Mode.SingleShotTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class MemoryBenchmark {
   private static final int TASKS = 200_000;
 
-  /** What JMH prints beside the time. */
+  /** The extra counter that JMH prints beside the time. */
   @State(Scope.Thread)
   @AuxCounters(AuxCounters.Type.EVENTS)
   public static class Heap {

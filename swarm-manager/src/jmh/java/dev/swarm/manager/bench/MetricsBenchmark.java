@@ -41,10 +41,9 @@ import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What measuring takes of a control loop that is never idle, with changes as small as they come:
- * how often something was measured, times what that costs, of the time that the loop's thread
- * worked. With a log in memory, whose entries cost the least there are. Two runs, one measured and
- * one not, differ by more than that for other reasons.
+ * Measures the overhead of metrics on a saturated control loop, in the worst case: tiny changes and
+ * an in-memory log. The result is the sample count times the cost per sample, divided by the loop's
+ * CPU time. Comparing runs with and without metrics would be too noisy.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)

@@ -59,8 +59,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * One endpoint of a network changes, and every node on the network is told: what that costs the
- * leader, from the decision to the last byte written, transport aside.
+ * Measures the leader's cost of sending one endpoint change to every node on a network, from
+ * decision to serialization, without the transport.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -103,7 +103,7 @@ public class NetworkBenchmark {
             .build());
   }
 
-  /** All that is due; time stands still. */
+  /** Runs all due tasks without advancing time. */
   private void settle() {
     while (time.step(time.nanoTime())) {
       // one by one
@@ -196,7 +196,7 @@ public class NetworkBenchmark {
     }
   }
 
-  /** A node that is told of its networks as soon as it has a session. */
+  /** A simulated node that subscribes to network updates as soon as it has a session. */
   private final class Follower implements StreamReceiver<SessionMessage> {
     private final NodeId node;
 
@@ -236,7 +236,7 @@ public class NetworkBenchmark {
     }
   }
 
-  /** Tasks come to run, and then are called off. */
+  /** Changes one endpoint at a time: tasks first start running, then are marked for shutdown. */
   @Benchmark
   @OperationsPerInvocation(CHANGES)
   public long oneEndpointChanges() {

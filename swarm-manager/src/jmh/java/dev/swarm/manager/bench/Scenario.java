@@ -34,18 +34,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Clusters to measure on, and the check that what was measured is right. */
+/** Builds cluster states for benchmarks, and verifies their scheduling results. */
 final class Scenario {
   private static final Instant AT = Instant.ofEpochSecond(1_700_000_000);
   private static final int REPLICAS_A_SERVICE = 10_000;
   private static final long CPU = 1_000_000_000L;
 
-  /** Every other node has it. */
+  /** A placement constraint that half of the nodes satisfy. */
   static final String CONSTRAINT = "node.labels.half==a";
 
   private Scenario() {}
 
-  /** A cluster with ready nodes, and services whose tasks all wait for one. */
+  /** Builds a cluster with ready nodes, and services whose tasks are all unassigned. */
   static Snapshot pending(int tasks, int nodes, boolean constraint) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
@@ -70,7 +70,7 @@ final class Scenario {
     return Snapshot.EMPTY.apply(1, AT, changes).snapshot();
   }
 
-  /** A service of so many replicas, all of them running, on so many nodes. */
+  /** Builds a cluster with one service whose replicas are all running. */
   static Snapshot running(int replicas, int nodes) {
     Snapshot snapshot = Snapshot.EMPTY;
     List<Change> changes = new ArrayList<>();
@@ -102,9 +102,9 @@ final class Scenario {
     return out.toByteString().toByteArray();
   }
 
-  /** The id of the so-many-eth thing of a kind: 25 characters that look random, as real ones do. */
+  /** Returns a deterministic ID of 25 characters that looks random, like a real one. */
   static String id(char kind, long number) {
-    // Ids that count up collide in Java's hash of strings, which random ones hardly do.
+    // Sequential IDs collide in String.hashCode far more often than random ones.
     long mixed = (number + 1) * 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ (mixed >>> 29)) * 0xBF58476D1CE4E5B9L;
     String digits = Long.toUnsignedString(mixed ^ (mixed >>> 32), 36);
@@ -150,7 +150,7 @@ final class Scenario {
     return Service.create(new ServiceId(id('s', number)), spec, Endpoint.getDefaultInstance(), 1);
   }
 
-  /** Every task has a node that may have it, no node has more than it can hold, and all is even. */
+  /** Verifies that all tasks are on eligible nodes, evenly spread and within node capacity. */
   static void check(Snapshot snapshot, int tasks, boolean constraint) {
     Map<NodeId, Integer> counts = new HashMap<>();
     Map<NodeId, Long> cpus = new HashMap<>();

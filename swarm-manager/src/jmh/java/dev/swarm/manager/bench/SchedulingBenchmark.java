@@ -17,8 +17,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * From the moment a manager begins to lead a cluster with that many waiting tasks until every one
- * of them is assigned in the store. Includes looking at every key, as a new leader does.
+ * Measures how long a new leader takes to assign all pending tasks, including its initial
+ * reconciliation of every object.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -62,7 +62,7 @@ public class SchedulingBenchmark {
   public void check() {
     harness.close();
     Scenario.check(result, tasks, constraint);
-    // Two states of a million tasks do not fit into the heap this promises to do with.
+    // Two states of a million tasks do not fit into the benchmark's heap limit.
     result = Snapshot.EMPTY;
     harness = null;
   }

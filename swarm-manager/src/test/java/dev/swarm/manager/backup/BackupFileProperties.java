@@ -37,7 +37,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Laws of backups: what is written is what is read, and everything else is refused. */
+/** Property tests for backup files: they round-trip, and damaged or forged ones are rejected. */
 class BackupFileProperties {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
@@ -92,7 +92,7 @@ class BackupFileProperties {
     return BackupFile.read(new ByteArrayInputStream(file), key, RANDOM);
   }
 
-  /** As somebody without the key does it. */
+  /** Reads the header and verifies the checksum, without the key. */
   private static BackupHead inspect(byte[] file) throws IOException {
     InputStream in = new SummedInput(new ByteArrayInputStream(file));
     BackupHead head = BackupHead.read(in);
@@ -137,7 +137,7 @@ class BackupFileProperties {
     assertTrue(String.valueOf(wrong.getMessage()).contains("not the key"), wrong::toString);
   }
 
-  /** Whoever has no key can sum a file anew, and gains nothing by it. */
+  /** Recomputing the checksum needs no key, but decryption detects the changed header. */
   @Example
   void theTextBelongsToTheState() throws IOException {
     String text = new String(FILE, StandardCharsets.ISO_8859_1);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The committed state on one manager. */
+/** Tests the Raft snapshot rule and the leadership notifications of the committed state. */
 class CommittedStateTest {
   private final CommittedState replica = new CommittedState(new Faults(), (snapshot, deltas) -> {});
 

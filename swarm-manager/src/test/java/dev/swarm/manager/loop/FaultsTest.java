@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Planted faults stay with whoever ran into them. */
+/** Tests that an injected error in the control loop affects only the operation that caused it. */
 class FaultsTest {
   private static final Duration SOON = Duration.ofMillis(50);
   private static final int TWO_MIB = ReplicatedLog.ENTRY_BYTES_MAX;
@@ -53,7 +53,7 @@ class FaultsTest {
     Plan reconcile(Snapshot snapshot, Instant now);
   }
 
-  /** Looks at the cluster, as a test says. */
+  /** A controller whose reconcile step each test supplies. */
   private final class Told implements Controller<ClusterKey> {
     private final BootstrapKeyController keys = new BootstrapKeyController();
 
@@ -211,9 +211,7 @@ class FaultsTest {
     assertEquals(20, control.snapshot().configs().size());
   }
 
-  /**
-   * Nested as no message of ours is: it parses as a request, and would not as a part of the log.
-   */
+  /** The nesting is shallow enough to parse as a request, but too deep inside a Raft entry. */
   @Test
   void whatCannotBeReadBackIsNotProposed() {
     start();
@@ -346,7 +344,7 @@ class FaultsTest {
     assertTrue(Faults.endsTheManager(new InternalError()));
   }
 
-  /** What is in the log is to be applied by everybody, or by nobody. */
+  /** A manager must not skip a committed entry, or the replicas would diverge. */
   @Test
   void whatCannotBeAppliedStopsTheManager() {
     assertThrows(

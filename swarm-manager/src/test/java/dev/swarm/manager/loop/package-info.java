@@ -1,3 +1,3 @@
-/** Tests of the loop in which the cluster's state is decided. */
+/** Tests of the manager's control loop. */
 @org.jspecify.annotations.NullMarked
 package dev.swarm.manager.loop;

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Decides and commits on the caller's thread, tells who listens, and fails when a test says so. */
+/**
+ * Fake cluster state that commits requests synchronously, notifies listeners and can be set to
+ * fail.
+ */
 final class FakeCluster implements Requests {
   private final List<CommitListener> listeners = new ArrayList<>();
   private Snapshot snapshot = Snapshot.EMPTY;
@@ -64,7 +67,7 @@ final class FakeCluster implements Requests {
     commit(List.of(change));
   }
 
-  /** A node that has one role and is to have another. */
+  /** Creates a node with the given current and desired roles. */
   static Node node(String id, NodeRole role, NodeRole desired) {
     return new Node(
         new NodeId(id),

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Has the members and the leader that a test gives it, and does what it is asked when told to. */
+/** Fake Raft log: the test sets its members and leader, and completes its operations. */
 final class FakeLog implements ReplicatedLog {
-  /** Something that was asked of the log, like {@code remove b}. */
+  /** A recorded operation on the Raft log, such as {@code remove b}, and its result. */
   record Asked(String what, CompletableFuture<Void> answer) {}
 
   final List<Peer> peers = new CopyOnWriteArrayList<>();
@@ -32,7 +32,7 @@ final class FakeLog implements ReplicatedLog {
     term = now;
   }
 
-  /** Nobody leads. */
+  /** Clears the leader. */
   void leaderless() {
     leader("", false);
   }
@@ -43,7 +43,7 @@ final class FakeLog implements ReplicatedLog {
     return request.answer();
   }
 
-  /** What was asked and has no answer yet; it must be this. */
+  /** Asserts that {@code what} is the only pending operation, and returns its future. */
   CompletableFuture<Void> open(String what) {
     List<Asked> open = asked.stream().filter(one -> !one.answer().isDone()).toList();
     if (open.size() != 1 || !open.getFirst().what().equals(what)) {

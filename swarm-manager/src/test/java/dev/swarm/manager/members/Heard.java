@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** What a caller is answered. */
+/** Records the responses and the final status of a gRPC call. */
 final class Heard implements ClientResponseObserver<String, String> {
   private static final int SECONDS_MAX = 30;
 
-  /** How a call ended. */
+  /** The final status and trailers of a call. */
   record End(Status.Code code, String description, Metadata trailers) {}
 
   private final BlockingQueue<String> words = new LinkedBlockingQueue<>();
@@ -84,7 +84,7 @@ final class Heard implements ClientResponseObserver<String, String> {
     }
   }
 
-  /** Everything, of a call that ends well. */
+  /** Waits for the call to succeed, and returns its responses. */
   List<String> all() {
     End how = end();
     if (how.code() != Status.Code.OK) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The connection to whoever leads, while that changes. */
+/** Tests the connection to the leader during a leader change. */
 @Timeout(60)
 class LeaderChannelTest {
   private final FakeLog log = new FakeLog();
@@ -23,7 +23,7 @@ class LeaderChannelTest {
     return channel;
   }
 
-  /** Nobody tells a second time that the one that was found leads no more. */
+  /** The leader change is reported only once, so it must not be missed. */
   @Test
   void aLeaderThatCeasesToLeadWhileItIsDialledIsDroppedAllTheSame() throws Exception {
     log.peers.add(new Peer("b", "b"));

@@ -20,7 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Calls to a manager that does not lead. */
+/**
+ * Tests how a manager serves, forwards or holds calls, depending on which manager is the leader.
+ */
 class LeaderGateTest {
   private static final Metadata.Key<String> FORWARDED_FOR =
       Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
@@ -190,7 +192,7 @@ class LeaderGateTest {
     assertEquals(0, other.calls.get());
   }
 
-  /** A caller that has nothing to say ends its side at once, while the call is still held. */
+  /** A client with no messages half-closes immediately, while the call is still held. */
   @Test
   void theEndOfAStreamThatIsHeldIsNotLost() {
     for (boolean leads : new boolean[] {false, true}) {
@@ -199,7 +201,7 @@ class LeaderGateTest {
       Heard heard = new Heard();
       managers.stream(Words.COLLECT, heard).onCompleted();
       managers.arrived(1);
-      // What follows on the same connection comes later.
+      // A later call on the same connection arrives after the half-close.
       Heard after = say("hello");
       managers.arrived(1);
       managers.leads = leads;
@@ -272,7 +274,7 @@ class LeaderGateTest {
     assertFalse(again.isOver());
   }
 
-  /** Between election and the first entry a leader is named that cannot be used yet. */
+  /** Between an election and its first entry, the named leader is not usable yet. */
   @Test
   void aLeaderThatIsNoMemberOrNotReadyIsWaitedFor() {
     for (String named : List.of("stranger", "own")) {
@@ -303,7 +305,7 @@ class LeaderGateTest {
     assertEquals(List.of("own: hello"), managers.say("hello", headers, CallOptions.DEFAULT).all());
   }
 
-  /** By it one sees whether there is a leader. */
+  /** Clients use the health check to find out whether there is a leader. */
   @Test
   void healthIsAnsweredByAnyManager() {
     var health =

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The feature level rises when every manager that votes has said that it knows a higher one. */
+/** Tests that the feature level rises only when every voting manager supports a higher one. */
 class LevelKeeperTest {
   private static final Duration A_WHILE = Duration.ofSeconds(20);
 

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** The log's members in other words. */
+/** Tests the queries on Raft membership: voters, safe removal, manager status and manager lists. */
 class LogVotersTest {
   private final FakeLog log = new FakeLog();
   private final LogVoters voters = new LogVoters(log, true);
@@ -60,7 +60,7 @@ class LogVotersTest {
     assertFalse(alone.couldVote(manager));
   }
 
-  /** Removing one must leave a majority of the rest that answers. */
+  /** After a removal, a majority of the remaining managers must be reachable. */
   @Property
   void aMajorityOfTheOthersMustAnswer(
       @ForAll @IntRange(min = 1, max = 9) int count, @ForAll @IntRange(max = 9) int silent) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a manager comes into the log. */
+/** Tests the gRPC service through which managers join the Raft group. */
 class ManagersServiceTest {
   private static final String ADDRESS = "10.0.0.2:2377";
   private static final ByteString KEYS = ByteString.copyFromUtf8("data keys");
@@ -72,7 +72,7 @@ class ManagersServiceTest {
     return channel;
   }
 
-  /** Somebody answers at the address, well or not. */
+  /** Starts a server at the joining manager's address that answers with {@code status}. */
   private void listen(Status status) throws IOException {
     answering = InProcessServerBuilder.generateName();
     servers.add(
@@ -182,7 +182,7 @@ class ManagersServiceTest {
     assertFalse(prepare(caller("coming")).value().getOutside());
   }
 
-  /** It would delete what a majority may still count on. */
+  /** The node could otherwise delete entries that a majority still depends on. */
   @Test
   void aLeaderThatCannotCommitTellsNobodyThatItsOldLogIsVoid() {
     var answer = prepare(caller("coming"));
@@ -264,7 +264,7 @@ class ManagersServiceTest {
     answer.value();
   }
 
-  /** It may not know this manager yet, but it is there. */
+  /** The peer may not know this manager yet, but it is reachable. */
   @Test
   void aRefusalIsAnAnswerToo() throws IOException {
     listen(Status.PERMISSION_DENIED);
@@ -285,7 +285,7 @@ class ManagersServiceTest {
     assertEquals(List.of(), log.asked);
   }
 
-  /** A connection that opens and says nothing of use. */
+  /** The connection opens, but the health check reports that the peer is unavailable. */
   @ParameterizedTest
   @ValueSource(strings = {"UNAVAILABLE", "DEADLINE_EXCEEDED"})
   void whoDoesNotAnswerIsKeptOut(Code code) throws IOException {
@@ -295,7 +295,7 @@ class ManagersServiceTest {
     assertEquals(List.of(), log.asked);
   }
 
-  /** It asks until it is sure; the log has the last word. */
+  /** A joining manager repeats its request, and the Raft log decides the result. */
   @Test
   void aVoterAtItsAddressIsNotDialledAgain() {
     log.peers.add(new Peer("m", ADDRESS));

@@ -10,12 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A clock that stands still, and one thread's work on it, until a test moves it on. */
+/** Fake clock and event loop that advance only when the test advances them. */
 final class ManualTime implements Clock, EventLoop {
   private record Due(long atNanos, Runnable task) {}
 
   private final List<Due> tasks = new ArrayList<>();
-  private long nanos = Long.MAX_VALUE - 1_000_000_000; // steady counts may wrap
+  private long nanos = Long.MAX_VALUE - 1_000_000_000; // nanoTime may overflow
 
   @Override
   public Instant now() {
@@ -43,7 +43,7 @@ final class ManualTime implements Clock, EventLoop {
     tasks.remove(due);
   }
 
-  /** Runs what is due now. */
+  /** Runs the tasks that are due now. */
   void run() {
     pass(Duration.ZERO);
   }
@@ -58,7 +58,7 @@ final class ManualTime implements Clock, EventLoop {
     }
   }
 
-  /** The earliest, and of those the first given. */
+  /** Removes and returns the earliest due task; ties go to the first one scheduled. */
   private synchronized Optional<Due> next(long until) {
     Optional<Due> due =
         tasks.stream()

@@ -32,10 +32,12 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
-/** What is passed on arrives whole and in order, and no faster than it is taken. */
+/** Property tests for call forwarding: messages arrive complete, in order and with flow control. */
 class RelayProperties {
 
-  /** One end of a call: sends so many words while it may, and takes what comes bit by bit. */
+  /**
+   * One side of a test call: sends while the stream is ready, and reads in random small batches.
+   */
   private abstract static class End {
     private final int toSend;
     private final Random random;
@@ -57,7 +59,7 @@ class RelayProperties {
 
     abstract void allow(int count);
 
-    /** On the call's own executor, like all that follows. */
+    /** Sends while the stream is ready. Runs on the call's executor, like the methods below. */
     void sendWhileReady() {
       while (!ended && sent < toSend && isReady()) {
         send("word " + sent);
@@ -139,7 +141,7 @@ class RelayProperties {
     }
   }
 
-  /** Ends the call once it has both heard and said everything. */
+  /** The server side, which closes the call once it has sent and received all messages. */
   private static final class Leader extends End {
     private final ServerCall<String, String> call;
     private boolean said;
@@ -239,7 +241,7 @@ class RelayProperties {
     }
   }
 
-  /** Over sockets, with more on its way than the windows of HTTP/2 hold. */
+  /** Uses real sockets, and more data than the HTTP/2 flow control windows hold. */
   @Property(tries = 2)
   void nothingIsLostOverConnections(@ForAll long seed) throws IOException {
     int count = 20_000;
@@ -279,7 +281,9 @@ class RelayProperties {
         .build();
   }
 
-  /** Deterministic: everything that can happen happens before {@code start} returns. */
+  /**
+   * Deterministic: with direct executors, all possible sends happen before {@code start} returns.
+   */
   @Property(tries = 50)
   void whoSendsWaitsForWhoTakes(@ForAll @IntRange(max = 40) int taken) throws IOException {
     List<ServerCall<String, String>> there = new ArrayList<>();
@@ -328,7 +332,7 @@ class RelayProperties {
     }
   }
 
-  /** The other way round, and the leader's refusal overtakes nothing. */
+  /** The leader's error must not overtake its earlier responses. */
   @Property(tries = 50)
   void whatTheLeaderSaidBeforeItRefusedIsHeard(
       @ForAll @IntRange(max = 500) int said, @ForAll long seed) {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a node may delete what it has of the log. */
+/** Tests the check that a node is no longer a Raft voter and may delete its log. */
 class RemovalProofTest {
   private static final NodeId NODE = new NodeId("n");
   private static final Peer PEER = new Peer("n", "10.0.0.2:2377");
@@ -42,7 +42,7 @@ class RemovalProofTest {
     assertEquals(List.of(), log.asked);
   }
 
-  /** Its removal may be under way only, and be undone by the next leader. */
+  /** The removal may be uncommitted, and the next leader could undo it. */
   @Test
   void oneThatIsNoVoterIsLeftOutOnceAnEntryAfterThatIsCommitted() {
     var answer = confirm();
@@ -51,7 +51,7 @@ class RemovalProofTest {
     assertEquals(true, answer.join());
   }
 
-  /** This manager may lead no more without knowing, and the next leader count on the node. */
+  /** This manager may have been deposed, and the new leader may count the node as a voter. */
   @Test
   void withoutAMajorityNothingIsKnown() {
     var answer = confirm();
@@ -59,7 +59,7 @@ class RemovalProofTest {
     assertUnknown(answer);
   }
 
-  /** Between two terms of its own another led, and may have let the node in. */
+  /** Another leader may have added the node between this manager's two terms. */
   @Test
   void whatWasSeenInAnotherTermIsWorthNothing() {
     var answer = confirm();
@@ -79,7 +79,7 @@ class RemovalProofTest {
   @Test
   void theEntryIsInTurnNowhereAndChangesNothing() {
     EntryCodec.Decoded entry = EntryCodec.decode(RemovalProof.PASSED_OVER);
-    assertEquals(0, entry.sequence()); // the first in turn is 1
+    assertEquals(0, entry.sequence()); // valid sequence numbers start at 1
     assertEquals(List.of(), entry.changes());
   }
 }

@@ -19,7 +19,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** How wishes become roles, and voters never lack the rights of one. */
+/** Tests promotion and demotion, and that every Raft voter always has the manager role. */
 class RoleKeeperTest {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -49,7 +49,7 @@ class RoleKeeperTest {
     time.run();
   }
 
-  /** The log has done what it was asked. */
+  /** Completes the pending removal of {@code id} from the Raft group. */
   private void removed(String id) {
     log.peers.removeIf(peer -> peer.id().equals(id));
     log.open("remove " + id).complete(null);
@@ -68,7 +68,7 @@ class RoleKeeperTest {
     assertEquals(0, cluster.submitted);
     wish("w", MANAGER);
     assertEquals(MANAGER, cluster.role("w"));
-    // It enters the log by itself, once it has its certificate.
+    // The node joins the Raft group by itself, once it has its certificate.
     assertEquals(List.of(), asked());
     assertEquals(1, cluster.submitted);
     assertTrue(time.isIdle());
@@ -189,7 +189,7 @@ class RoleKeeperTest {
     assertEquals(WORKER, cluster.role("m"));
   }
 
-  /** The second step alone is taken again: the voter has left. */
+  /** Only the role change is retried, since the voter has already left. */
   @Test
   void aRoleThatCannotBeRecordedIsRecordedLater() {
     lead();
@@ -314,7 +314,7 @@ class RoleKeeperTest {
     assertTrue(time.isIdle());
   }
 
-  /** Whatever fails in between, in the end every role is what was last wished of it. */
+  /** Despite random failures, every node eventually has its latest desired role. */
   @Property(tries = 100)
   void everyWishIsFulfilledInTheEnd(@ForAll long seed) {
     new RoleKeeperTest().fulfilsEveryWish(new Random(seed));

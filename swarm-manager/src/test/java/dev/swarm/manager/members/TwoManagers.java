@@ -38,7 +38,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One manager that is called, "own", and another that may lead, "other"; in memory. */
+/**
+ * Forwarding fixture with two in-process managers: "own" receives calls, and "other" can be leader.
+ */
 final class TwoManagers implements AutoCloseable {
   private static final Caller WORKER =
       new Caller.Node(
@@ -83,7 +85,7 @@ final class TwoManagers implements AutoCloseable {
     log.leader("other", false);
   }
 
-  /** What a real connection would tell: a worker at an address. Counts what the gate has seen. */
+  /** Returns an interceptor that simulates a worker's identity and address, and counts calls. */
   private ServerInterceptor connected() {
     return new ServerInterceptor() {
       @Override
@@ -125,7 +127,7 @@ final class TwoManagers implements AutoCloseable {
     };
   }
 
-  /** Returns when so many more calls have come to this manager's gate and past it, or are held. */
+  /** Waits until {@code calls} more calls have been started, forwarded or held. */
   void arrived(int calls) {
     try {
       if (!arrived.tryAcquire(calls, 30, TimeUnit.SECONDS)) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The seal on this manager's disk follows the cluster's key. */
+/** Tests that a manager re-encrypts its secrets on disk when the cluster's unlock key changes. */
 class UnlockKeySyncTest {
   private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -54,7 +54,7 @@ class UnlockKeySyncTest {
     return sync;
   }
 
-  /** The cluster's key is now this one; 0 is none. */
+  /** Sets the cluster's unlock key; 0 means none. */
   private void wish(int number) {
     var object = docker.swarmkit.v1.Cluster.newBuilder().setId("c");
     if (number > 0) {
@@ -66,7 +66,7 @@ class UnlockKeySyncTest {
     cluster.commit(new Change.PutCluster(new Cluster("c", Meta.NONE, object.build())));
   }
 
-  /** Restarted from a snapshot older than what its disk is sealed with. */
+  /** Simulates a restart from a snapshot that is older than the key on disk. */
   @Test
   void anOldStateChangesNoSeal() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
@@ -182,7 +182,7 @@ class UnlockKeySyncTest {
     assertEquals(2, sealed.size());
   }
 
-  /** What failed may have been half done: the old seal is to be restored, not believed in. */
+  /** The failed write may be half done, so the files must be rewritten with the old key. */
   @Test
   void aWishThatIsTakenBackAfterAFailureIsSealedOver() {
     sync(Optional.of(key(1)));

@@ -21,23 +21,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A service that has a method of each kind and says which manager gave it. */
+/** Test gRPC service with unary and streaming methods, whose responses name the serving manager. */
 final class Words {
   static final Metadata.Key<String> TRAILER =
       Metadata.Key.of("why", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Answered with what was asked. */
+  /** Echoes the request. */
   static final MethodDescriptor<String, String> SAY = method(MethodType.UNARY, "Say");
 
-  /** Asked for a number, sends as many words. */
+  /** Streams the requested number of responses. */
   static final MethodDescriptor<String, String> COUNT =
       method(MethodType.SERVER_STREAMING, "Count");
 
-  /** Answered with everything that was sent. */
+  /** Returns all requests joined in one response. */
   static final MethodDescriptor<String, String> COLLECT =
       method(MethodType.CLIENT_STREAMING, "Collect");
 
-  /** Word by word. */
+  /** Echoes each request as it arrives. */
   static final MethodDescriptor<String, String> TALK = method(MethodType.BIDI_STREAMING, "Talk");
 
   private final String manager;

@@ -1,4 +1,4 @@
-/** Tests of how managers become several, and of calls on those that do not lead. */
+/** Tests of Raft membership, role changes and forwarding to the leader. */
 @NullMarked
 package dev.swarm.manager.members;
 

@@ -8,6 +8,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.junit.jupiter.api.Test;
 
+/** Tests the detection that a restarted replica has caught up with the leader. */
 class CatchUpTest {
   private final CatchUp catchUp = new CatchUp();
 
@@ -27,7 +28,7 @@ class CatchUpTest {
     assertTrue(reached(), "what came later is not waited for");
   }
 
-  /** It may not know yet of the last entries that were committed before it led. */
+  /** A new leader may not yet know that the previous term's last entries are committed. */
   @Test
   void ofANewLeaderSomethingOfItsOwnTermIsNeeded() {
     catchUp.applied(2, 10);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** A state machine that writes down all it is told. */
+/** Test state machine that records all entries, restores and leadership changes. */
 final class Diary implements StateMachine {
   private static final long WAIT_MILLIS_MAX = 60_000;
 
@@ -99,7 +99,7 @@ final class Diary implements StateMachine {
     return !leaderships.isEmpty() && leaderships.getLast().self();
   }
 
-  /** Waits until {@code condition} holds; gives up with what it has seen. */
+  /** Waits until {@code condition} holds; on timeout, fails with the recorded state. */
   synchronized void await(String what, Predicate<Diary> condition) {
     long end = System.nanoTime() + WAIT_MILLIS_MAX * 1_000_000;
     while (!condition.test(this)) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is killed in the middle of its work has lost nothing it acknowledged. */
+/** Tests that killing a process while it writes the Raft log loses no acknowledged entry. */
 class KillTest {
   @TempDir Path directory = Path.of("");
 
@@ -34,7 +34,8 @@ class KillTest {
   }
 
   /**
-   * Lets a program run until it has acknowledged entry {@code last}; returns the last one it did.
+   * Runs the writer process and kills it after entry {@code last}; returns its last acknowledged
+   * entry.
    */
   private static int killAfter(int last, Path home) throws IOException, InterruptedException {
     Process process =

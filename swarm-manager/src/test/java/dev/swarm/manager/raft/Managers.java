@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-/** Managers in one JVM whose logs meet over in-process channels, with real disks. */
+/** Test cluster of Raft replicas in one JVM, with in-process channels and real disks. */
 final class Managers implements AutoCloseable {
   static final String CLUSTER = "cluster-under-test";
 
@@ -40,7 +40,7 @@ final class Managers implements AutoCloseable {
     this.tune = tune;
   }
 
-  /** One manager: its log, what its machine was told, and its port. */
+  /** One test replica: its Raft log, recording state machine and gRPC server. */
   record Manager(Peer peer, RatisLog log, Diary diary, Server port) {
     void propose(String entry) {
       done(log.propose(bytes(entry)));
@@ -56,7 +56,7 @@ final class Managers implements AutoCloseable {
     return new Peer(id, host + ":2377");
   }
 
-  /** Its machine gets another address. */
+  /** Gives the manager a new address for its next start. */
   void move(String id) {
     moves.merge(id, 1, Integer::sum);
   }
@@ -92,7 +92,7 @@ final class Managers implements AutoCloseable {
     return manager;
   }
 
-  /** The first manager of a new cluster, leading. */
+  /** Starts the first manager of a new cluster, and waits until it is the leader. */
   Manager found(String id) throws IOException {
     Manager manager = start(id, Start.NEW_CLUSTER);
     manager.diary().awaitLeading();
@@ -105,7 +105,7 @@ final class Managers implements AutoCloseable {
     return manager;
   }
 
-  /** Waits until one of those that run leads. */
+  /** Waits until a running manager is the leader, and returns it. */
   Manager leader() {
     List<Manager> leading = new ArrayList<>();
     for (int tries = 0; tries < 600 && leading.isEmpty(); tries++) {
@@ -125,14 +125,14 @@ final class Managers implements AutoCloseable {
     return leading.getLast();
   }
 
-  /** As when the process is gone: nobody answers, and its disk is free again. */
+  /** Stops the manager's server and closes its log, as if the process had exited. */
   void stop(String id) {
     Manager manager = Optional.ofNullable(running.remove(id)).orElseThrow();
     manager.port().shutdownNow();
     manager.log().close();
   }
 
-  /** As when the network is gone: it runs, but nobody reaches it. */
+  /** Makes the manager unreachable while it keeps running. */
   void cutOff(String id) {
     Optional.ofNullable(running.get(id)).orElseThrow().port().shutdownNow();
   }
@@ -146,7 +146,7 @@ final class Managers implements AutoCloseable {
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 
-  /** Lets others work; {@code monitor} may be notified. */
+  /** Waits up to 50 ms, or until {@code monitor} is notified. */
   @SuppressWarnings("WaitNotInLoop") // the caller loops
   static void waitALittle(Object monitor) {
     synchronized (monitor) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three managers that stop, are cut off, come back and hand over leadership at random moments,
- * while entries are proposed. The seed decides what happens, the scheduler when.
+ * Tests Raft safety while three managers randomly stop, become unreachable, restart and transfer
+ * leadership. The seed fixes the events, but not their timing.
  */
 class RandomFailuresTest {
   private static final long SEED = 20261123;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log with one voter. */
+/** Tests the Ratis-based Raft log with a single voter. */
 class RatisLogTest {
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(10);
 
@@ -156,7 +156,7 @@ class RatisLogTest {
     List<String> left = new ArrayList<>();
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       String name = thread.getName();
-      // The library's, for the whole JVM; ends by itself after an idle minute.
+      // JVM-wide library threads, which exit after an idle minute.
       boolean shared = name.startsWith("TimeoutScheduler") || name.startsWith("grpc-");
       if (!before.contains(thread) && !shared && !thread.join(ENDS_WITHIN)) {
         left.add(name);

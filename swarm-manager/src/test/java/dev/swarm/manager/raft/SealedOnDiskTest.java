@@ -30,7 +30,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is on the disk: nothing readable, nothing that can be changed unnoticed. */
+/**
+ * Tests that the Raft log is encrypted on disk, and that tampering and disk failures are detected.
+ */
 class SealedOnDiskTest {
   private static final String SECRET = "correct horse battery staple";
 

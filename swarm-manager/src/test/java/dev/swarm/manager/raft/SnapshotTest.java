@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots are taken, take the place of entries, and are what a replica restarts from. */
+/**
+ * Tests when Raft snapshots are taken, that they compact the log, and that replicas restart from
+ * them.
+ */
 class SnapshotTest {
   @TempDir Path directory = Path.of("");
 
@@ -106,7 +109,7 @@ class SnapshotTest {
       }
       return sum;
     } catch (IOException | java.io.UncheckedIOException e) {
-      return Long.MAX_VALUE; // A file went away while it was looked at.
+      return Long.MAX_VALUE; // A file was deleted during the scan.
     }
   }
 

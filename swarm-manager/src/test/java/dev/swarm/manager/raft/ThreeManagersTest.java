@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs of several managers that come, go, fail and catch up. */
+/** Tests Raft replication, elections, membership changes and catch-up with several managers. */
 class ThreeManagersTest {
   @TempDir Path directory = Path.of("");
   private Managers managers = new Managers(directory, options -> options);
@@ -59,7 +59,7 @@ class ThreeManagersTest {
     assertEquals("one", follower.log().leadership().leaderId());
   }
 
-  /** The next heartbeat would come long after this. */
+  /** The next regular heartbeat would come long after the test's timeout. */
   @Test
   void aFollowerHearsOfACommitWithoutAnotherEntry() throws IOException {
     UnaryOperator<RaftOptions> seldom =
@@ -85,7 +85,7 @@ class ThreeManagersTest {
     assertFalse(back.log().leadership().self());
   }
 
-  /** The library's own timeouts would end long after this. */
+  /** Ratis's own election timeout would expire long after the test's timeout. */
   @Test
   void anotherLeadsSoonAfterOneThatHasProvedItself() throws IOException {
     UnaryOperator<RaftOptions> patient =
@@ -106,7 +106,7 @@ class ThreeManagersTest {
     }
   }
 
-  /** Nobody has to look for it, now and then. */
+  /** Leader changes are pushed to the state machine, so no polling is needed. */
   @Test
   void whoFollowsIsToldWhoLeadsAndThatNobodyDoes() throws IOException {
     Manager third = three().getLast();
@@ -170,7 +170,7 @@ class ThreeManagersTest {
     back.diary().awaitEntry("last");
     assertTrue(back.diary().restores() > 0);
     assertEquals(leader.diary().entries(), back.diary().entries());
-    // And goes on from there after a restart.
+    // The follower also resumes from that snapshot after a restart.
     propose(managers.leader(), "after");
     back.diary().awaitEntry("after");
     managers.stop("three");
@@ -279,9 +279,7 @@ class ThreeManagersTest {
     assertFalse(one.diary().entries().contains("unknown"));
   }
 
-  /**
-   * So the members that a leader sees prove nothing; what it commits after it has seen them does.
-   */
+  /** A leader's member list therefore proves nothing until a later entry is committed. */
   @Test
   void aLeaderSeesMembersItHasOnlyBegunToChangeAndCommitsNothingBeforeTheyAre() throws IOException {
     Manager one = three().getFirst();
@@ -321,7 +319,7 @@ class ThreeManagersTest {
     return List.of(one, managers.join("two"), managers.join("three"));
   }
 
-  /** Proposes to a manager that has only just begun to lead, or whoever leads instead by now. */
+  /** Proposes to {@code leader}, or to the current leader if leadership has moved. */
   private void propose(Manager leader, String entry) {
     Manager now = leader.log().leadership().self() ? leader : managers.leader();
     now.propose(entry);

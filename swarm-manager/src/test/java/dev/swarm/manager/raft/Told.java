@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
 
-/** A machine that lets a test look when leadership changes, before it is written down. */
+/** State machine wrapper that runs a test's callback before it records a leadership change. */
 record Told(Diary diary, Consumer<Leadership> look) implements StateMachine {
   @Override
   public void committed(byte[] entry) {

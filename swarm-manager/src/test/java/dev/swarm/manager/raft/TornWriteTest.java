@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a loss of power does to the end of the log is mended; anything else is reported. */
+/**
+ * Tests that a write torn by power loss is truncated from the Raft log, and other damage is
+ * reported.
+ */
 class TornWriteTest {
   private static final int SECTOR_BYTES = 512;
 
@@ -32,7 +35,7 @@ class TornWriteTest {
   private Managers managers = new Managers(directory, UnaryOperator.identity());
   private Path segment = Path.of("");
 
-  /** Nine short entries and a long one, which is the one that is torn. */
+  /** Writes nine short entries and a long one, which the tests then damage. */
   @BeforeEach
   void write() throws IOException {
     managers = new Managers(directory, UnaryOperator.identity());
@@ -126,7 +129,7 @@ class TornWriteTest {
     assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
   }
 
-  /** The files of a log of several, but for the newest. */
+  /** Fills several log segments, and returns the closed ones. */
   private List<Path> severalFiles() throws IOException {
     Manager one = managers.start("one", Start.RESTART);
     one.diary().awaitLeading();
@@ -150,7 +153,7 @@ class TornWriteTest {
     return Long.parseLong(closed.getFileName().toString().split("[_-]")[1]);
   }
 
-  /** What is left when this manager has to go on alone; says whether anything was dropped. */
+  /** Forces a new cluster and asserts the entry count; returns whether a loss was reported. */
   private boolean goesOnAloneWith(int entries) throws IOException {
     Manager alone = managers.start("one", Start.FORCE_NEW_CLUSTER);
     alone.diary().awaitLeading();
@@ -198,12 +201,12 @@ class TornWriteTest {
     }
     assertTrue(goesOnAloneWith(10));
     String lost = RatisLog.dropped(managers.home("one")).orElseThrow();
-    // The first of that file is whole where it is only damaged further on.
+    // If the segment is only damaged further in, its first entry is intact.
     long first = start(closed.get(1)) + (missing ? 0 : 1);
     assertTrue(lost.startsWith("entries " + first + " to "), lost);
   }
 
-  /** The library deletes the newest of the files first that a snapshot covers. */
+  /** Ratis purges the newest covered segment first, so a crash can leave a gap. */
   @Test
   void aGapBehindASnapshotIsNoDamage() throws IOException {
     UnaryOperator<RaftOptions> pruning = options -> options.withSnapshots(6, 64L << 20, 1, 0);

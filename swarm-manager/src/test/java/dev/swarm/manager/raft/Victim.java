@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * A program that proposes numbered entries, several at a time, and prints the number of each that
- * was acknowledged, until it is killed.
+ * Child process for the kill test. It proposes numbered Raft entries, several at a time, and prints
+ * each acknowledged one until it is killed.
  */
 final class Victim {
   static final Peer SELF = new Peer("victim", "victim:2377");

@@ -1,4 +1,4 @@
-/** Tests of the replicated log, on real disks. */
+/** Tests of the Raft log, on real disks. */
 @NullMarked
 package dev.swarm.manager.raft;
 

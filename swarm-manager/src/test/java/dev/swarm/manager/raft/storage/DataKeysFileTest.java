@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The data keys while their seal changes. Whatever else is sealed changes its seal between the two
- * steps, so a manager that starts again has the old unlock key or the new one, and either must do.
+ * Tests crash safety of re-encrypting the data keys file. Other secrets are re-encrypted between
+ * the two steps, so a restart may use the old or the new unlock key, and both must work.
  */
 class DataKeysFileTest {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -56,7 +56,7 @@ class DataKeysFileTest {
     return directory.resolve("keys.next");
   }
 
-  /** As a process that has just started. */
+  /** Returns a fresh instance, as after a restart. */
   private DataKeysFile file() {
     return new DataKeysFile(path(), RANDOM);
   }
@@ -91,7 +91,7 @@ class DataKeysFileTest {
     file().store(keys, before);
     file().prepare(keys, after);
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(next())));
-    // Looking changes nothing: the next start may be with the old key just as well.
+    // Loading changes nothing, so the old key also works at the next start.
     assertOpens(before);
     assertOpens(before);
     assertTrue(Files.exists(next()), what);
@@ -135,7 +135,7 @@ class DataKeysFileTest {
     }
   }
 
-  /** A step that failed is taken again, perhaps with yet another key. */
+  /** A failed step is retried, possibly with yet another key. */
   @Test
   void anAbandonedChangeDoesNotCount() throws IOException {
     file().store(keys, FIRST);
@@ -149,7 +149,7 @@ class DataKeysFileTest {
     assertOpens(OTHER);
   }
 
-  /** What a manager left behind that was one before must not stand in for the new keys. */
+  /** A pending file from the node's earlier time as a manager must not replace the new keys. */
   @Test
   void newKeysAreNotThoseOfAnEarlierChange() throws IOException {
     file().store(DataKeys.create(RANDOM), FIRST);

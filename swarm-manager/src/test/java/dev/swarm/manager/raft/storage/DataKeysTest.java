@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file of data keys, open and locked. */
+/** Tests storing and loading the Raft log's encryption keys, with and without an unlock key. */
 class DataKeysTest {
   @TempDir Path directory = Path.of("");
   private final SecureRandom random = new SecureRandom();

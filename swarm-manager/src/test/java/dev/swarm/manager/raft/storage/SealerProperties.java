@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of sealing. */
+/** Property tests for authenticated encryption of values and streams. */
 class SealerProperties {
   private static final byte[] CONTEXT = {1, 2, 3};
 
