@@ -113,7 +113,7 @@ class BehindTest {
 
   /** The other two were workers in the snapshot, and now form the majority. */
   @Test
-  void aSnapshotFromBeforeThePromotions() throws Exception {
+  void managerCatchesUpFromSnapshotOlderThanPromotions() throws Exception {
     takeSnapshot();
     swarm.promote(second);
     swarm.promote(third);
@@ -122,7 +122,7 @@ class BehindTest {
 
   /** The unlock key that encrypts its disk is newer than its snapshot. */
   @Test
-  void aSnapshotFromBeforeTheManagersWereLocked() throws Exception {
+  void snapshotOlderThanAutolockDoesNotDecryptTheDisk() throws Exception {
     takeSnapshot();
     swarm.promote(second);
     swarm.promote(third);
@@ -163,7 +163,7 @@ class BehindTest {
 
   /** The others were managers, workers at the time of the snapshot, and are managers again. */
   @Test
-  void aSnapshotBetweenDemotionsAndPromotions() throws Exception {
+  void managerCatchesUpFromSnapshotTakenWhilePeersWereDemoted() throws Exception {
     swarm.promote(second);
     swarm.promote(third);
     IdentityHolder old = new IdentityHolder(second.identity.current(), new SystemClock());
@@ -183,7 +183,7 @@ class BehindTest {
 
   /** The others were managers when the snapshot was taken, then workers, and are managers again. */
   @Test
-  void aSnapshotFromBeforeDemotionsAndPromotions() throws Exception {
+  void managerCatchesUpAfterPeersAreDemotedAndPromotedAgain() throws Exception {
     swarm.promote(second);
     swarm.promote(third);
     takeSnapshot();
@@ -196,7 +196,7 @@ class BehindTest {
 
   /** The removed node's certificate still passes TLS, so authorization must reject it. */
   @Test
-  void aRemovedManagerIsRefusedByEveryoneWhoKnows() throws Exception {
+  void raftCallsFromDemotedOrRemovedManagerAreDenied() throws Exception {
     swarm.promote(second);
     swarm.promote(third);
     IdentityHolder manager = new IdentityHolder(third.identity.current(), new SystemClock());

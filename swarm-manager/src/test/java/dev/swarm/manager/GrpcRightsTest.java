@@ -300,7 +300,7 @@ class GrpcRightsTest {
   }
 
   @Test
-  void everyMethodHasARow() {
+  void everyGrpcMethodIsInExactlyOnePermissionTable() {
     List<String> rows = new ArrayList<>();
     Stream.of(FOR_ANYONE, FOR_NODES, FOR_THE_LOG, FOR_MANAGERS).forEach(rows::addAll);
     assertEquals(rows.size(), new TreeSet<>(rows).size(), "none has two");
@@ -310,7 +310,7 @@ class GrpcRightsTest {
   }
 
   @Test
-  void onlyWhatTheTableAllowsGetsIn() throws IOException {
+  void eachCallerCanUseOnlyItsPermittedMethods() throws IOException {
     Map<String, Set<String>> expected = new TreeMap<>();
     Map<String, Set<String>> letIn = new TreeMap<>();
     for (Map.Entry<String, Caller> caller : callers.entrySet()) {
@@ -329,7 +329,7 @@ class GrpcRightsTest {
 
   /** A follower forwards the call, and the leader authorizes the original caller. */
   @Test
-  void aDetourOverAnotherManagerGetsNobodyFurther() throws IOException {
+  void callingThroughAFollowerGrantsTheSamePermissions() throws IOException {
     Map<String, Set<String>> wrongly = new TreeMap<>();
     for (Map.Entry<String, Caller> caller : callers.entrySet()) {
       Channel channel = caller.getValue().dial.to(follower);

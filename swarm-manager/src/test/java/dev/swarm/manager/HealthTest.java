@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the health reports of three real managers while they stop one by one. */
 class HealthTest {
   @Test
-  void everyManagerTellsTheSameUntilThereIsNoMajority(@TempDir Path directory) throws Exception {
+  void healthReportsTrackQuorumAsManagersStop(@TempDir Path directory) throws Exception {
     try (RealSwarm swarm = new RealSwarm(directory)) {
       Machine first = swarm.found("m1");
       Machine second = swarm.join("m2");

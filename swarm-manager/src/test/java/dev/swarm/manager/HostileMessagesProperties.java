@@ -27,7 +27,7 @@ class HostileMessagesProperties {
   private static Besieged manager = new Besieged();
 
   @Property(tries = 60)
-  void noMessageEndsAManager(@ForAll long seed) {
+  void fuzzedMessagesNeverStopTheManager(@ForAll long seed) {
     Random dice = new Random(seed);
     for (int i = 0; i < MESSAGES_A_TRY; i++) {
       attack(METHODS.get(dice.nextInt(METHODS.size())), dice);

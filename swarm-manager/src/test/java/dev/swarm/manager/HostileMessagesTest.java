@@ -24,7 +24,7 @@ class HostileMessagesTest {
 
   @ParameterizedTest
   @MethodSource("services")
-  void everyFieldOfEveryMessage(String service) {
+  void invalidValueInAnyFieldCausesNoInternalError(String service) {
     try (Besieged manager = new Besieged()) {
       List<MethodDescriptor<?, ?>> methods =
           Calls.methods().filter(each -> service.equals(each.getServiceName())).toList();

@@ -196,7 +196,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void whatNoEntryHasRoomFor() {
+  void oversizedStatusMessagesAreTruncated() {
     String session = register(turned);
     List<Task> tasks = tasks(3);
     for (int length : List.of(3_900_000, 1_300_000, 900_000)) {
@@ -215,7 +215,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void timesThatAreNone() {
+  void outOfRangeTimestampsAreRejected() {
     String session = register(turned);
     List<Task> tasks = tasks(2);
     for (long seconds : List.of(31_556_889_864_403_199L, Long.MIN_VALUE)) {
@@ -232,7 +232,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void beforeItsSessionAndWithAnothers() throws CredentialException {
+  void callsWithMissingOrForeignSessionIdAreRejected() throws CredentialException {
     Worker other = join();
     String theirs = register(other);
     for (String session : List.of("", NOBODYS, theirs)) {
@@ -260,7 +260,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void afterItWasRemoved() {
+  void callsFromRemovedWorkerAreRejected() {
     String session = register(turned);
     var _ =
         control.removeNode(
@@ -275,7 +275,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void halfACallAndTooManyMessages() {
+  void abortedCallsAndExtraMessagesDoNotHarmTheManager() {
     String session = register(turned);
     Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
     for (MethodDescriptor<?, ?> method : Calls.methods().toList()) {
@@ -288,7 +288,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void messagesThatNeverEnd() throws Exception {
+  void tooManyUnfinishedMessagesGetResourceExhausted() throws Exception {
     String session = register(turned);
     String method = DispatcherGrpc.getUpdateTaskStatusMethod().getFullMethodName();
     int most = 4 << 20;
@@ -306,7 +306,7 @@ class HostileWorkerTest {
   }
 
   @Test
-  void logsInTheWrongOrder() {
+  void unsolicitedOrMalformedLogMessagesAreRejected() {
     MethodDescriptor<?, ?> publish = LogBrokerGrpc.getPublishLogsMethod();
     PublishLogsMessage.Builder unasked = PublishLogsMessage.newBuilder().setSubscriptionId("s");
     unasked.addMessagesBuilder().getContextBuilder().setNodeId(turned.id.value());

@@ -122,12 +122,12 @@ class LeadingTest {
   }
 
   @Test
-  void oneThatNeverLedSaysThatItDoesNotServe() {
+  void managerThatWasNeverLeaderReportsNotServing() {
     assertEquals(ServingStatus.NOT_SERVING, control());
   }
 
   @Test
-  void itServesOnceTheClusterIsFounded() {
+  void leaderServesOnceTheClusterIsInitialized() {
     leading.leading(true);
     assertFalse(leading.serves());
     founded.complete(Snapshot.EMPTY);
@@ -140,7 +140,7 @@ class LeadingTest {
   }
 
   @Test
-  void oneThatCeasedToLeadMeanwhileDoesNotServe() {
+  void managerDeposedDuringInitializationDoesNotServe() {
     leading.leading(true);
     leading.leading(false);
     founded.complete(Snapshot.EMPTY);

@@ -37,7 +37,7 @@ class ManagerPromisesTest {
   private static final String CLOSED = "the manager has been shut down";
 
   @Test
-  void whatHandsOutStagesIsAllHere() {
+  void listOfMethodsReturningFuturesIsComplete() {
     assertEquals(
         Set.of(
             "ready", "entered", "ended", "when", "admitWorker", "health", "upToDate", "keysStored"),
@@ -61,7 +61,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void afterCloseEveryStageFailsWithOneException() throws Exception {
+  void afterCloseEveryFutureFailsWithTheSameError() throws Exception {
     Manager manager = Manager.inMemory();
     manager.ready().toCompletableFuture().get();
     NodeId node = manager.admitWorker().toCompletableFuture().get();
@@ -94,7 +94,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void readyFailsWhereTheManagerIsClosedBefore() throws Exception {
+  void closingDuringStartupCompletesPendingFutures() throws Exception {
     Manager manager = Manager.inMemory();
     CompletionStage<Void> ready = manager.ready();
     CompletionStage<NodeId> admitted = manager.admitWorker();
@@ -105,7 +105,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void whatIsAskedWhileItClosesIsAnsweredToo() throws Exception {
+  void requestsMadeDuringCloseStillComplete() throws Exception {
     Manager manager = Manager.inMemory();
     manager.ready().toCompletableFuture().get();
     Thread closing = Thread.ofVirtual().start(manager::close);
@@ -121,7 +121,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void theLinksStreamsEndWithTheManager() throws Exception {
+  void agentStreamsEndWhenTheManagerCloses() throws Exception {
     Manager manager = Manager.inMemory();
     manager.ready().toCompletableFuture().get();
     AgentLink open = manager.link(manager.admitWorker().toCompletableFuture().get());
@@ -135,7 +135,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void aLinkThatIsClosedEndsWhatItCarried() throws Exception {
+  void closingAnAgentLinkEndsItsStreamsAndFailsCalls() throws Exception {
     try (Manager manager = Manager.inMemory()) {
       manager.ready().toCompletableFuture().get();
       AgentLink link = manager.link(manager.admitWorker().toCompletableFuture().get());
@@ -151,7 +151,7 @@ class ManagerPromisesTest {
   }
 
   @Test
-  void aNodeOfAnotherManagerIsToldThatItIsUnknown() throws Exception {
+  void sessionOfNodeFromAnotherClusterFailsAsUnknown() throws Exception {
     try (Manager one = Manager.inMemory();
         Manager other = Manager.inMemory()) {
       one.ready().toCompletableFuture().get();

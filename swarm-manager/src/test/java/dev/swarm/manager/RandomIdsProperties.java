@@ -14,13 +14,13 @@ import net.jqwik.api.constraints.Size;
 /** Property tests for the format and uniqueness of random IDs. */
 class RandomIdsProperties {
   @Property
-  void anyBytesMakeAnId(@ForAll @Size(17) byte[] bytes) {
+  void anyRandomBytesYieldAnIdOf25Base36Digits(@ForAll @Size(17) byte[] bytes) {
     String id = new RandomIds(new Fixed(bytes)).next();
     assertTrue(id.matches("[0-9a-z]{25}"), id);
   }
 
   @Example
-  void idsDifferAndUseEveryDigitInFront() {
+  void idsAreUniqueAndCanStartWithAnyDigit() {
     RandomIds ids = new RandomIds(new SecureRandom());
     Set<String> seen = new HashSet<>();
     Set<Character> first = new HashSet<>();

@@ -96,7 +96,7 @@ class RightsThatEndTest {
   }
 
   @Test
-  void streamsEndWithADemotionAndWithARemoval() throws Exception {
+  void openStreamsEndWhenTheCallerIsDemotedOrRemoved() throws Exception {
     try (RealSwarm swarm = new RealSwarm(directory)) {
       List<Machine> managers = new ArrayList<>(List.of(swarm.found("m1")));
       managers.add(swarm.join("m2"));

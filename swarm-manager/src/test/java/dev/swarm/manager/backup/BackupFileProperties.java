@@ -101,7 +101,7 @@ class BackupFileProperties {
   }
 
   @Example
-  void whatIsReadIsWhatWasWritten() throws IOException {
+  void backupRoundTripsStateAndHeader() throws IOException {
     assertArrayEquals(image(STATE), image(read(FILE, BackupKey.parse(KEY.text()))));
     BackupHead head = inspect(FILE);
     assertEquals("7", head.fact(BackupHead.VERSION));
@@ -112,7 +112,7 @@ class BackupFileProperties {
   }
 
   @Property(tries = 500)
-  void everyFlippedBitIsFound(
+  void anyFlippedBitIsDetected(
       @ForAll @IntRange(max = 1 << 30) int place, @ForAll @IntRange(max = 7) int bit) {
     byte[] changed = FILE.clone();
     changed[place % changed.length] ^= (byte) (1 << bit);
@@ -121,14 +121,14 @@ class BackupFileProperties {
   }
 
   @Property(tries = 200)
-  void everyBeginningOfABackupIsRefused(@ForAll @IntRange(max = 1 << 30) int length) {
+  void truncatedBackupIsRejected(@ForAll @IntRange(max = 1 << 30) int length) {
     byte[] cut = Arrays.copyOf(FILE, length % FILE.length);
     assertThrows(IOException.class, () -> read(cut, KEY));
     assertThrows(IOException.class, () -> inspect(cut));
   }
 
   @Example
-  void damageIsNotTakenForAnotherKey() {
+  void damageAndWrongKeyGiveDifferentErrors() {
     byte[] changed = FILE.clone();
     changed[changed.length / 2] ^= 1;
     assertThrows(DamagedBackupException.class, () -> read(changed, KEY));
@@ -139,7 +139,7 @@ class BackupFileProperties {
 
   /** Recomputing the checksum needs no key, but decryption detects the changed header. */
   @Example
-  void theTextBelongsToTheState() throws IOException {
+  void forgedHeaderWithValidChecksumIsRejected() throws IOException {
     String text = new String(FILE, StandardCharsets.ISO_8859_1);
     byte[] forged = text.replace("Version: 7", "Version: 8").getBytes(StandardCharsets.ISO_8859_1);
     ByteArrayOutputStream summed = new ByteArrayOutputStream();
@@ -151,7 +151,7 @@ class BackupFileProperties {
   }
 
   @Example
-  void aNewerProgramsBackupSaysSo() throws IOException {
+  void backupFromNewerVersionIsRejectedAsNewer() throws IOException {
     String text = new String(FILE, StandardCharsets.ISO_8859_1);
     byte[] newer =
         text.replaceFirst("Format: \\d", "Format: 9").getBytes(StandardCharsets.ISO_8859_1);
@@ -164,7 +164,7 @@ class BackupFileProperties {
   }
 
   @Example
-  void keysAreRefusedWithoutBeingRepeated() {
+  void malformedKeyIsRejectedWithoutEchoingIt() {
     for (String text : List.of("", "hunter2", "SWMBKP-1-abc", "SWMKEY-1-" + "A".repeat(43))) {
       IllegalArgumentException refused =
           assertThrows(IllegalArgumentException.class, () -> BackupKey.parse(text));

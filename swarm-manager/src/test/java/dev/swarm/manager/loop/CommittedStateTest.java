@@ -22,7 +22,7 @@ class CommittedStateTest {
   private final CommittedState replica = new CommittedState(new Faults(), (snapshot, deltas) -> {});
 
   @Test
-  void theClusterSaysWhenSnapshotsAreDue() {
+  void snapshotRuleComesFromTheClusterSpec() {
     assertEquals(Optional.empty(), replica.snapshotRule());
     commit(0, 3);
     assertEquals(Optional.empty(), replica.snapshotRule(), "no interval, no rule");
@@ -33,7 +33,7 @@ class CommittedStateTest {
   }
 
   @Test
-  void whoLeadsIsToldAlwaysAndWhetherThisOneDoesWhenThatChanges() {
+  void listenersGetEveryLeaderChangeAndOwnLeadershipTransitions() {
     List<String> heard = new ArrayList<>();
     replica.listen(
         new CommitListener() {

@@ -113,7 +113,7 @@ class FaultsTest {
   }
 
   @Test
-  void aRequestThatFailsIsAnsweredAndNothingElseHappens() {
+  void throwingRequestFailsWithoutAffectingOthers() {
     start();
     CompletionStage<Boolean> before = submit(config("before", 1));
     CompletionStage<Boolean> broken =
@@ -136,7 +136,7 @@ class FaultsTest {
   }
 
   @Test
-  void aReplyThatFailsIsTheRequestsOwn() {
+  void throwingReplyFailsItsRequestButKeepsTheChange() {
     start();
     CompletionStage<Boolean> broken =
         control.submit(
@@ -152,7 +152,7 @@ class FaultsTest {
   }
 
   @Test
-  void aLogThatThrowsHoldsUpNobodyAfterIt() {
+  void exceptionFromRaftLogDoesNotBlockLaterRequests() {
     boolean[] broken = {false};
     ReplicatedLog throwing =
         (ReplicatedLog)
@@ -181,7 +181,7 @@ class FaultsTest {
   }
 
   @Test
-  void aRequestThatFitsNoEntryIsRefused() {
+  void requestLargerThanARaftEntryIsRejected() {
     start();
     CompletionStage<Boolean> huge = submit(config("huge", TWO_MIB));
     CompletionStage<Boolean> other = submit(config("other", 10));
@@ -193,7 +193,7 @@ class FaultsTest {
   }
 
   @Test
-  void theLargestConfigFitsWithItsLabelsBehindOthers() {
+  void largestConfigFitsIntoAPartlyFilledRaftEntry() {
     start();
     int largest = (1000 << 10) + (64 << 10);
     CompletionStage<Boolean> before = submit(config("before", 511 << 10));
@@ -203,7 +203,7 @@ class FaultsTest {
   }
 
   @Test
-  void requestsThatFitNoEntryTogetherTakeSeveral() {
+  void largeRequestsAreSpreadOverSeveralRaftEntries() {
     start();
     List<CompletionStage<Boolean>> all =
         IntStream.range(0, 20).mapToObj(i -> submit(config("c" + i, TWO_MIB / 2 - 1000))).toList();
@@ -213,7 +213,7 @@ class FaultsTest {
 
   /** The nesting is shallow enough to parse as a request, but too deep inside a Raft entry. */
   @Test
-  void whatCannotBeReadBackIsNotProposed() {
+  void changeThatCannotBeDecodedIsNotProposed() {
     start();
     com.google.protobuf.UnknownFieldSet nested =
         com.google.protobuf.UnknownFieldSet.getDefaultInstance();
@@ -235,7 +235,7 @@ class FaultsTest {
   }
 
   @Test
-  void aKeyWhoseControllerFailsIsSetAsideAndHealsByItself() {
+  void objectIsQuarantinedAndRetriedWhileItsControllerThrows() {
     List<Instant> looks = new ArrayList<>();
     boolean[] broken = {true};
     reconciling =
@@ -273,7 +273,7 @@ class FaultsTest {
   }
 
   @Test
-  void aPlanThatFitsNoEntryTakesSeveral() {
+  void largePlanIsSpreadOverSeveralRaftEntries() {
     reconciling =
         (snapshot, now) -> {
           Plan.Builder plan = Plan.builder();
@@ -292,7 +292,7 @@ class FaultsTest {
   }
 
   @Test
-  void aPlanWithAChangeThatFitsNoEntryIsItsKeysFault() {
+  void planWithOversizedChangeQuarantinesItsObject() {
     reconciling =
         (snapshot, now) ->
             Plan.builder()
@@ -305,7 +305,7 @@ class FaultsTest {
   }
 
   @Test
-  void aListenerThatFailsHearsTheWholeStateAndTheOthersEverything() {
+  void throwingListenerGetsFullStateAndOthersAreUnaffected() {
     List<String> heard = new ArrayList<>();
     control.listen(
         new CommitListener() {
@@ -331,7 +331,7 @@ class FaultsTest {
   }
 
   @Test
-  void onlyAnErrorOfTheMachineEndsTheManager() {
+  void onlyFatalJvmErrorsStopTheManager() {
     start();
     var _ =
         control.submit(
@@ -346,7 +346,7 @@ class FaultsTest {
 
   /** A manager must not skip a committed entry, or the replicas would diverge. */
   @Test
-  void whatCannotBeAppliedStopsTheManager() {
+  void applyingAnUndecodableCommittedEntryThrows() {
     assertThrows(
         RuntimeException.class, () -> control.stateMachine().committed(new byte[] {1, 2, 3}));
   }

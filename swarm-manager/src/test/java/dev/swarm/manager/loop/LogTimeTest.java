@@ -35,14 +35,14 @@ class LogTimeTest {
   }
 
   @Test
-  void itIsTheClocksWhileThatGoesOn() {
+  void timeFollowsTheClockWhileTheClockAdvances() {
     assertEquals(NOON, time.now(NOON.minusSeconds(5)));
     clock.pass(Duration.ofSeconds(3));
     assertEquals(NOON.plusSeconds(3), time.now(NOON));
   }
 
   @Test
-  void aClockThatIsSetBackIsWaitedForAtHalfSpeed() {
+  void timeAdvancesAtHalfSpeedAfterTheClockIsSetBack() {
     assertEquals(NOON, time.now(NOON));
     clock.now = NOON.minusSeconds(60);
     assertEquals(NOON, time.now(NOON));
@@ -55,7 +55,7 @@ class LogTimeTest {
   }
 
   @Test
-  void whatAnotherLeaderSawIsNotGoneBackOn() {
+  void timeNeverPrecedesThePreviousLeadersTimestamp() {
     Instant ahead = NOON.plusSeconds(3600);
     assertEquals(ahead, time.now(ahead));
     clock.pass(Duration.ofSeconds(10));

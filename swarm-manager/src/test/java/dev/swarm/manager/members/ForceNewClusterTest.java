@@ -22,7 +22,7 @@ class ForceNewClusterTest {
   }
 
   @Test
-  void onlyTheSurvivorIsAManager() {
+  void forceNewClusterDemotesAllOtherManagers() {
     cluster.put("a", MANAGER, MANAGER);
     cluster.put("b", MANAGER, MANAGER);
     cluster.put("leaving", MANAGER, WORKER);
@@ -48,7 +48,7 @@ class ForceNewClusterTest {
   }
 
   @Test
-  void nothingElseOfTheLostChanges() {
+  void demotedManagersKeepTheRestOfTheirSpec() {
     Node before = FakeCluster.node("b", MANAGER, MANAGER);
     NodeSpec drained =
         before.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
@@ -58,7 +58,7 @@ class ForceNewClusterTest {
   }
 
   @Test
-  void aSecondTimeChangesNothing() {
+  void forcingANewClusterTwiceChangesNothingMore() {
     cluster.put("a", MANAGER, MANAGER);
     cluster.put("b", MANAGER, MANAGER);
     survive("a");

@@ -25,7 +25,7 @@ class LeaderChannelTest {
 
   /** The leader change is reported only once, so it must not be missed. */
   @Test
-  void aLeaderThatCeasesToLeadWhileItIsDialledIsDroppedAllTheSame() throws Exception {
+  void connectionIsClosedIfLeaderChangesWhileConnecting() throws Exception {
     log.peers.add(new Peer("b", "b"));
     log.peers.add(new Peer("c", "c"));
     log.leader("b", false);

@@ -46,7 +46,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aLeaderAnswersItself() {
+  void leaderHandlesCallsLocally() {
     managers.leads = true;
     managers.log.leader("own", true);
     assertEquals(List.of("own: hello"), say("hello").all());
@@ -55,7 +55,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void anotherPassesACallOnWithWhoAsked() {
+  void followerForwardsCallWithCallerIdentity() {
     managers.otherLeads();
     assertEquals(List.of("other: hello"), say("hello").all());
     assertEquals("swarm-worker/ours/w", managers.passedOn.get(FORWARDED_FOR));
@@ -68,7 +68,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void headersAndDeadlinesGoAlong() {
+  void headersAndDeadlinesAreForwarded() {
     managers.otherLeads();
     Metadata.Key<String> key = Metadata.Key.of("program", Metadata.ASCII_STRING_MARSHALLER);
     Metadata headers = new Metadata();
@@ -84,7 +84,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aRefusalComesBackAsItWas() {
+  void leadersErrorReachesTheCallerUnchanged() {
     managers.otherLeads();
     Heard heard = new Heard();
     StreamObserver<String> talk = managers.stream(Words.TALK, heard);
@@ -99,7 +99,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void streamsGoBothWays() {
+  void streamsAreForwardedInBothDirections() {
     managers.otherLeads();
     assertEquals(
         List.of("other: 0", "other: 1", "other: 2"), managers.call(Words.COUNT, "3").all());
@@ -125,7 +125,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void theLeaderLearnsThatTheCallerHasGone() {
+  void cancellationIsForwardedToTheLeader() {
     managers.otherLeads();
     Heard heard = managers.call(Words.COUNT, "-1");
     assertEquals("other: 0", heard.next());
@@ -136,7 +136,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aCallThatWaitsForALostLeaderIsGivenUp() {
+  void forwardedCallsFailWhenTheLeaderIsLost() {
     managers.otherLeads();
     Heard unary = say("hang");
     Heard.await(other.hanging);
@@ -158,7 +158,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aCallThatIsHeldGoesOnWhenThereIsALeader() {
+  void heldCallIsForwardedOnceALeaderIsElected() {
     Heard heard = say("hello");
     Heard streamed = new Heard();
     StreamObserver<String> collect = managers.stream(Words.COLLECT, streamed);
@@ -180,7 +180,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aCallThatIsHeldIsAnsweredHereOnceThisManagerLeads() {
+  void heldCallIsHandledLocallyOnceThisManagerIsLeader() {
     Heard heard = say("hello");
     Heard counted = managers.call(Words.COUNT, "2");
     managers.arrived(2);
@@ -194,7 +194,7 @@ class LeaderGateTest {
 
   /** A client with no messages half-closes immediately, while the call is still held. */
   @Test
-  void theEndOfAStreamThatIsHeldIsNotLost() {
+  void halfCloseOfAHeldStreamIsNotLost() {
     for (boolean leads : new boolean[] {false, true}) {
       managers.leads = false;
       managers.log.leaderless();
@@ -213,7 +213,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void patienceEnds() {
+  void callIsRejectedAfterThreeSecondsWithoutALeader() {
     Heard heard = say("hello");
     managers.arrived(1);
     managers.time.pass(Duration.ofSeconds(2));
@@ -234,7 +234,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void whatIsHeldAtTheEndIsRefused() {
+  void heldCallsAreRejectedOnClose() {
     Heard heard = say("hello");
     managers.arrived(1);
     managers.gate.close();
@@ -242,7 +242,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void aCallThatIsHeldMayBeCancelled() {
+  void callWaitingForALeaderCanBeCancelled() {
     Heard heard = say("hello");
     managers.arrived(1);
     heard.cancel();
@@ -255,7 +255,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void noMoreThanAThousandAreHeld() {
+  void atMostAThousandCallsWaitForALeader() {
     List<Heard> held = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       held.add(say("word " + i));
@@ -276,7 +276,7 @@ class LeaderGateTest {
 
   /** Between an election and its first entry, the named leader is not usable yet. */
   @Test
-  void aLeaderThatIsNoMemberOrNotReadyIsWaitedFor() {
+  void callIsHeldWhileTheLeaderIsUnknownOrNotReady() {
     for (String named : List.of("stranger", "own")) {
       managers.log.leader(named, false);
       Heard heard = say("hello");
@@ -291,7 +291,7 @@ class LeaderGateTest {
 
   /** Two managers may take each other for the leader. */
   @Test
-  void whatWasPassedOnIsNotPassedOnAgain() {
+  void forwardedCallIsNotForwardedAgain() {
     Metadata headers = new Metadata();
     headers.put(FORWARDED_FOR, "swarm-worker/ours/w");
     for (Runnable leadership : List.<Runnable>of(managers::otherLeads, managers.log::leaderless)) {
@@ -307,7 +307,7 @@ class LeaderGateTest {
 
   /** Clients use the health check to find out whether there is a leader. */
   @Test
-  void healthIsAnsweredByAnyManager() {
+  void healthCheckIsAnsweredWithoutALeader() {
     var health =
         new HealthGrpc.HealthImplBase() {
           @Override

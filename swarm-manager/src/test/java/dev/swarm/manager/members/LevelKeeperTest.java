@@ -51,7 +51,7 @@ class LevelKeeperTest {
   }
 
   @Test
-  void theOldestAndTheSilentAreWaitedFor() {
+  void featureLevelWaitsForOldAndUnresponsiveManagers() {
     assertEquals(4, after(A_WHILE), "only a leader raises it");
     keeper.leading(true);
     assertEquals(4, after(A_WHILE));
@@ -67,7 +67,7 @@ class LevelKeeperTest {
   }
 
   @Test
-  void anOperatorHoldsItAndLetsGo() {
+  void featureLevelStaysAtTheCapUntilTheCapIsRemoved() {
     put(5);
     known.put("c", 6);
     keeper.leading(true);
@@ -77,7 +77,7 @@ class LevelKeeperTest {
   }
 
   @Test
-  void oneThatEntersMeanwhileIsAskedToo() {
+  void olderManagerJoiningDuringThePollBlocksTheRaise() {
     known.put("c", 6);
     CompletableFuture<Integer> slow = new CompletableFuture<>();
     LevelKeeper patient =

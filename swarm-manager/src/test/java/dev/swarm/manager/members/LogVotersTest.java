@@ -35,14 +35,14 @@ class LogVotersTest {
   }
 
   @Test
-  void aVoterIsAMemberOfTheLog() {
+  void onlyRaftMembersAreVoters() {
     voters(2);
     assertTrue(voters.votes(id("m1")));
     assertFalse(voters.votes(id("m2")));
   }
 
   @Test
-  void managersAndThoseThatRunOurProgramCouldVote() {
+  void onlyManagersAndNativeNodesCanBecomeVoters() {
     Node worker = FakeCluster.node("w", NodeRole.WORKER, NodeRole.WORKER);
     NodeDescription.Builder stock = NodeDescription.newBuilder();
     stock.getEngineBuilder().addPluginsBuilder().setType("Volume").setName("local");
@@ -62,7 +62,7 @@ class LogVotersTest {
 
   /** After a removal, a majority of the remaining managers must be reachable. */
   @Property
-  void aMajorityOfTheOthersMustAnswer(
+  void removalRequiresAReachableMajorityOfTheRest(
       @ForAll @IntRange(min = 1, max = 9) int count, @ForAll @IntRange(max = 9) int silent) {
     voters(count);
     for (int i = 0; i < Math.min(silent, count); i++) {
@@ -76,7 +76,7 @@ class LogVotersTest {
   }
 
   @Test
-  void theLastManagerIsNeeded() {
+  void lastReachableManagerCannotBeRemoved() {
     voters(1);
     assertFalse(voters.canDoWithout(id("m0")));
     voters(2);
@@ -87,7 +87,7 @@ class LogVotersTest {
   }
 
   @Test
-  void aMembersStatusIsForOperators() {
+  void managerStatusShowsAddressLeadershipAndReachability() {
     voters(2);
     log.leader("m0", true);
     log.silent.add("m1");
@@ -103,7 +103,7 @@ class LogVotersTest {
   }
 
   @Test
-  void agentsLearnOfEveryMember() {
+  void managerListForAgentsIncludesEveryVoter() {
     voters(3);
     assertEquals(
         List.of("m0 host0:2377", "m1 host1:2377", "m2 host2:2377"),

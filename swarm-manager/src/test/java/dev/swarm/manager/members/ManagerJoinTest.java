@@ -63,13 +63,13 @@ class ManagerJoinTest {
   }
 
   @Test
-  void whoIsNoVoterBeginsALogWithTheKeysOfTheOthers() throws IOException {
+  void newManagerReceivesTheClustersEncryptionKeys() throws IOException {
     assertArrayEquals(KEYS.encode(), join.begin().encode());
   }
 
   /** It would vote as if it had acknowledged nothing. */
   @Test
-  void aVoterThatLostItsDiskDoesNotBeginAnew() {
+  void voterThatLostItsLogCannotStartAnEmptyOne() {
     outside = false;
     String why = String.valueOf(assertThrows(IOException.class, join::begin).getMessage());
     assertEquals(
@@ -79,7 +79,7 @@ class ManagerJoinTest {
   }
 
   @Test
-  void oneWhoseLogHasEndedIsToldWhetherItIsVoid() throws IOException {
+  void prepareReportsWhetherTheManagerIsStillAVoter() throws IOException {
     assertTrue(join.prepare().outside());
     outside = false;
     assertFalse(join.prepare().outside());

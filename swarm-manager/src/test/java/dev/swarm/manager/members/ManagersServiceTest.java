@@ -158,7 +158,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void theKeysAreForThoseWhoAreToBeManagers() {
+  void onlyNodesWithDesiredRoleManagerReceiveTheKeys() {
     for (String id : List.of("m", "coming")) {
       var answer = prepare(caller(id));
       log.open("propose").complete(null);
@@ -173,7 +173,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void oneThatDoesNotVoteIsToldThatItsOldLogIsVoid() {
+  void prepareReportsNonVoterStatusOnlyAfterACommit() {
     var answer = prepare(caller("coming"));
     assertEquals(List.of(), answer.ends);
     log.open("propose").complete(null);
@@ -184,7 +184,7 @@ class ManagersServiceTest {
 
   /** The node could otherwise delete entries that a majority still depends on. */
   @Test
-  void aLeaderThatCannotCommitTellsNobodyThatItsOldLogIsVoid() {
+  void prepareFailsIfTheLeaderCannotCommit() {
     var answer = prepare(caller("coming"));
     log.open("propose").completeExceptionally(new IOException("no majority"));
     assertEquals(
@@ -193,7 +193,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void onlyThoseWhoAreToBeManagersEnter() throws IOException {
+  void joinWithoutDesiredRoleManagerIsDenied() throws IOException {
     listen(Status.OK);
     for (String id : List.of("w", "leaving", "unknown")) {
       assertEquals(
@@ -232,7 +232,7 @@ class ManagersServiceTest {
         "tcp://host:2377",
         "host:02377",
       })
-  void whatIsNoAddressIsRefused(String address) {
+  void malformedAddressIsRejected(String address) {
     String why = enter(caller("m"), address).refusal(Code.INVALID_ARGUMENT);
     assertTrue(why.startsWith("invalid manager address, expected host:port: the address "), why);
     assertEquals(List.of(), log.asked);
@@ -240,7 +240,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void anAddressHasABound() {
+  void overlongAddressIsRejected() {
     enter(caller("m"), "x".repeat(296) + ":2377").refusal(Code.INVALID_ARGUMENT);
     enter(caller("m"), "x".repeat(1 << 20) + ":2377").refusal(Code.INVALID_ARGUMENT);
     enter(caller("m"), "x".repeat(295) + ":2377").refusal(Code.FAILED_PRECONDITION);
@@ -255,7 +255,7 @@ class ManagersServiceTest {
         "[2001:db8::1]:2377",
         "[fe80::1%eth0]:2377"
       })
-  void whoAnswersAtItsAddressEnters(String address) throws IOException {
+  void reachableManagerIsAddedAsAVoter(String address) throws IOException {
     listen(Status.OK);
     var answer = enter(caller("m"), address);
     assertEquals(List.of(new Peer("m", address)), dialled);
@@ -266,14 +266,14 @@ class ManagersServiceTest {
 
   /** The peer may not know this manager yet, but it is reachable. */
   @Test
-  void aRefusalIsAnAnswerToo() throws IOException {
+  void managerThatDeniesTheProbeCountsAsReachable() throws IOException {
     listen(Status.PERMISSION_DENIED);
     enter(caller("coming"), ADDRESS);
     log.assertOpen("add coming at " + ADDRESS);
   }
 
   @Test
-  void whoIsNotToBeReachedIsKeptOut() {
+  void unreachableManagerIsNotAdded() {
     String why = enter(caller("m"), ADDRESS).refusal(Code.FAILED_PRECONDITION);
     assertTrue(
         why.startsWith(
@@ -288,7 +288,7 @@ class ManagersServiceTest {
   /** The connection opens, but the health check reports that the peer is unavailable. */
   @ParameterizedTest
   @ValueSource(strings = {"UNAVAILABLE", "DEADLINE_EXCEEDED"})
-  void whoDoesNotAnswerIsKeptOut(Code code) throws IOException {
+  void managerWithUnavailableHealthCheckIsNotAdded(Code code) throws IOException {
     listen(code.toStatus().withDescription("starting"));
     String why = enter(caller("m"), ADDRESS).refusal(Code.FAILED_PRECONDITION);
     assertTrue(why.contains("starting"), why);
@@ -297,7 +297,7 @@ class ManagersServiceTest {
 
   /** A joining manager repeats its request, and the Raft log decides the result. */
   @Test
-  void aVoterAtItsAddressIsNotDialledAgain() {
+  void existingVoterAtTheSameAddressIsNotProbed() {
     log.peers.add(new Peer("m", ADDRESS));
     var answer = enter(caller("m"), ADDRESS);
     assertEquals(List.of(), dialled);
@@ -306,7 +306,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void aVoterThatMovesIsDialledWhereItIsNow() throws IOException {
+  void voterWithANewAddressIsProbedAtThatAddress() throws IOException {
     listen(Status.OK);
     log.peers.add(new Peer("m", ADDRESS));
     enter(caller("m"), "10.0.0.9:2377");
@@ -315,7 +315,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void whatTheLogRefusesIsSaid() throws IOException {
+  void raftMembershipErrorIsReturnedToTheJoiningManager() throws IOException {
     listen(Status.OK);
     var answer = enter(caller("m"), ADDRESS);
     log.open("add m at " + ADDRESS)

@@ -221,7 +221,7 @@ class RelayProperties {
   }
 
   @Property(tries = 100)
-  void nothingIsLostOrReordered(
+  void forwardedMessagesAreNeitherLostNorReordered(
       @ForAll @IntRange(max = 2000) int there,
       @ForAll @IntRange(max = 2000) int back,
       @ForAll long seed) {
@@ -243,7 +243,7 @@ class RelayProperties {
 
   /** Uses real sockets, and more data than the HTTP/2 flow control windows hold. */
   @Property(tries = 2)
-  void nothingIsLostOverConnections(@ForAll long seed) throws IOException {
+  void forwardingOverSocketsLosesNoMessages(@ForAll long seed) throws IOException {
     int count = 20_000;
     CompletableFuture<Leader> began = new CompletableFuture<>();
     Server leader = listening(leading(began::complete, count, seed));
@@ -285,7 +285,8 @@ class RelayProperties {
    * Deterministic: with direct executors, all possible sends happen before {@code start} returns.
    */
   @Property(tries = 50)
-  void whoSendsWaitsForWhoTakes(@ForAll @IntRange(max = 40) int taken) throws IOException {
+  void slowLeaderAppliesBackpressureToTheCaller(@ForAll @IntRange(max = 40) int taken)
+      throws IOException {
     List<ServerCall<String, String>> there = new ArrayList<>();
     List<Integer> arrived = new ArrayList<>();
     String leaderName = InProcessServerBuilder.generateName();
@@ -334,7 +335,7 @@ class RelayProperties {
 
   /** The leader's error must not overtake its earlier responses. */
   @Property(tries = 50)
-  void whatTheLeaderSaidBeforeItRefusedIsHeard(
+  void responsesSentBeforeAnErrorAreDelivered(
       @ForAll @IntRange(max = 500) int said, @ForAll long seed) {
     ExecutorService elsewhere = Executors.newSingleThreadExecutor();
     var refusing =

@@ -36,7 +36,7 @@ class RemovalProofTest {
   }
 
   @Test
-  void aVoterIsNotLeftOutAndNobodyNeedBeAsked() {
+  void voterIsReportedAsNotRemovedWithoutACommit() {
     log.peers.add(PEER);
     assertEquals(false, confirm().join());
     assertEquals(List.of(), log.asked);
@@ -44,7 +44,7 @@ class RemovalProofTest {
 
   /** The removal may be uncommitted, and the next leader could undo it. */
   @Test
-  void oneThatIsNoVoterIsLeftOutOnceAnEntryAfterThatIsCommitted() {
+  void removalIsConfirmedOnceALaterEntryIsCommitted() {
     var answer = confirm();
     assertFalse(answer.isDone());
     log.open("propose").complete(null);
@@ -53,7 +53,7 @@ class RemovalProofTest {
 
   /** This manager may have been deposed, and the new leader may count the node as a voter. */
   @Test
-  void withoutAMajorityNothingIsKnown() {
+  void removalCheckFailsWithoutAMajority() {
     var answer = confirm();
     log.open("propose").completeExceptionally(new IOException("the log did not answer in time"));
     assertUnknown(answer);
@@ -61,7 +61,7 @@ class RemovalProofTest {
 
   /** Another leader may have added the node between this manager's two terms. */
   @Test
-  void whatWasSeenInAnotherTermIsWorthNothing() {
+  void removalCheckFailsIfTheTermChanges() {
     var answer = confirm();
     log.term(3);
     log.open("propose").complete(null);
@@ -69,7 +69,7 @@ class RemovalProofTest {
   }
 
   @Test
-  void oneThatWasLetInMeanwhileIsNotLeftOut() {
+  void nodeAddedDuringTheCheckIsReportedAsNotRemoved() {
     var answer = confirm();
     log.peers.add(PEER);
     log.open("propose").complete(null);
@@ -77,7 +77,7 @@ class RemovalProofTest {
   }
 
   @Test
-  void theEntryIsInTurnNowhereAndChangesNothing() {
+  void noOpEntryHasSequenceZeroAndNoChanges() {
     EntryCodec.Decoded entry = EntryCodec.decode(RemovalProof.PASSED_OVER);
     assertEquals(0, entry.sequence()); // valid sequence numbers start at 1
     assertEquals(List.of(), entry.changes());

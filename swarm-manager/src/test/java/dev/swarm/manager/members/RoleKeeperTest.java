@@ -61,7 +61,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aPromotedWorkerIsRecordedAsAManager() {
+  void promotedWorkerGetsTheManagerRole() {
     lead();
     cluster.put("w", WORKER, WORKER);
     time.run();
@@ -75,7 +75,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aDemotedManagerLeavesTheLogFirst() {
+  void demotedManagerLeavesRaftBeforeLosingItsRole() {
     lead();
     manager("m");
     wish("m", WORKER);
@@ -89,7 +89,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aManagerThatNeverEnteredIsDemotedAtOnce() {
+  void managerThatNeverJoinedRaftIsDemotedImmediately() {
     lead();
     cluster.put("m", MANAGER, MANAGER);
     wish("m", WORKER);
@@ -98,7 +98,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aManagerEntersAndLeavesInThisOrder() {
+  void demotionWaitsForAPendingRaftJoin() {
     lead();
     cluster.put("m", MANAGER, MANAGER);
     CompletableFuture<Void> entered = keeper.enter(new Peer("m", "m:2377")).toCompletableFuture();
@@ -116,7 +116,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void nobodyEntersThatIsNotToBeAManager() {
+  void demotedOrUnknownNodeCannotJoinRaft() {
     lead();
     cluster.put("leaving", MANAGER, WORKER);
     cluster.put("coming", WORKER, MANAGER);
@@ -129,7 +129,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void onlyALeaderLetsOthersIn() {
+  void followerRejectsJoinRequests() {
     cluster.put("m", MANAGER, MANAGER);
     CompletableFuture<Void> early = keeper.enter(new Peer("m", "m:1")).toCompletableFuture();
     time.run();
@@ -138,7 +138,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aVoterThatIsNoManagerLeaves() {
+  void voterWithWorkerRoleIsRemovedFromRaft() {
     cluster.put("w", WORKER, WORKER);
     log.peers.add(new Peer("w", "w:1"));
     lead();
@@ -148,7 +148,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aLeaderThatIsToBeAWorkerLetsAnotherLead() {
+  void demotedLeaderTransfersLeadership() {
     lead();
     manager("m");
     wish("self", WORKER);
@@ -161,7 +161,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aLeaderThatCannotHandOverTriesAgain() {
+  void failedLeadershipTransferIsRetried() {
     lead();
     wish("self", WORKER);
     log.open("transfer to anyone").completeExceptionally(new IOException("nobody is fit"));
@@ -173,7 +173,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aVoterThatCannotBeRemovedKeepsItsRole() {
+  void managerKeepsItsRoleUntilRaftRemovalSucceeds() {
     lead();
     manager("m");
     wish("m", WORKER);
@@ -191,7 +191,7 @@ class RoleKeeperTest {
 
   /** Only the role change is retried, since the voter has already left. */
   @Test
-  void aRoleThatCannotBeRecordedIsRecordedLater() {
+  void failedRoleChangeIsRetried() {
     lead();
     manager("m");
     wish("m", WORKER);
@@ -212,7 +212,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void whoDoesNotLeadDoesNothing() {
+  void followerChangesNoRoles() {
     manager("m");
     cluster.put("w", WORKER, MANAGER);
     wish("m", WORKER);
@@ -224,7 +224,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aNewLeaderFindsWhatIsLeftToDo() {
+  void newLeaderCompletesPendingRoleChanges() {
     manager("m");
     cluster.put("w", WORKER, MANAGER);
     wish("m", WORKER);
@@ -235,7 +235,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void whoLeadsNoLongerStopsTrying() {
+  void deposedLeaderStopsRetryingARemoval() {
     lead();
     manager("m");
     wish("m", WORKER);
@@ -251,7 +251,7 @@ class RoleKeeperTest {
 
   /** A retry that was waiting when leadership was lost must not be taken by a follower. */
   @Test
-  void aRetryIsForLeadersToo() {
+  void scheduledRetryIsSkippedAfterLosingLeadership() {
     lead();
     cluster.broken = true;
     cluster.put("w", WORKER, MANAGER);
@@ -263,7 +263,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void membersChangeOneByOne() {
+  void membershipChangesRunOneAtATime() {
     lead();
     manager("a");
     manager("b");
@@ -277,7 +277,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void oneThatCannotBeChangedHoldsUpNobodyElse() {
+  void failedRoleChangeDoesNotBlockOtherNodes() {
     lead();
     manager("a");
     cluster.wish("a", WORKER);
@@ -289,7 +289,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aWishThatWasTakenBackIsNotFulfilled() {
+  void revertedPromotionIsNotRetried() {
     lead();
     cluster.broken = true;
     cluster.put("w", WORKER, MANAGER);
@@ -302,7 +302,7 @@ class RoleKeeperTest {
   }
 
   @Test
-  void aNodeThatIsGoneIsForgotten() {
+  void roleChangeOfRemovedNodeIsNotRetried() {
     lead();
     cluster.broken = true;
     cluster.put("w", WORKER, MANAGER);
@@ -316,7 +316,7 @@ class RoleKeeperTest {
 
   /** Despite random failures, every node eventually has its latest desired role. */
   @Property(tries = 100)
-  void everyWishIsFulfilledInTheEnd(@ForAll long seed) {
+  void everyNodeEventuallyGetsItsDesiredRole(@ForAll long seed) {
     new RoleKeeperTest().fulfilsEveryWish(new Random(seed));
   }
 

@@ -68,7 +68,7 @@ class UnlockKeySyncTest {
 
   /** Simulates a restart from a snapshot that is older than the key on disk. */
   @Test
-  void anOldStateChangesNoSeal() {
+  void staleStateDoesNotTriggerReencryption() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
     wish(0);
     time.run();
@@ -85,7 +85,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void whatChangedBeforeTheStartIsMadeUpForOnceItIsKnownForCertain() {
+  void missedKeyChangeIsAppliedAfterCatchingUp() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
     wish(4);
     time.run();
@@ -96,7 +96,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void theSealIsChangedOnceForEachWish() {
+  void filesAreReencryptedOncePerKeyChange() {
     sync(Optional.empty());
     wish(0);
     time.run();
@@ -116,7 +116,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void whatIsSealedAlreadyIsNotSealedAgain() {
+  void unchangedKeyDoesNotTriggerReencryption() {
     sync(Optional.of(key(1)));
     wish(1);
     time.run();
@@ -124,14 +124,14 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void onlyTheClusterIsLookedAt() {
+  void nodeChangesDoNotTriggerAKeyCheck() {
     sync(Optional.of(key(1)));
     cluster.put("n", NodeRole.WORKER, NodeRole.WORKER);
     assertTrue(time.isIdle());
   }
 
   @Test
-  void anImageIsLookedAtToo() {
+  void keyFromARestoredSnapshotIsApplied() {
     wish(1);
     sync(Optional.empty()).restored(cluster.snapshot());
     time.run();
@@ -139,7 +139,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void aDiskThatFailsIsTriedAgain() {
+  void failedWriteIsRetriedUntilItSucceeds() {
     sync(Optional.empty());
     broken = true;
     wish(1);
@@ -157,7 +157,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void theLastWishWins() {
+  void retryUsesTheLatestKey() {
     sync(Optional.empty());
     broken = true;
     wish(1);
@@ -169,7 +169,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void aCommitIsReasonEnoughToTryAgain() {
+  void clusterUpdateRetriesAFailedWriteImmediately() {
     sync(Optional.empty());
     broken = true;
     wish(1);
@@ -184,7 +184,7 @@ class UnlockKeySyncTest {
 
   /** The failed write may be half done, so the files must be rewritten with the old key. */
   @Test
-  void aWishThatIsTakenBackAfterAFailureIsSealedOver() {
+  void revertingTheKeyAfterAFailedWriteRewritesTheFiles() {
     sync(Optional.of(key(1)));
     broken = true;
     wish(2);

@@ -17,7 +17,7 @@ class CatchUpTest {
   }
 
   @Test
-  void aFollowerIsCurrentWhenItHasWhatTheLeaderHadAtFirst() {
+  void followerIsCaughtUpAtTheFirstCommitIndexItReceived() {
     catchUp.applied(2, 10);
     assertFalse(reached(), "nobody has said how far the log is");
     catchUp.heard(2, 12);
@@ -30,7 +30,7 @@ class CatchUpTest {
 
   /** A new leader may not yet know that the previous term's last entries are committed. */
   @Test
-  void ofANewLeaderSomethingOfItsOwnTermIsNeeded() {
+  void catchingUpRequiresAnEntryFromTheNewLeadersTerm() {
     catchUp.applied(2, 10);
     catchUp.heard(3, 10);
     assertFalse(reached());
@@ -41,14 +41,14 @@ class CatchUpTest {
   }
 
   @Test
-  void whoMissedNothingIsCurrentWithTheFirstWord() {
+  void upToDateFollowerIsCaughtUpAfterTheFirstMessage() {
     catchUp.applied(3, 12);
     catchUp.heard(3, 12);
     assertTrue(reached());
   }
 
   @Test
-  void whatALeaderHasCommittedIsNotCutOffWhereTheReceiverIs() {
+  void leaderCommitIndexIsNotCappedAtTheFollowersPosition() {
     var append =
         AppendEntriesRequestProto.newBuilder()
             .setLeaderCommit(3)

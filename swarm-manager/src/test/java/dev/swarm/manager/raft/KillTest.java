@@ -19,7 +19,7 @@ class KillTest {
   @TempDir Path directory = Path.of("");
 
   @Test
-  void everyAcknowledgedEntryIsThereInOrder() throws IOException, InterruptedException {
+  void acknowledgedEntriesSurviveAKillInOrder() throws IOException, InterruptedException {
     var random = new SecureRandom();
     DataKeys.create(random).store(directory.resolve(Victim.KEYS), Optional.empty(), random);
     Path home = directory.resolve("victim");

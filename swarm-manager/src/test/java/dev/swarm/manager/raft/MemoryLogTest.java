@@ -23,7 +23,7 @@ class MemoryLogTest {
 
   @Test
   @SuppressWarnings("try") // it is closed twice
-  void commitsAtOnceOnTheCallersThread() {
+  void directExecutorCommitsEntriesImmediately() {
     try (var log = new MemoryLog(SELF, Runnable::run)) {
       failure(log.propose(bytes("too early")));
       log.start(diary);
@@ -39,7 +39,7 @@ class MemoryLogTest {
   }
 
   @Test
-  void commitsWhenItsExecutorDoes() {
+  void entryIsCommittedOnlyWhenTheExecutorRuns() {
     Queue<Runnable> tasks = new ArrayDeque<>();
     try (var log = new MemoryLog(SELF, tasks::add)) {
       log.start(diary);
@@ -54,7 +54,7 @@ class MemoryLogTest {
   }
 
   @Test
-  void hasOneVoter() {
+  void membershipChangesAndLeadershipTransferFail() {
     try (var log = new MemoryLog(SELF, Runnable::run)) {
       log.start(diary);
       failure(log.addPeer(new Peer("two", "two:2377")));

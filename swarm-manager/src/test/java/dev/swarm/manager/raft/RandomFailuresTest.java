@@ -41,7 +41,7 @@ class RandomFailuresTest {
   private int proposed;
 
   @Test
-  void nothingAcknowledgedIsLostAndAllAgree() throws IOException {
+  void randomFailuresLoseNoAcknowledgedEntryAndReplicasAgree() throws IOException {
     try (var managers =
         new Managers(
             directory,

@@ -47,7 +47,7 @@ class RatisLogTest {
   }
 
   @Test
-  void acknowledgesAnEntryAfterTheMachineHasIt() throws IOException {
+  void entryIsAcknowledgedOnlyAfterItIsApplied() throws IOException {
     Manager one = managers.found("one");
     for (int i = 0; i < 20; i++) {
       one.propose("entry " + i);
@@ -59,7 +59,7 @@ class RatisLogTest {
   }
 
   @Test
-  void keepsTheOrderOfManyUnderWay() throws IOException {
+  void pipelinedProposalsAreAppliedInOrder() throws IOException {
     Manager one = managers.found("one");
     List<CompletionStage<Void>> underWay = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
@@ -70,7 +70,7 @@ class RatisLogTest {
   }
 
   @Test
-  void hasEverythingAfterARestart() throws IOException {
+  void allEntriesSurviveARestart() throws IOException {
     Manager before = managers.found("one");
     for (int i = 0; i < 50; i++) {
       before.propose("entry " + i);
@@ -84,7 +84,7 @@ class RatisLogTest {
   }
 
   @Test
-  void leadsOnlyAfterEverythingBeforeWasApplied() throws IOException {
+  void leadershipIsAnnouncedAfterEarlierEntriesAreApplied() throws IOException {
     Manager before = managers.found("one");
     before.propose("old");
     managers.stop("one");
@@ -109,7 +109,7 @@ class RatisLogTest {
   }
 
   @Test
-  void refusesWhatItCannotTake() throws IOException {
+  void proposalFailsIfLogIsStoppedOrNotLeaderOrEntryIsTooLarge() throws IOException {
     RatisLog unstarted = managers.log("two", Start.JOIN);
     failure(unstarted.propose(bytes("too early")));
     unstarted.start(new Diary());
@@ -122,7 +122,7 @@ class RatisLogTest {
   }
 
   @Test
-  void takesTheLargestEntry() throws IOException {
+  void entriesOfMaximumSizeSurviveARestart() throws IOException {
     Manager one = managers.found("one");
     byte[] largest = new byte[ReplicatedLog.ENTRY_BYTES_MAX];
     java.util.Arrays.fill(largest, (byte) 'x');
@@ -137,7 +137,7 @@ class RatisLogTest {
   }
 
   @Test
-  void startsOnlyFromWhatIsThere() throws IOException {
+  void startFailsIfTheDirectoryIsInUseOrDoesNotSuitTheStartMode() throws IOException {
     assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
     assertFalse(RatisLog.exists(managers.home("one"), Managers.CLUSTER));
     managers.found("one").propose("entry");
@@ -148,7 +148,7 @@ class RatisLogTest {
   }
 
   @Test
-  void leavesNoThreads() throws IOException, InterruptedException {
+  void closingTheLogLeaksNoThreads() throws IOException, InterruptedException {
     Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());
     Manager one = managers.found("one");
     one.propose("entry");
@@ -166,7 +166,7 @@ class RatisLogTest {
   }
 
   @Test
-  void severalLogsShareAJvm() throws IOException {
+  void twoLogsInOneJvmAreIndependent() throws IOException {
     try (var others = new Managers(directory.resolve("others"), UnaryOperator.identity())) {
       Manager one = managers.found("one");
       Manager another = others.found("one");

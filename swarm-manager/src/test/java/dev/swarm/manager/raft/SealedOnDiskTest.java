@@ -39,7 +39,7 @@ class SealedOnDiskTest {
   @TempDir Path directory = Path.of("");
 
   @Test
-  void nothingOnTheDiskIsReadable() throws IOException {
+  void logAndSnapshotFilesContainNoPlaintext() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 2, 100))) {
       Manager one = managers.found("one");
       for (int i = 0; i < 25; i++) {
@@ -60,7 +60,7 @@ class SealedOnDiskTest {
   }
 
   @Test
-  void aChangedSnapshotIsNamed() throws IOException {
+  void corruptSnapshotFailsStartupAndNamesTheFile() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 1, 0))) {
       Manager one = managers.found("one");
       for (int i = 0; i < 15; i++) {
@@ -75,7 +75,7 @@ class SealedOnDiskTest {
   }
 
   @Test
-  void aChangedEntryIsNamed() throws IOException {
+  void corruptEntryFailsStartupAndNamesTheSegment() throws IOException {
     try (var managers = new Managers(directory, o -> o)) {
       Manager one = managers.found("one");
       for (int i = 0; i < 15; i++) {
@@ -91,7 +91,7 @@ class SealedOnDiskTest {
   }
 
   @Test
-  void entriesOfAnUnknownKeyStopTheLog() throws IOException {
+  void entryEncryptedWithAnUnknownKeyStopsTheLog() throws IOException {
     try (var managers = new Managers(directory, o -> o)) {
       managers.found("one").propose("entry");
       managers.stop("one");
@@ -121,7 +121,7 @@ class SealedOnDiskTest {
   }
 
   @Test
-  void aDiskThatFailsStopsTheLog() throws IOException, TimeoutException, InterruptedException {
+  void diskFailureStopsTheLog() throws IOException, TimeoutException, InterruptedException {
     try (var managers = new Managers(directory, o -> o)) {
       Manager one = managers.found("one");
       one.propose("entry");
@@ -150,7 +150,7 @@ class SealedOnDiskTest {
   }
 
   @Test
-  void keysCanBeChangedWhileItRuns() throws IOException {
+  void entriesStayReadableAfterLiveKeyRotation() throws IOException {
     var random = new SecureRandom();
     DataKeys first = DataKeys.create(random);
     DataKeys second = first.rotated(random);

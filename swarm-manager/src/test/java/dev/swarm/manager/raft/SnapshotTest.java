@@ -24,7 +24,7 @@ class SnapshotTest {
   @TempDir Path directory = Path.of("");
 
   @Test
-  void afterEnoughEntries() throws IOException {
+  void snapshotIsTakenAtTheEntryLimitAndUsedOnRestart() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 2, 0))) {
       Manager one = managers.found("one");
       for (int i = 0; i < 105; i++) {
@@ -41,7 +41,7 @@ class SnapshotTest {
   }
 
   @Test
-  void asTheStateItselfSays() throws IOException {
+  void stateMachinesSnapshotRuleOverridesTheDefaults() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(1 << 30, 1 << 30, 1, 0))) {
       Manager one = managers.found("one");
       one.diary().setRule(new SnapshotRule(5, 2));
@@ -69,7 +69,7 @@ class SnapshotTest {
   }
 
   @Test
-  void afterEnoughBytesAndTheLogStaysSmall() throws IOException {
+  void snapshotAtTheByteLimitKeepsTheLogSmall() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(1 << 30, 1 << 20, 1, 0))) {
       Manager one = managers.found("one");
       List<String> proposed = new ArrayList<>();
@@ -87,7 +87,7 @@ class SnapshotTest {
   }
 
   @Test
-  void whatACrashLeftHalfWrittenIsDropped() throws IOException {
+  void partialSnapshotFileIsDeletedOnStartup() throws IOException {
     try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 1, 0))) {
       Path half = managers.home("one").resolve("snapshots");
       Files.createDirectories(half);

@@ -41,7 +41,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void everyManagerGetsEveryEntry() throws IOException {
+  void entriesAreReplicatedToEveryManager() throws IOException {
     List<Manager> three = three();
     for (int i = 0; i < 10; i++) {
       three.getFirst().propose("entry " + i);
@@ -61,7 +61,7 @@ class ThreeManagersTest {
 
   /** The next regular heartbeat would come long after the test's timeout. */
   @Test
-  void aFollowerHearsOfACommitWithoutAnotherEntry() throws IOException {
+  void followerLearnsOfACommitWithoutAFurtherEntry() throws IOException {
     UnaryOperator<RaftOptions> seldom =
         options -> options.withElectionTimeouts(Duration.ofMinutes(20), Duration.ofMinutes(30));
     try (Managers others = new Managers(directory.resolve("seldom"), seldom)) {
@@ -73,7 +73,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void anotherLeadsWhenTheLeaderIsGone() throws IOException {
+  void newLeaderIsElectedWhenTheLeaderStops() throws IOException {
     three().getFirst().propose("before");
     managers.stop("one");
     Manager next = managers.leader();
@@ -87,7 +87,7 @@ class ThreeManagersTest {
 
   /** Ratis's own election timeout would expire long after the test's timeout. */
   @Test
-  void anotherLeadsSoonAfterOneThatHasProvedItself() throws IOException {
+  void establishedLeaderIsReplacedBeforeTheRatisTimeout() throws IOException {
     UnaryOperator<RaftOptions> patient =
         options -> options.withElectionTimeouts(Duration.ofMillis(300), Duration.ofMinutes(10));
     try (Managers others = new Managers(directory.resolve("patient"), patient)) {
@@ -108,7 +108,7 @@ class ThreeManagersTest {
 
   /** Leader changes are pushed to the state machine, so no polling is needed. */
   @Test
-  void whoFollowsIsToldWhoLeadsAndThatNobodyDoes() throws IOException {
+  void followerIsNotifiedOfLeaderChangesAndLeaderLoss() throws IOException {
     Manager third = three().getLast();
     third.diary().await("leader", diary -> named(diary).equals("one"));
     managers.stop("two");
@@ -124,7 +124,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void leadershipIsHandedOver() throws IOException {
+  void leadershipCanBeTransferredToANamedOrAnyManager() throws IOException {
     List<Manager> three = three();
     done(three.getFirst().log().transferLeadership("two"));
     three.get(1).diary().awaitLeading();
@@ -139,7 +139,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aLateManagerCatchesUpByASnapshot() throws IOException {
+  void lateJoiningManagerCatchesUpFromASnapshot() throws IOException {
     Manager one = managers.found("one");
     for (int i = 0; i < 200; i++) {
       one.propose("entry " + i);
@@ -156,7 +156,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aFollowerThatWasAwayForLongCatchesUpByASnapshot() throws IOException {
+  void followerCatchesUpFromASnapshotAfterALongOutage() throws IOException {
     three();
     managers.stop("three");
     Manager leader = managers.leader();
@@ -180,7 +180,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aSnapshotThatWasFetchedRightBeforeACrashIsUsed() throws IOException {
+  void snapshotFetchedJustBeforeACrashIsUsedOnRestart() throws IOException {
     three().getFirst().propose("before");
     managers.stop("three");
     Manager leader = managers.leader();
@@ -206,7 +206,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aRemovedManagerEndsAndTheOthersGoOn() throws IOException {
+  void removedManagerStopsAndTheOthersContinue() throws IOException {
     List<Manager> three = three();
     Manager one = three.getFirst();
     done(one.log().removePeer("three"));
@@ -229,7 +229,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aRemovedManagerMayComeBackEmpty() throws IOException {
+  void removedManagerCanRejoinWithAnEmptyLog() throws IOException {
     three().getFirst().propose("entry");
     done(managers.leader().log().removePeer("three"));
     managers.stop("three");
@@ -241,7 +241,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void aManagerMayMoveToAnotherAddress() throws IOException {
+  void managerCanRejoinAtANewAddress() throws IOException {
     three().getFirst().propose("before");
     for (String id : List.of("three", "two")) {
       managers.stop(id);
@@ -261,7 +261,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void addingOneThatIsNotThereFailsAndHarmsNothing() throws IOException {
+  void addingAnUnreachablePeerFailsAndLeavesTheLogUsable() throws IOException {
     Manager one = managers.found("one");
     failure(one.log().addPeer(managers.peer("absent")));
     assertEquals(List.of(one.peer()), one.log().peers());
@@ -269,7 +269,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void withoutAMajorityNothingIsAcknowledged() throws IOException {
+  void proposalFailsWithoutAMajority() throws IOException {
     Manager one = three().getFirst();
     managers.cutOff("two");
     managers.cutOff("three");
@@ -281,7 +281,7 @@ class ThreeManagersTest {
 
   /** A leader's member list therefore proves nothing until a later entry is committed. */
   @Test
-  void aLeaderSeesMembersItHasOnlyBegunToChangeAndCommitsNothingBeforeTheyAre() throws IOException {
+  void uncommittedMembershipChangeIsVisibleButBlocksLaterCommits() throws IOException {
     Manager one = three().getFirst();
     managers.cutOff("two");
     managers.cutOff("three");
@@ -294,7 +294,7 @@ class ThreeManagersTest {
   }
 
   @Test
-  void theLastOneCanGoOnAlone() throws IOException {
+  void forceNewClusterMakesTheSurvivorTheOnlyVoter() throws IOException {
     three().getFirst().propose("before");
     managers.leader();
     for (String id : List.of("one", "two", "three")) {

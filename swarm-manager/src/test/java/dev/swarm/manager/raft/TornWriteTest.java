@@ -57,7 +57,7 @@ class TornWriteTest {
   }
 
   @Test
-  void aSectorThatNeverArrived() throws IOException {
+  void lastEntryWithAnUnwrittenMiddleSectorIsTruncated() throws IOException {
     change(
         content -> {
           int sector = (content.length - 2000) / SECTOR_BYTES * SECTOR_BYTES;
@@ -68,7 +68,7 @@ class TornWriteTest {
   }
 
   @Test
-  void anEndThatNeverArrived() throws IOException {
+  void lastEntryWithAnUnwrittenEndIsTruncated() throws IOException {
     change(
         content -> {
           int end = (content.length - 1000) / SECTOR_BYTES * SECTOR_BYTES;
@@ -78,7 +78,7 @@ class TornWriteTest {
   }
 
   @Test
-  void aBeginningThatNeverArrived() throws IOException {
+  void lastEntryWithAnUnwrittenStartIsTruncated() throws IOException {
     change(
         content -> {
           int start = lastEntry(content);
@@ -90,13 +90,13 @@ class TornWriteTest {
   }
 
   @Test
-  void aFileThatEndsInTheMiddle() throws IOException {
+  void lastEntryCutShortByEndOfFileIsTruncated() throws IOException {
     change(content -> Arrays.copyOf(content, content.length - 1234));
     assertNineAreLeft();
   }
 
   @Test
-  void aChangedByteIsNoTornWrite() throws IOException {
+  void flippedBitInTheLastEntryFailsStartup() throws IOException {
     change(
         content -> {
           content[content.length - 2000] ^= 1;
@@ -108,7 +108,7 @@ class TornWriteTest {
   }
 
   @Test
-  void aChangedEntryBeforeTheLastIsNoTornWrite() throws IOException {
+  void corruptEarlierEntryFailsStartup() throws IOException {
     change(
         content -> {
           content[400] ^= 1;
@@ -118,7 +118,7 @@ class TornWriteTest {
   }
 
   @Test
-  void aChangedLengthIsNoTornWrite() throws IOException {
+  void corruptEntryLengthFailsStartup() throws IOException {
     change(
         content -> {
           content[8] |= (byte) 0x80;
@@ -167,13 +167,13 @@ class TornWriteTest {
   }
 
   @Test
-  void whoGoesOnAloneCutsOffATornEntryAsEverybodyDoes() throws IOException {
+  void forceNewClusterTruncatesATornEntryWithoutReportingLoss() throws IOException {
     change(content -> Arrays.copyOf(content, content.length - 1234));
     assertFalse(goesOnAloneWith(9));
   }
 
   @Test
-  void whoGoesOnAloneSaysWhatAChangedByteCost() throws IOException {
+  void forceNewClusterReportsEntriesLostToCorruption() throws IOException {
     change(
         content -> {
           content[lastEntry(content) + 2000] ^= 1;
@@ -189,7 +189,7 @@ class TornWriteTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoGoesOnAloneKeepsWhatIsBeforeAFileThatIsMissingOrDamaged(boolean missing)
+  void forceNewClusterKeepsEntriesBeforeAMissingOrDamagedSegment(boolean missing)
       throws IOException {
     List<Path> closed = severalFiles();
     if (missing) {
@@ -208,7 +208,7 @@ class TornWriteTest {
 
   /** Ratis purges the newest covered segment first, so a crash can leave a gap. */
   @Test
-  void aGapBehindASnapshotIsNoDamage() throws IOException {
+  void logGapCoveredByASnapshotIsTolerated() throws IOException {
     UnaryOperator<RaftOptions> pruning = options -> options.withSnapshots(6, 64L << 20, 1, 0);
     try (Managers others = new Managers(directory.resolve("others"), pruning)) {
       Manager one = others.found("one");
@@ -233,7 +233,7 @@ class TornWriteTest {
   }
 
   @Test
-  void aMissingFileIsNoTornWrite() throws IOException {
+  void missingSegmentFailsStartup() throws IOException {
     List<Path> closed = severalFiles();
     Files.delete(closed.get(1));
     var failure = assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));

@@ -75,7 +75,7 @@ class DataKeysFileTest {
   }
 
   @Test
-  void whatWasStoredOpensWithItsKey() throws IOException {
+  void storedKeysLoadOnlyWithTheirUnlockKey() throws IOException {
     assertFalse(file().exists());
     file().store(keys, FIRST);
     assertTrue(file().exists());
@@ -86,7 +86,7 @@ class DataKeysFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("changes")
-  void aCrashBeforeTheOthersAreSealedLeavesTheOldSeal(
+  void oldUnlockKeyStillWorksAfterACrashDuringReencryption(
       String what, Optional<UnlockKey> before, Optional<UnlockKey> after) throws IOException {
     file().store(keys, before);
     file().prepare(keys, after);
@@ -103,7 +103,7 @@ class DataKeysFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("changes")
-  void aCrashAfterTheOthersAreSealedIsMadeGood(
+  void loadingWithTheNewKeyFinishesAnInterruptedReencryption(
       String what, Optional<UnlockKey> before, Optional<UnlockKey> after) throws IOException {
     file().store(keys, before);
     file().prepare(keys, after);
@@ -114,7 +114,7 @@ class DataKeysFileTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("changes")
-  void onlyTheNewSealIsLeftInTheEnd(
+  void onlyTheNewUnlockKeyWorksAfterReencryption(
       String what, Optional<UnlockKey> before, Optional<UnlockKey> after) throws IOException {
     file().store(keys, before);
     file().prepare(keys, after);
@@ -137,7 +137,7 @@ class DataKeysFileTest {
 
   /** A failed step is retried, possibly with yet another key. */
   @Test
-  void anAbandonedChangeDoesNotCount() throws IOException {
+  void keyOfAnAbandonedReencryptionDoesNotUnlockTheFile() throws IOException {
     file().store(keys, FIRST);
     file().prepare(keys, SECOND);
     file().prepare(keys, OTHER);
@@ -151,7 +151,7 @@ class DataKeysFileTest {
 
   /** A pending file from the node's earlier time as a manager must not replace the new keys. */
   @Test
-  void newKeysAreNotThoseOfAnEarlierChange() throws IOException {
+  void storingNewKeysDiscardsAPendingReencryption() throws IOException {
     file().store(DataKeys.create(RANDOM), FIRST);
     file().prepare(DataKeys.create(RANDOM), SECOND);
     file().store(keys, SECOND);

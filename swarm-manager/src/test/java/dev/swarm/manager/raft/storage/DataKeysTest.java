@@ -24,7 +24,7 @@ class DataKeysTest {
   private final DataKeys keys = DataKeys.create(random).rotated(random);
 
   @Test
-  void anUnlockedFileIsForItsOwnerOnly() throws IOException {
+  void unencryptedKeyFileIsReadableOnlyByItsOwner() throws IOException {
     Path file = directory.resolve("keys");
     keys.store(file, Optional.empty(), random);
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
@@ -36,7 +36,7 @@ class DataKeysTest {
   }
 
   @Test
-  void aLockedFileNeedsItsKey() throws IOException {
+  void encryptedKeyFileLoadsOnlyWithItsUnlockKey() throws IOException {
     Path file = directory.resolve("keys");
     UnlockKey unlock = unlockKey();
     keys.store(file, Optional.of(unlock), random);
@@ -48,7 +48,7 @@ class DataKeysTest {
   }
 
   @Test
-  void anotherFileIsRefusedByName() throws IOException {
+  void malformedKeyFileIsRejected() throws IOException {
     Path file = directory.resolve("keys");
     Files.writeString(file, "swarm-data-keys 2 plain\nAAAA\n");
     var failure = assertThrows(IOException.class, () -> DataKeys.load(file, Optional.empty()));

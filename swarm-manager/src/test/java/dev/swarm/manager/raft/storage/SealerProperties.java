@@ -27,7 +27,7 @@ class SealerProperties {
   private final Sealer sealer = new Sealer(keys, random);
 
   @Property(tries = 200)
-  void whatIsSealedOpens(@ForAll byte[] plain) throws IOException {
+  void encryptedDataDecryptsEvenAfterKeyRotation(@ForAll byte[] plain) throws IOException {
     byte[] sealed = sealer.seal(plain, CONTEXT);
     assertEquals(plain.length + Sealer.OVERHEAD_BYTES, sealed.length);
     assertArrayEquals(plain, sealer.open(sealed, CONTEXT, "it"));
@@ -36,7 +36,7 @@ class SealerProperties {
   }
 
   @Property(tries = 300)
-  void nothingThatWasChangedOpens(
+  void modifiedCiphertextIsRejected(
       @ForAll @Size(max = 100) byte[] plain, @ForAll @IntRange(max = 10_000) int where) {
     byte[] sealed = sealer.seal(plain, CONTEXT);
     sealed[where % sealed.length] ^= (byte) (1 << (where % 8));
@@ -46,7 +46,7 @@ class SealerProperties {
   }
 
   @Property(tries = 100)
-  void nothingOpensElsewhereOrCutOff(
+  void decryptionFailsWithWrongContextWrongKeyOrTruncatedData(
       @ForAll @Size(max = 50) byte[] plain, @ForAll @IntRange(max = 100) int length) {
     byte[] sealed = sealer.seal(plain, CONTEXT);
     assertThrows(UnsealException.class, () -> sealer.open(sealed, new byte[] {1, 2, 3, 4}, "it"));
@@ -57,7 +57,7 @@ class SealerProperties {
   }
 
   @Property(tries = 50)
-  void streamsOfAnyLengthOpen(
+  void encryptedStreamsOfAnyLengthRoundTrip(
       @ForAll @IntRange(max = 3 * SealedOutput.FRAME_BYTES) int length,
       @ForAll @IntRange(min = 1, max = 100_000) int step)
       throws IOException {
@@ -66,7 +66,7 @@ class SealerProperties {
   }
 
   @Property(tries = 50)
-  void streamsCutAtAFrameDoNotOpen(@ForAll @IntRange(min = 1, max = 3) int frames)
+  void streamTruncatedAtAFrameBoundaryIsRejected(@ForAll @IntRange(min = 1, max = 3) int frames)
       throws IOException {
     int frame = Integer.BYTES + SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
     byte[] sealed = sealed(pattern(3 * SealedOutput.FRAME_BYTES + 10), 1000);
@@ -76,7 +76,7 @@ class SealerProperties {
   }
 
   @Property(tries = 100)
-  void streamsChangedAnywhereDoNotOpen(@ForAll @IntRange(max = 200_000) int where)
+  void streamModifiedAtAnyPositionIsRejected(@ForAll @IntRange(max = 200_000) int where)
       throws IOException {
     byte[] sealed = sealed(pattern(150_000), 4096);
     sealed[where % sealed.length] ^= 4;
@@ -84,7 +84,7 @@ class SealerProperties {
   }
 
   @Example
-  void framesCannotChangePlaces() throws IOException {
+  void streamWithSwappedFramesIsRejected() throws IOException {
     int frame = Integer.BYTES + SealedOutput.FRAME_BYTES + Sealer.OVERHEAD_BYTES;
     byte[] sealed = sealed(pattern(3 * SealedOutput.FRAME_BYTES), 4096);
     byte[] swapped = sealed.clone();
@@ -94,8 +94,8 @@ class SealerProperties {
   }
 
   @Property(tries = 50)
-  void keysSurviveTheirEncodingAndNeverShow(@ForAll @IntRange(min = 0, max = 20) int rotations)
-      throws IOException {
+  void keysRoundTripThroughEncodingAndAreHiddenInToString(
+      @ForAll @IntRange(min = 0, max = 20) int rotations) throws IOException {
     DataKeys many = keys;
     for (int i = 0; i < rotations; i++) {
       many = many.rotated(random);
