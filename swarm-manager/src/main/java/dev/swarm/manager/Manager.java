@@ -96,6 +96,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
@@ -145,6 +147,7 @@ public final class Manager implements AutoCloseable {
   private final ThreadEventLoop memberEvents = eventLoop("swarm-members");
   private final ThreadEventLoop logEvents = eventLoop("swarm-logs");
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService portCalls = portCallPool();
   private final ManagerLog log;
   private final LogVoters voters;
   private final ControlLoop control;
@@ -345,7 +348,8 @@ public final class Manager implements AutoCloseable {
             watch,
             health));
     Edge edge = new Edge(this::nodeAddresses, clock, new RemoteLog());
-    return Servers.open(options, localName, services, log.service(), gate, authority, calls, edge);
+    return Servers.open(
+        options, localName, services, log.service(), gate, authority, calls, edge, portCalls);
   }
 
   private Set<String> nodeAddresses() {
@@ -594,6 +598,21 @@ public final class Manager implements AutoCloseable {
     return control.faults().total();
   }
 
+  /**
+   * Replaces gRPC's shared pool, which a TLS server never releases, so that its threads would
+   * outlive the manager. A callback that arrives after the shutdown runs on the caller's thread.
+   */
+  private static ExecutorService portCallPool() {
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        1,
+        TimeUnit.MINUTES,
+        new SynchronousQueue<>(),
+        Thread.ofPlatform().daemon().name("swarm-rpc-", 0).factory(),
+        (task, _) -> task.run());
+  }
+
   private ThreadEventLoop eventLoop(String name) {
     return new ThreadEventLoop(name, fault -> contain(name, fault));
   }
@@ -673,6 +692,7 @@ public final class Manager implements AutoCloseable {
     }
     leader.close(); // a call that arrived during the shutdown may have connected again
     localChannel.shutdownNow();
+    portCalls.shutdown();
     blocking.shutdownNow();
     log.close();
     memberEvents.close();

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Serves a manager's gRPC services: in its own JVM, and on its one port if it has one. */
@@ -64,6 +65,7 @@ final class Servers implements AutoCloseable {
    * @param log what other managers' logs call, on the port only
    * @param calls the last word on who may call what, and for how long
    * @param edge bounds what comes from outside
+   * @param portCalls runs the calls that arrive on the port
    * @throws IOException if the port is taken, in a sentence for people
    */
   static Servers open(
@@ -74,7 +76,8 @@ final class Servers implements AutoCloseable {
       LeaderGate gate,
       Authority authority,
       OpenCalls calls,
-      Edge edge)
+      Edge edge,
+      Executor portCalls)
       throws IOException {
     Servers opened = new Servers(edge);
     try {
@@ -90,6 +93,7 @@ final class Servers implements AutoCloseable {
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);
+        port.executor(portCalls);
         edge.guard(port);
         log.ifPresent(
             service -> port.addService(edge.guard(service.bindService(), Optional.empty())));

@@ -349,8 +349,8 @@ public final class NodeLifecycle implements AutoCloseable {
         membership.announceRestart();
         membership.close();
       }
-      blocking.shutdownNow();
       awaitOperationEnd();
+      blocking.shutdownNow();
     }
   }
 
