@@ -1,0 +1,68 @@
+package dev.swarm.cli.e2e.embedding;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Lab;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Until;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Docker Engine joins an embedded manager, and their containers share an overlay network. */
+@NeedsHosts
+final class EmbeddedManagerIT {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  @Test
+  void dockerEngineJoinsAndReachesAContainerOnTheEmbeddedNode() throws IOException {
+    try (Lab lab = Lab.open("embedded-manager")) {
+      Host embedded = lab.host("manager0");
+      Host stock = lab.host("stock0");
+      embedded.engine().start();
+      Path log = embedded.log("embedded");
+      Files.deleteIfExists(log);
+      embedded.start(
+          Jvm.command(
+              System.getProperty("java.class.path"),
+              EmbeddedDockerManager.class.getName(),
+              embedded.disk().toString(),
+              embedded.address(),
+              stock.name()),
+          Map.of(),
+          log);
+      stock.engine().start();
+      Path token = embedded.disk().resolve("token");
+      Until.holds("the swarm is initialized", LIMIT, () -> Files.exists(token));
+
+      Output joined =
+          stock.docker(
+              "swarm", "join", "--token", Files.readString(token), embedded.address() + ":2377");
+
+      assertEquals("This node joined a swarm as a worker.", joined.line());
+      Until.holds(
+          "the services run",
+          LIMIT,
+          () -> Files.readString(log).contains(EmbeddedDockerManager.DEPLOYED));
+      awaitPage(embedded, "http://web");
+      awaitPage(stock, "http://tasks.web");
+    }
+  }
+
+  private static void awaitPage(Host from, String url) {
+    Until.holds(
+        from + " gets " + url,
+        LIMIT,
+        () -> {
+          String caller = from.docker("ps", "-q", "--filter", "name=caller").line();
+          Output page =
+              from.docker("exec", caller, "busybox", "timeout", "5", "wget", "-q", "-O", "-", url);
+          return page.line().equals("secret page");
+        });
+  }
+}

@@ -1,0 +1,76 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.Specs.container;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.node.SwarmNode;
+import docker.swarmkit.v1.Config;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client on a follower, in a cluster of three managers over mutual TLS. */
+class LeaderFailureTest {
+  private final List<SwarmNode> managers = new ArrayList<>();
+
+  @TempDir Path directory;
+
+  @AfterEach
+  void close() {
+    managers.forEach(SwarmNode::close);
+  }
+
+  private SwarmNode start(String address) throws IOException {
+    SwarmNode node =
+        SwarmNode.builder(directory.resolve("node" + managers.size())).listen(address).start();
+    managers.add(node);
+    return node;
+  }
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
+  @Test
+  void writesDuringALeaderChangeTakeEffectOnce() throws IOException {
+    String address = freeAddress();
+    SwarmNode first = start(address);
+    first.init(address);
+    SwarmClient setup = first.client().withTimeout(PATIENCE);
+    for (int i = 0; i < 2; i++) {
+      SwarmNode node = start(freeAddress());
+      node.join(setup.joinTokens().manager(), address);
+      setup.nodes().awaitReady(node.id(), PATIENCE);
+    }
+    SwarmNode leader = first.manager().orElseThrow().leads() ? first : managers.get(1);
+    SwarmClient client = managers.getLast().client().withTimeout(PATIENCE);
+    client.services().create(container("counter", "nginx").replicas(0));
+
+    int writes = 0;
+    try (Feed<Event<Config>> events = client.configs().events()) {
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::close);
+      for (int afterStop = 0; afterStop < 3; afterStop += stopped.isDone() ? 1 : 0) {
+        client.secrets().create("secret" + writes++, new byte[] {1});
+        client.services().restart("counter");
+      }
+      stopped.join();
+      // If the feed was connected to the old leader, it reports a gap instead of the new config.
+      client.configs().create("after", new byte[] {1});
+      assertTrue(events.poll(PATIENCE).isPresent());
+    }
+
+    assertEquals(writes, client.secrets().list().size());
+    assertEquals(writes, client.services().get("counter").getSpec().getTask().getForceUpdate());
+  }
+}
