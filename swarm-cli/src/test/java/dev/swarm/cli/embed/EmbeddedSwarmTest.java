@@ -1,7 +1,6 @@
 package dev.swarm.cli.embed;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -17,7 +16,6 @@ import docker.swarmkit.v1.ListNodesRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -111,19 +109,5 @@ class EmbeddedSwarmTest {
                 && !thread.getName().startsWith("swarm-")
                 && !thread.getName().startsWith("task-"));
     return now;
-  }
-
-  @Test
-  void theDocumentShowsThisVeryCode() throws IOException {
-    Path base = Path.of("").toAbsolutePath();
-    Path root = Files.isDirectory(base.resolve("docs")) ? base : base.resolve("..").normalize();
-    Path sources = root.resolve("swarm-cli/src/test/java/dev/swarm/cli/embed");
-    String document = Files.readString(root.resolve("docs/embedding.md"));
-    for (String file : List.of("EmbeddedSwarm.java", "ThreadEngine.java", "DurableManager.java")) {
-      String code = Files.readString(sources.resolve(file));
-      String shown = code.substring(code.indexOf("import ")).strip();
-      assertFalse(shown.isEmpty());
-      assertTrue(document.contains(shown), "docs/embedding.md does not show " + file + " as it is");
-    }
   }
 }

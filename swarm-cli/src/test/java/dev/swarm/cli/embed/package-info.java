@@ -1,4 +1,4 @@
-/** How a program of one's own embeds a swarm: the example of docs/embedding.md, and its test. */
+/** Programs that embed the lower-level Manager and Worker API, and checks of the embedding docs. */
 @NullMarked
 package dev.swarm.cli.embed;
 

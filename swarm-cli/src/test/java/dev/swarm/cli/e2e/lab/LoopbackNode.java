@@ -87,7 +87,8 @@ public final class LoopbackNode implements AutoCloseable {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }
 
-  private static int freePort() {
+  /** A loopback port that nothing listens on at the moment. */
+  public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       return socket.getLocalPort();
     } catch (IOException e) {

@@ -1,0 +1,153 @@
+package dev.swarm.cli.e2e.embedding;
+
+import dev.swarm.cli.e2e.lab.Programs;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.manager.Manager;
+import dev.swarm.worker.Worker;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+
+/**
+ * Builds a copy of {@code examples/embedding} with Maven. Its temporary local repository contains
+ * this build's artifacts, and links to the real local repository for third-party artifacts only.
+ */
+final class ExampleProject {
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
+
+  /**
+   * A module of this build.
+   *
+   * @param packages a regular expression for the path prefixes of the module's classes and
+   *     resources
+   */
+  private record Artifact(String id, String directory, Class<?> member, String packages) {}
+
+  private static final List<Artifact> ARTIFACTS =
+      List.of(
+          new Artifact("swarm-proto", "proto", Task.class, "docker|dev/swarm/(v1|log)"),
+          new Artifact("swarm-core", "swarm-core", NodeId.class, "dev/swarm/(core|host)"),
+          new Artifact("swarm-worker", "swarm-worker", Worker.class, "dev/swarm/worker"),
+          new Artifact(
+              "swarm-manager",
+              "swarm-manager",
+              Manager.class,
+              "dev/swarm/(manager|node)|META-INF/services/org.apache.ratis"));
+
+  private final Path project;
+
+  private ExampleProject(Path project) {
+    this.project = project;
+  }
+
+  static ExampleProject build(Path directory) throws IOException {
+    Path repository = directory.resolve("repository");
+    linkThirdPartyArtifacts(repository);
+    install(repository.resolve("dev/swarm"));
+    Path project = directory.resolve("project");
+    Path sources = ROOT.resolve("examples/embedding");
+    for (Path file : files(sources, "(?!(.*/)?target/).*")) {
+      copy(sources.resolve(file), project.resolve(file));
+    }
+    Programs.run(
+            List.of(
+                "mvn",
+                "-B",
+                "-q",
+                "-Dmaven.repo.local=" + repository,
+                "-f",
+                "" + project,
+                "compile"),
+            Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "MAVEN_OPTS",
+                "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
+            BUILD_LIMIT)
+        .ok();
+    return new ExampleProject(project);
+  }
+
+  /** The class path that Maven resolved for a module of the example project. */
+  String classPath(String module) throws IOException {
+    Path target = project.resolve(module).resolve("target");
+    return target.resolve("classes") + ":" + Files.readString(target.resolve("classpath"));
+  }
+
+  List<String> command(String module, String... mainClassAndArguments) throws IOException {
+    return Jvm.command(classPath(module), mainClassAndArguments);
+  }
+
+  private static void linkThirdPartyArtifacts(Path repository) throws IOException {
+    // REPOSITORY/org/slf4j/slf4j-api/VERSION/slf4j-api-VERSION.jar
+    Path real = location(Logger.class).resolveSibling("../../../..").normalize();
+    Files.createDirectories(repository.resolve("dev/swarm"));
+    for (String parent : List.of("", "dev")) {
+      if (Files.isDirectory(real.resolve(parent))) {
+        try (Stream<Path> groups = Files.list(real.resolve(parent))) {
+          for (Path group : groups.toList()) {
+            Path link = repository.resolve(real.relativize(group));
+            if (!Files.exists(link)) {
+              Files.createSymbolicLink(link, group);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static void install(Path group) throws IOException {
+    String version =
+        Files.readString(ROOT.resolve("pom.xml"))
+            .replaceFirst("(?s).*?<version>(.*?)</version>.*", "$1");
+    copy(ROOT.resolve("pom.xml"), group.resolve("swarm", version, "swarm-" + version + ".pom"));
+    for (Artifact artifact : ARTIFACTS) {
+      String name = "%1$s/%2$s/%1$s-%2$s".formatted(artifact.id(), version);
+      copy(ROOT.resolve(artifact.directory(), "pom.xml"), group.resolve(name + ".pom"));
+      Path built = location(artifact.member());
+      if (Files.isDirectory(built)) { // as in an IDE, which builds no jars
+        pack(built, artifact.packages(), group.resolve(name + ".jar"));
+      } else {
+        copy(built, group.resolve(name + ".jar"));
+      }
+    }
+  }
+
+  private static void pack(Path classes, String packages, Path jar) throws IOException {
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      for (Path file : files(classes, "(" + packages + ").*")) {
+        out.putNextEntry(new JarEntry(file.toString()));
+        Files.copy(classes.resolve(file), out);
+      }
+    }
+  }
+
+  /** The files in a tree whose relative paths match {@code regex}, as relative paths. */
+  private static List<Path> files(Path tree, String regex) throws IOException {
+    try (Stream<Path> all = Files.walk(tree)) {
+      return all.filter(Files::isRegularFile)
+          .map(tree::relativize)
+          .filter(file -> file.toString().matches(regex))
+          .toList();
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to.resolveSibling(""));
+    Files.copy(from, to);
+  }
+
+  private static Path location(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+}

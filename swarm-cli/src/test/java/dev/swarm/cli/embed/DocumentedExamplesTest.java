@@ -1,0 +1,50 @@
+package dev.swarm.cli.embed;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The docs show the code that {@code ExampleProjectIT} builds and runs. */
+class DocumentedExamplesTest {
+  private static final Path ROOT = Path.of("..");
+  private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
+
+  private static String example(String module, String name) throws IOException {
+    return Files.readString(
+        ROOT.resolve("examples/embedding", module, "src/main/java", name + ".java"));
+  }
+
+  private static List<String> javaBlocks(String page) throws IOException {
+    return JAVA_BLOCK
+        .matcher(Files.readString(ROOT.resolve(page)))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  @Test
+  void embeddingPageShowsTheExampleProject() throws IOException {
+    assertEquals(
+        List.of(
+            example("cluster", "TwoNodes"),
+            example("worker", "JoinAsWorker"),
+            example("cluster", "com/example/GreeterEngine")),
+        javaBlocks("docs/embedding.md"));
+  }
+
+  @Test
+  void firstExampleIsShortAndTheReadmeQuotesNoOtherCode() throws IOException {
+    String example = example("cluster", "TwoNodes");
+
+    assertTrue(example.lines().count() <= 25, example);
+    for (String block : javaBlocks("README.md")) {
+      assertTrue(example.contains(block), block);
+    }
+  }
+}
