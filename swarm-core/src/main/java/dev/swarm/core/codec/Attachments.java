@@ -3,7 +3,7 @@ package dev.swarm.core.codec;
 import dev.swarm.core.model.Attachment;
 import java.util.List;
 
-/** Network attachments in the form in which the log stores them. */
+/** Converts network attachments to and from their Raft log messages. */
 final class Attachments {
   private Attachments() {}
 

@@ -6,11 +6,13 @@ import dev.swarm.log.v1.Cause.Kind;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Causes in the form in which the log stores them. A plain one has the same name there. */
+/**
+ * Converts task causes to and from their Raft log messages. {@link Cause.Plain} values map by name.
+ */
 final class Causes {
   private Causes() {}
 
-  /** Nothing where no cause is known. */
+  /** Encodes a cause; empty if the cause is unknown. */
   static Optional<dev.swarm.log.v1.Cause> encode(Cause cause) {
     if (cause == Cause.Plain.NONE) {
       return Optional.empty();

@@ -3,7 +3,7 @@ package dev.swarm.core.codec;
 import dev.swarm.core.model.Claim;
 import java.util.List;
 
-/** Tasks' claims on generic resources in the form in which the log stores them. */
+/** Converts generic resource claims to and from their Raft log messages. */
 final class Claims {
   private Claims() {}
 

@@ -15,11 +15,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** Encodes the changes of one log entry as bytes, and decodes them. */
+/** Encodes and decodes the changes of one Raft log entry. */
 public final class EntryCodec {
   private EntryCodec() {}
 
-  /** What an entry says. */
+  /** The contents of a decoded Raft entry. */
   public record Decoded(long sequence, Instant at, List<Change> changes) {}
 
   /** An entry that this version cannot read; the manager must stop rather than diverge. */
@@ -31,20 +31,20 @@ public final class EntryCodec {
     }
   }
 
-  /** Nothing that people write lies as deep; far from the depth at which a reader gives up. */
+  /** The nesting limit: deeper than any real spec, and well below the protobuf parser's limit. */
   private static final int DEPTH_MAX = 50;
 
-  /** What an entry takes beside its changes, at most. */
+  /** The maximum size of an entry without its changes. */
   private static final int HEAD_BYTES_MAX = 64;
 
-  /** Changes in the form they have in an entry. */
+  /** Changes converted to the protobuf messages of a Raft entry. */
   public record Encoded(List<dev.swarm.log.v1.Change> changes) {
-    /** What these take of an entry. */
+    /** Returns the size of these changes within an entry. */
     public int bytes() {
       return changes.stream().mapToInt(Encoded::bytes).sum();
     }
 
-    /** The longest beginning that takes at most {@code bytesMax}. */
+    /** Returns how many leading changes fit into {@code bytesMax}. */
     public int countWithin(int bytesMax) {
       int left = bytesMax;
       for (int i = 0; i < changes.size(); i++) {
@@ -57,8 +57,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Those that carry what people or nodes said. The others are made of ids and numbers, as many
-     * as there are tasks, and every manager can read them.
+     * Returns the changes that carry input from users or nodes. The others hold only IDs and
+     * numbers, are very numerous, and are always readable.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());
@@ -90,7 +90,7 @@ public final class EntryCodec {
       };
     }
 
-    /** The first {@code count} of them. */
+    /** Returns the first {@code count} changes. */
     public Encoded first(int count) {
       return new Encoded(changes.subList(0, count));
     }
@@ -100,13 +100,15 @@ public final class EntryCodec {
     }
   }
 
-  /** The bytes there are for changes in an entry of {@code entryBytes}. */
+  /** Returns the bytes available for changes in an entry of {@code entryBytes}. */
   public static int room(int entryBytes) {
     return entryBytes - HEAD_BYTES_MAX;
   }
 
   /**
-   * @param level the cluster's {@link FeatureLevel}: nothing newer is written
+   * Serializes a Raft entry.
+   *
+   * @param level the cluster's {@link FeatureLevel}; nothing newer is written
    */
   public static byte[] encode(int level, long sequence, Instant at, List<Change> changes) {
     return encode(level, sequence, at, encode(level, changes));
@@ -127,8 +129,8 @@ public final class EntryCodec {
   }
 
   /**
-   * Throws if not every manager can read these changes from the log. To be asked before they are
-   * proposed: once committed, what cannot be read stops all of them.
+   * Throws if the changes cannot be decoded again. Call it before proposing them: an unreadable
+   * committed entry stops every manager.
    */
   public static void verify(Encoded changes) {
     for (dev.swarm.log.v1.Change change : changes.changes()) {
@@ -161,7 +163,10 @@ public final class EntryCodec {
         entry.getChangesList().stream().map(EntryCodec::decode).toList());
   }
 
-  /** The lowest level at which a change may be written. Whoever decides one asks for it before. */
+  /**
+   * Returns the lowest feature level that supports a change. Request handlers check the level
+   * first.
+   */
   private static int levelOf(Change change) {
     return switch (change) {
       case Change.PutCluster _,

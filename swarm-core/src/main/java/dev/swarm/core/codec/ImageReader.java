@@ -42,9 +42,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads what {@link ImageWriter} wrote. */
+/** Deserializes the cluster state from a Raft snapshot that {@link ImageWriter} wrote. */
 public final class ImageReader {
-  /** No record comes near this: what an entry brought in has at most 2 MiB. */
+  /** Far above any real record, which comes from a Raft entry of at most 2 MiB. */
   private static final int RECORD_BYTES_MAX = 64 << 20;
 
   private final InputStream in;
@@ -160,7 +160,7 @@ public final class ImageReader {
     return records;
   }
 
-  // Read by hand: protobuf takes a message cut off between two of its fields for a whole one.
+  // Read manually: protobuf accepts a message that is truncated between two fields.
   private <M extends MessageLite> M next(Parser<M> parser) throws IOException {
     int first = in.read();
     if (first < 0) {

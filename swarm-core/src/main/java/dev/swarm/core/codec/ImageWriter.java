@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes a snapshot record by record, so that a big one needs no second copy in memory. Records are
- * in the order of their ids: equal snapshots make equal bytes.
+ * Serializes the cluster state as a Raft snapshot. It streams record by record to avoid a second
+ * copy in memory. Records are sorted by ID, so equal states give equal bytes.
  */
 public final class ImageWriter {
   private final OutputStream out;

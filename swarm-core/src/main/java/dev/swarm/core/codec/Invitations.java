@@ -6,7 +6,7 @@ import dev.swarm.log.v1.InvitationRecord;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Join tokens with limits in the form in which the log stores them. */
+/** Converts limited-use join tokens to and from their Raft log records. */
 final class Invitations {
   private Invitations() {}
 

@@ -8,7 +8,7 @@ import dev.swarm.log.v1.ManagerCertificate;
 import dev.swarm.log.v1.NodeRecord;
 import java.time.Instant;
 
-/** Nodes in the form in which the log stores them. */
+/** Converts nodes to and from their Raft log records. */
 final class Nodes {
   private Nodes() {}
 

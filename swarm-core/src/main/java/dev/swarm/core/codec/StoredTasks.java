@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tasks in the form in which the log stores them, in entries and in images. The facts that only
- * managers need ({@link Attempt}) go through here as one: a new one is a component there, a field
- * in log.proto, and a line here each way.
+ * Converts tasks and task changes to and from their messages in Raft entries and Raft snapshots. A
+ * new manager-only task field needs a component in {@link Attempt}, a field in log.proto, and a
+ * line here for each direction.
  */
 final class StoredTasks {
   private StoredTasks() {}
@@ -82,7 +82,7 @@ final class StoredTasks {
     return wire.build();
   }
 
-  /** Reads the tasks of one image; those that have the same behind them share it. */
+  /** Decodes the tasks of one Raft snapshot, interning equal attempts to save memory. */
   static final class Reader {
     private final Map<Attempt, Attempt> attempts = new HashMap<>();
 
@@ -131,7 +131,7 @@ final class StoredTasks {
         Causes.decode(wire.getCause()));
   }
 
-  /** Most tasks have neither networks nor claims, and there may be a million of them. */
+  /** Skips empty lists: most tasks have no networks or claims, and there may be a million tasks. */
   static AssignTask encode(Change.AssignTask assign) {
     AssignTask.Builder wire =
         AssignTask.newBuilder()

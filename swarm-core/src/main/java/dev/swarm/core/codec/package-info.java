@@ -1,4 +1,4 @@
-/** Encodes log entries and snapshot images as bytes. */
+/** Serializes Raft entries and Raft snapshots. */
 @NullMarked
 package dev.swarm.core.codec;
 

@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One condition on a node, such as {@code node.labels.zone==a}. All constraints of a task must
- * hold. Values compare without regard to case; keys of labels with it.
+ * A placement constraint, such as {@code node.labels.zone==a}. A node must meet all of a task's
+ * constraints. Values are case-insensitive; label keys are case-sensitive.
  *
  * @param key as the user wrote it
- * @param equal whether {@code ==} was written, otherwise {@code !=}
+ * @param equal true for {@code ==}, false for {@code !=}
  */
 public record Constraint(String key, boolean equal, String value) {
   private static final Pattern FORM = Pattern.compile("\\s*(\\S+?)\\s*(==|!=)\\s*(.*?)\\s*");
@@ -102,7 +102,7 @@ public record Constraint(String key, boolean equal, String value) {
     };
   }
 
-  /** As users write it. */
+  /** Returns the constraint in command-line syntax. */
   public String text() {
     return key + (equal ? "==" : "!=") + value;
   }
@@ -119,7 +119,7 @@ public record Constraint(String key, boolean equal, String value) {
     return equal == actual.equalsIgnoreCase(wanted);
   }
 
-  /** Engines and users name the same processor differently. */
+  /** Normalizes an architecture name, for example {@code x86_64} to {@code amd64}. */
   public static String architecture(String name) {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "x86_64", "amd64" -> "amd64";

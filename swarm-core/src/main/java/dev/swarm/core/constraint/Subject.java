@@ -4,20 +4,20 @@ import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 
-/** A node as constraints see it. */
+/** The node attributes that placement constraints are matched against. */
 public interface Subject {
   String idText();
 
   String hostname();
 
-  /** Where its connection came from, without a port. */
+  /** Returns the source address of the node's connection, without a port. */
   String address();
 
   NodeRole role();
 
-  /** What the operator says of it, labels among it. */
+  /** Returns the operator's settings for the node, including its labels. */
   NodeSpec spec();
 
-  /** What the machine says of itself. */
+  /** Returns the description that the node reported. */
   NodeDescription description();
 }

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The list of a manager's controllers, by which the one for a key is found. */
+/** The registry of a manager's controllers. It routes each reconcile key to its controller. */
 public final class Controllers implements Rules {
-  /** The one list: whoever is on it is asked. A new leader looks at their keys in this order. */
+  /** All production controllers. A new leader reconciles their keys in this order. */
   public static final Controllers ALL =
       new Controllers(
           List.of(
@@ -57,7 +57,7 @@ public final class Controllers implements Rules {
     return list.stream().flatMap(controller -> controller.all(snapshot));
   }
 
-  /** What was passed over while the cluster held still is to be looked at. */
+  /** Whether orchestration resumed after a restore, so that all skipped keys must be reconciled. */
   private static boolean goesOn(Delta.Changed<Cluster> changed) {
     return changed.before().filter(Cluster::holdsStill).isPresent()
         && changed.after().filter(Cluster::holdsStill).isEmpty();

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * The next log entry in the making: the committed state plus what has been decided in this turn. A
- * change is applied here as it is added, so a fault in applying it belongs to whoever adds it,
- * leaves the draft as it was, and never enters the log.
+ * The next Raft entry under construction: the committed state plus this iteration's uncommitted
+ * changes. Each change is applied as it is added. A change that throws therefore fails only its
+ * caller, leaves the draft unchanged and never enters the log.
  */
 public final class Draft {
-  /** What the changes of one entry may take. */
+  /** The maximum size of one entry's changes, in bytes. */
   static final int ROOM = EntryCodec.room(ReplicatedLog.ENTRY_BYTES_MAX);
 
   private final Rules rules;
@@ -40,7 +40,7 @@ public final class Draft {
     snapshot = base;
   }
 
-  /** The sequence number this entry takes. */
+  /** Returns this entry's sequence number. */
   public long index() {
     return base.index() + 1;
   }
@@ -57,29 +57,29 @@ public final class Draft {
     return changes.isEmpty();
   }
 
-  /** What is in it so far takes so many bytes of the entry. */
+  /** Returns the encoded size of the changes so far. */
   public int bytes() {
     return bytes;
   }
 
-  /** Changes as they are written at the cluster's feature level. */
+  /** Encodes changes at the cluster's feature level. */
   public EntryCodec.Encoded encode(List<Change> more) {
     return EntryCodec.encode(base.featureLevel(), more);
   }
 
-  /** All that the draft has changed, step by step. */
+  /** Returns the effects of all added changes, in order. */
   public List<Delta> deltas() {
     return deltas;
   }
 
-  /** What a request comes to, after everything decided before it. */
+  /** Decides a request against the state that includes all earlier changes. */
   public <R> Verdict<R> decide(Decision<R> decision) {
     return rules.decide(decision, snapshot, new Decision.Context(now, index(), ids));
   }
 
   /**
-   * Adds changes and tells {@code effects} what they did. If that, or applying them, fails, the
-   * draft is as it was.
+   * Applies changes and passes the result to {@code effects}. If either step throws, the draft is
+   * unchanged.
    */
   public void add(
       List<Change> more, EntryCodec.Encoded encoded, BiConsumer<Snapshot, Delta> effects) {
@@ -96,9 +96,9 @@ public final class Draft {
   }
 
   /**
-   * Adds as many of the commands as the entry has room for, from the first on; says how many.
+   * Adds as many leading commands as fit into the entry, and returns their number.
    *
-   * @throws IllegalStateException if not even an empty entry has room for the first
+   * @throws IllegalStateException if the first command does not fit even into an empty entry
    */
   public int carryOut(List<Command> commands, BiConsumer<Snapshot, Delta> effects) {
     if (commands.isEmpty()) {
@@ -128,7 +128,7 @@ public final class Draft {
     return count;
   }
 
-  /** The entry's bytes. */
+  /** Serializes the Raft entry. */
   public byte[] encode() {
     return EntryCodec.encode(base.featureLevel(), index(), now, new EntryCodec.Encoded(changes));
   }

@@ -4,22 +4,22 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
 
-/** Listener to what happens to keys: planned, failed, recovered. For the log. */
+/** A listener for reconciliation results (planned, failed, recovered), used for the daemon log. */
 public interface KeyEvents {
   /**
-   * A plan is part of the next entry.
+   * Reports that a plan was added to the next Raft entry.
    *
-   * @param count how many of its commands had room; the key is looked at again for the others
-   * @param before the state it was made for
+   * @param count how many commands fit; the key is requeued for the rest
+   * @param before the state on which the plan was based
    */
   void planned(Key key, Plan plan, int count, Snapshot before);
 
   /**
-   * The key's controller failed; the draft is as it was before, and all other keys go on. What is
-   * thrown from here ends the turn.
+   * Reports that the key's controller threw. The draft is unchanged and other keys continue. An
+   * exception from this method ends the loop iteration.
    */
   void failed(Key key, Throwable fault);
 
-  /** A key that had been set aside is looked after again. */
+  /** Reports that a quarantined key was reconciled successfully. */
   void recovered(Key key);
 }

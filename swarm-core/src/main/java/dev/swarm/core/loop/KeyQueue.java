@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Queue of keys to reconcile, now or at a given time. A key whose controller fails is set aside;
- * all others go on. Used by one thread.
+ * The work queue of reconcile keys, both immediate and timed. A key whose controller throws is
+ * quarantined, and all others continue. Not thread-safe.
  */
 public final class KeyQueue {
-  /** Keys looked at in one turn. */
+  /** The maximum number of keys reconciled per loop iteration. */
   private static final int KEYS_A_TURN = 20_000;
 
   private final Rules rules;
@@ -26,39 +26,39 @@ public final class KeyQueue {
     this.events = events;
   }
 
-  /** Forgets everything: nobody leads here any more. */
+  /** Drops all keys and timers, for when this manager loses leadership. */
   public void clear() {
     pending.clear();
     timers.clear();
     setAside.clear();
   }
 
-  /** Marks what a change wakes. */
+  /** Queues the keys that a change affects. */
   public void wake(Snapshot now, Delta delta) {
     rules.wake(now, delta, pending::add);
   }
 
-  /** Has everything looked at, while what changes meanwhile does not wait for that. */
+  /** Starts a sweep over all keys. Keys queued by changes do not wait for it to finish. */
   public void wakeAll(Snapshot snapshot) {
     pending.sweep(rules.all(snapshot));
   }
 
-  /** Whether no key is to be looked at now. */
+  /** Whether no key is queued, not counting timers. */
   public boolean isEmpty() {
     return pending.isEmpty();
   }
 
-  /** When the next key is to be looked at though nothing changed, or {@link Instant#MAX}. */
+  /** Returns the time of the next timer, or {@link Instant#MAX}. */
   public Instant next() {
     return timers.next();
   }
 
-  /** The keys that are set aside because their controller fails. */
+  /** Returns the keys that are quarantined because their controller throws. */
   public List<Key> failing() {
     return setAside.keys();
   }
 
-  /** Looks at keys, at least at one, until the entry has come to so many bytes. */
+  /** Reconciles queued keys, at least one, until the draft reaches {@code bytesMax}. */
   public void reconcile(Draft draft, int bytesMax) {
     timers.due(draft.now()).forEach(pending::add);
     for (int looked = 0; looked < KEYS_A_TURN && !pending.isEmpty(); looked++) {
@@ -77,7 +77,7 @@ public final class KeyQueue {
     }
   }
 
-  /** Says whether the entry had room for all that the key needs. */
+  /** Reconciles one key, and returns whether its whole plan fit into the entry. */
   private boolean look(Key key, Draft draft) {
     Snapshot before = draft.snapshot();
     Plan plan = rules.reconcile(before, key, draft.now());

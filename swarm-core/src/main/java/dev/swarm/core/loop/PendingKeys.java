@@ -6,7 +6,9 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.stream.Stream;
 
-/** Keys to reconcile now: those that a change has woken, and all of them in a sweep. */
+/**
+ * The keys that await reconciliation: those queued by changes, and those of a sweep over all keys.
+ */
 final class PendingKeys {
   private final LinkedHashSet<Key> woken = new LinkedHashSet<>();
   private Iterator<Key> sweep = Collections.emptyIterator();
@@ -20,14 +22,14 @@ final class PendingKeys {
     woken.add(key);
   }
 
-  /** Looks at {@code all} again, in place of what is left of a sweep before. */
+  /** Starts a sweep over {@code all}, replacing any unfinished sweep. */
   void sweep(Stream<Key> all) {
     sweep = all.iterator();
   }
 
   /**
-   * Takes the key that has waited longest; there must be one. While everything is being looked at,
-   * every other key is one that was woken: users don't wait for a sweep over a million tasks.
+   * Removes the next key; there must be one. Queued keys alternate with sweep keys, so that users
+   * do not wait for a sweep over a million tasks.
    */
   Key poll() {
     sweepNext = !sweepNext;

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Puts a plan and its reasons into one line: {@code slot 2 of service web: 1 called off, 1 made
- * (node drained: n1)}.
+ * Formats a plan and its causes as one log line, such as {@code slot 2 of service web: 1 marked for
+ * shutdown, 1 created (node drained: n1)}.
  */
 public final class PlanSummary {
-  /** So many causes are told of; a line is to be read. */
+  /** Limits the causes listed, to keep the line readable. */
   private static final int CAUSES_MAX = 4;
 
   private final Snapshot before;
@@ -26,8 +26,10 @@ public final class PlanSummary {
   }
 
   /**
-   * @param before the state the plan was made for
-   * @param commands those of the plan that are carried out
+   * Returns the summary line.
+   *
+   * @param before the state on which the plan was based
+   * @param commands the plan's commands that are carried out
    */
   public static String of(Key key, List<Command> commands, Snapshot before) {
     return new PlanSummary(before).line(key, commands);

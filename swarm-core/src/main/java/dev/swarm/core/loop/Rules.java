@@ -13,25 +13,25 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * All decisions of the control loop, as pure functions. A manager uses {@link Controllers#ALL};
- * tests wrap it to plant a fault in any of these.
+ * The control loop's decision logic, as pure functions. Managers use {@link Controllers#ALL}; tests
+ * wrap it to inject faults.
  */
 public interface Rules {
-  /** All keys there are, for a manager that begins to lead. */
+  /** Returns all reconcile keys, for a new leader. */
   Stream<Key> all(Snapshot snapshot);
 
-  /** Names the keys to be looked at after a change; see {@code Controller.wake}. */
+  /** Reports the keys to reconcile after a change; see {@code Controller.wake}. */
   void wake(Snapshot now, Delta delta, Consumer<? super Key> wake);
 
-  /** What is to be done about one key. */
+  /** Plans the commands for one key. */
   Plan reconcile(Snapshot snapshot, Key key, Instant now);
 
-  /** What a request comes to. */
+  /** Accepts or rejects a request. */
   default <R> Verdict<R> decide(Decision<R> decision, Snapshot draft, Decision.Context context) {
     return decision.decide(draft, context);
   }
 
-  /** What changes make of a draft of entry {@code index}. */
+  /** Applies changes to the draft of Raft entry {@code index}. */
   default Snapshot.Step apply(Snapshot draft, long index, Instant at, List<Change> changes) {
     return draft.apply(index, at, changes);
   }

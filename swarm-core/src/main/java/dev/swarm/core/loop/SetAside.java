@@ -9,26 +9,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keys whose controller failed. Each is tried again after a delay that grows, and whenever its
- * object changes.
+ * Tracks reconcile keys that are quarantined because their controller threw. Each is retried with
+ * exponential backoff, and whenever its object changes.
  */
 final class SetAside {
   private static final Backoff DELAYS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   private final Map<Key, Duration> delays = new LinkedHashMap<>();
 
-  /** Those that are set aside, the longest first. */
+  /** Returns the quarantined keys, oldest first. */
   List<Key> keys() {
     return List.copyOf(delays.keySet());
   }
 
-  /** When to look at the key again, which has just failed. */
+  /** Records a failure and returns when to retry the key. */
   Instant retryAt(Key key, Instant now) {
     Duration delay = delays.merge(key, DELAYS.first(), (last, first) -> DELAYS.after(last));
     return now.plus(delay);
   }
 
-  /** The key was looked at, and all went well; says whether it had been set aside. */
+  /** Records a success and returns whether the key had been quarantined. */
   boolean succeeded(Key key) {
     return !delays.isEmpty() && delays.remove(key) != null;
   }

@@ -34,7 +34,7 @@ final class Timers {
     }
   }
 
-  /** Takes the keys whose time has come, the earliest first. */
+  /** Removes and returns the keys that are due, earliest first. */
   List<Key> due(Instant now) {
     List<Key> keys = new ArrayList<>();
     for (Timer head = queue.peek(); head != null && !head.at.isAfter(now); head = queue.peek()) {

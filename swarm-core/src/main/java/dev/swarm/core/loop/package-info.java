@@ -1,6 +1,6 @@
 /**
- * The decision fixpoint: which keys a change wakes, which controller reconciles a key, and what its
- * plan adds to the next log entry. The manager's control loop runs it and has the entry committed.
+ * The pure part of the control loop. It queues reconcile keys, runs their controllers and collects
+ * the plans into the next Raft entry, which the manager then commits.
  */
 @NullMarked
 package dev.swarm.core.loop;

@@ -3,11 +3,10 @@ package dev.swarm.core.model;
 import java.util.List;
 
 /**
- * A place on a network: a task's, or a node's for its load balancer.
+ * A network attachment of a task, or of a node's load balancer.
  *
- * @param network the network's id
- * @param addresses each with the prefix length of its subnet, as in {@code 10.0.1.5/24}; none on a
- *     network that every node has for itself
+ * @param network the network's ID
+ * @param addresses in CIDR notation, such as {@code 10.0.1.5/24}; empty on a node-local network
  */
 public record Attachment(String network, List<String> addresses) {
   public Attachment {

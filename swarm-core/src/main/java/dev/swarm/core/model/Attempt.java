@@ -3,15 +3,15 @@ package dev.swarm.core.model;
 import java.time.Duration;
 
 /**
- * Facts of a task that only managers need: which attempt at its slot it is and how long it ran,
- * from which the time of the next attempt follows, and why it was made or stopped. Times are those
- * of the managers' clock.
+ * A task's restart history, from which managers compute the restart backoff, and the reason why the
+ * task was created or stopped. Times come from the managers' clock.
  *
- * @param restart whether it replaces one that ended by itself, and waits for that
- * @param failures how many before it failed in a row; 0 where the last did what it should
- * @param runningAtMillis when it was first known to run, in milliseconds of the epoch; 0 for never
- * @param endedAtMillis when it was known to have ended, likewise
- * @param cause why it was made; of one that is not wanted to run any more, why not
+ * @param restart whether the task replaces a task that exited, and so waits for the restart delay
+ * @param failures consecutive failures of the slot's earlier tasks
+ * @param runningAtMillis when the task was first reported running, in epoch milliseconds; 0 if
+ *     never
+ * @param endedAtMillis when the task was reported ended, likewise
+ * @param cause why the task was created or, once it is marked for shutdown, why it was stopped
  * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
  *     assigned to another; otherwise {@link NodeId#NONE}. Like the cause, it is only shown to users
  */
@@ -22,7 +22,7 @@ public record Attempt(
     long endedAtMillis,
     Cause cause,
     NodeId volumeLeftOn) {
-  /** The first in its slot, or one that takes the place of a task that did not end by itself. */
+  /** The attempt of a slot's first task, or of a replacement that is not a restart. */
   public static final Attempt FIRST = first(Cause.Plain.NONE);
 
   /** An attempt that left no volume behind. */
@@ -39,12 +39,12 @@ public record Attempt(
     return new Attempt(restart, failures, 0, 0, cause);
   }
 
-  /** Whether it ever ran. */
+  /** Whether the task was ever reported running. */
   public boolean hasRun() {
     return runningAtMillis > 0;
   }
 
-  /** How long it ran, until its end; zero if it never did or has not ended. */
+  /** Returns the task's run time; zero if it never ran or has not ended. */
   public Duration ranFor() {
     return hasRun() && endedAtMillis > runningAtMillis
         ? Duration.ofMillis(endedAtMillis - runningAtMillis)

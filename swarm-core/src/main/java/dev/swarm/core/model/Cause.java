@@ -7,25 +7,26 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * The fact for which a controller wants something done: why a task was made, or called off. Stored
- * with the task, so a few bytes; put into words where it is shown. Nothing is decided by it.
+ * The reason for a controller's action, such as creating or shutting down a task. It is stored
+ * compactly with the task and is only for display: no decision depends on it.
  */
 public sealed interface Cause {
   /**
-   * For people. Short before long: clients cut what they list after 30 characters.
+   * Returns the text for users. The key fact comes first, because clients truncate after 30
+   * characters.
    *
-   * @param nodeName what to call a node
+   * @param nodeName maps a node ID to its display name
    */
   String words(Function<NodeId, String> nodeName);
 
-  /** Whether something is wrong, rather than that somebody wanted it so. */
+  /** Whether the cause is a failure rather than a requested change. */
   default boolean isTrouble() {
     return false;
   }
 
-  /** Facts of which there is no more to say. */
+  /** Causes that have no parameters. */
   enum Plain implements Cause {
-    /** Not known: an older version did it. */
+    /** Unknown, for example because an older version created the task. */
     NONE(""),
     ASKED_FOR("required by the service"),
     COMPLETED("completed"),
@@ -59,7 +60,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its node does not answer. */
+  /** The task's node is Down. */
   record NodeDown(NodeId node, Instant since) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -72,7 +73,9 @@ public sealed interface Cause {
     }
   }
 
-  /** Its node went down with many others, and stayed down while that was waited for. */
+  /**
+   * The task's node failed together with many others and did not return within the grace period.
+   */
   record MassFailure(NodeId node, Instant since) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -89,7 +92,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its node is no longer one of the cluster's. */
+  /** The task's node was removed from the cluster. */
   record NodeRemoved(NodeId node) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -102,7 +105,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its node is to be emptied. */
+  /** The task's node is being drained. */
   record Drained(NodeId node) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -110,7 +113,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its node is none of those that its service may use, any more. */
+  /** The task's node no longer meets a placement constraint. */
   record ConstraintUnmet(NodeId node, String constraint) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -118,7 +121,7 @@ public sealed interface Cause {
     }
   }
 
-  /** It ended by itself, and not well. */
+  /** The task failed with this exit code. */
   record Exited(int code) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -126,7 +129,7 @@ public sealed interface Cause {
     }
   }
 
-  /** What its service runs is no longer what it ran. */
+  /** The service's spec was updated. */
   record SpecChanged(long version) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -134,7 +137,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its service went back to what it ran before. */
+  /** The service was rolled back to its previous spec. */
   record RolledBack(long version) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -142,7 +145,7 @@ public sealed interface Cause {
     }
   }
 
-  /** There are more than its service wants. */
+  /** The service was scaled down. */
   record ScaledDown(int replicas) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
@@ -150,7 +153,7 @@ public sealed interface Cause {
     }
   }
 
-  /** Its slot has that many newer ones. */
+  /** The task's slot exceeds the task history limit. */
   record HistoryFull(long limit) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {

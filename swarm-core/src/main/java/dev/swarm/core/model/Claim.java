@@ -1,10 +1,10 @@
 package dev.swarm.core.model;
 
 /**
- * A task's claim on one kind of a node's generic resources: either one thing with a name, or a
- * number of things without names.
+ * A generic resource, such as a GPU, that a task holds on its node: either one named resource or a
+ * count of discrete units.
  *
- * @param name empty for a number of things
- * @param count of things; 1 with a name
+ * @param name empty for discrete units
+ * @param count the number of units; 1 for a named resource
  */
 public record Claim(String kind, String name, int count) {}

@@ -1,9 +1,9 @@
 package dev.swarm.core.model;
 
 /**
- * The cluster itself: its spec, certificate authority, join tokens and keys.
+ * The cluster object: its spec, certificate authority, join tokens and keys.
  *
- * @param object the state in wire form; its id and meta are not used, {@code meta} is
+ * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
 public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   public String name() {
@@ -11,8 +11,8 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   }
 
   /**
-   * Whether it was restored from a backup and its operator has not said yet that all is there:
-   * nothing is started, stopped or moved until then.
+   * Whether orchestration is paused after a restore from backup. No task is started, stopped or
+   * moved until the operator resumes it.
    */
   public boolean holdsStill() {
     return object.getHoldsStill();

@@ -7,13 +7,13 @@ import docker.swarmkit.v1.Driver;
 import java.util.Map;
 
 /**
- * A small piece of configuration for tasks.
+ * A Docker config: a small piece of configuration data for tasks.
  *
- * @param object the state in wire form; its id and meta are not used, {@code meta} is
+ * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
 public record Config(String id, Meta meta, docker.swarmkit.v1.Config object)
     implements Payload<Config> {
-  /** As the spec asks for it, without an id. */
+  /** Creates a config that has no ID yet. */
   public static Config of(ConfigSpec spec) {
     return new Config("", Meta.NONE, docker.swarmkit.v1.Config.newBuilder().setSpec(spec).build());
   }

@@ -1,38 +1,38 @@
 package dev.swarm.core.model;
 
 /**
- * What managers write into their log, as one number: whoever knows a level can read all that is
- * written at it and at lower ones. A cluster's level is never lowered. When a program gets to know
- * another one is said in CONTRIBUTING.md.
+ * Versions of the data format that managers write to the Raft log. A manager that supports a level
+ * can read that level and all lower ones. A cluster's level is never lowered. CONTRIBUTING.md says
+ * when to add a level.
  */
 public final class FeatureLevel {
-  /** The first that there was; also that of programs and clusters that say none. */
+  /** The lowest level; also assumed for binaries and clusters that report none. */
   public static final int FIRST = 4;
 
-  /** From here on there are join tokens with limits. */
+  /** Adds join tokens with an expiry or use limit. */
   public static final int INVITATIONS = 5;
 
-  /** From here on the state records mass-failure holds and the nodes of node-local volumes. */
+  /** Adds mass-failure holds and the locations of node-local volumes to the state. */
   public static final int SAFE_FAILOVER = 6;
 
-  /** From here on a port can be published on one host address. */
+  /** Adds publishing a port on one host address. */
   public static final int HOST_ADDRESSES = 6;
 
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}
 
-  /** The newest that this program knows. */
+  /** Returns the highest level that this binary supports. */
   public static int known() {
     return KNOWN;
   }
 
-  /** The level that a message says, where 0 stands for none. */
+  /** Normalizes a level from a message, in which 0 means unset, to at least {@link #FIRST}. */
   public static int said(int level) {
     return Math.max(level, FIRST);
   }
 
-  /** What is wrong with {@code what}, for people, where this program does not know its level. */
+  /** Returns the error message for data ({@code what}) of an unsupported level. */
   public static String unknown(String what, int level) {
     return "%s has feature level %d, but this Swarm version reads data formats only up to level %d: run a newer version"
         .formatted(what, level, known());

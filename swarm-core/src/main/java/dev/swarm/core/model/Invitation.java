@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A join token with limits, as the cluster remembers it: without its secret.
+ * A join token with an optional expiry and use limit. The token's secret is not stored.
  *
- * @param id follows from the token and does not lead back to it
- * @param rootDigest of the root certificate that the token names
- * @param until when it ends, if ever
- * @param usesMax how many nodes may join by it; 0 for any number
- * @param node what those nodes begin with: role, availability and labels
+ * @param id a one-way hash of the token
+ * @param rootDigest digest of the root CA certificate that the token pins
+ * @param until the expiry time, if any
+ * @param usesMax how many nodes may join with the token; 0 for unlimited
+ * @param node the initial role, availability and labels of joining nodes
  */
 public record Invitation(
     String id,
@@ -22,17 +22,19 @@ public record Invitation(
     int uses,
     NodeSpec node) {
 
-  /** Whether a node may join by it, or why not. */
+  /** Whether the token is usable, or why it is not. */
   public enum State {
     OPEN,
     USED_UP,
     EXPIRED,
-    /** The cluster's root certificate is another by now: no node would trust the cluster by it. */
+    /** The root CA was rotated, so a node with this token would not trust the cluster. */
     OUTDATED
   }
 
   /**
-   * @param currentRoot the digest of the cluster's root certificate
+   * Returns the token's state at {@code now}.
+   *
+   * @param currentRoot the digest of the cluster's root CA certificate
    */
   public State state(Instant now, String currentRoot) {
     if (usesMax > 0 && uses >= usesMax) {
@@ -44,7 +46,7 @@ public record Invitation(
     return rootDigest.equals(currentRoot) ? State.OPEN : State.OUTDATED;
   }
 
-  /** The same after one more node has joined by it. */
+  /** Returns a copy with the use count incremented. */
   public Invitation used() {
     return new Invitation(id, meta, rootDigest, until, usesMax, uses + 1, node);
   }

@@ -13,32 +13,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificates issued to a node that somebody may still present. By them managers tell
- * certificates from before a demotion from newer ones: a serial that is not listed belongs to a
- * certificate of which this state has not heard.
+ * The certificates issued to a node that may still be in use. Managers use them to recognize
+ * certificates that predate a demotion. An unlisted serial is unknown to this state.
  *
- * @param until when the last of all of them ends, also of those that a shorter one replaced; the
- *     epoch where none is known
- * @param asManager those that name it a manager, oldest first
+ * @param until the latest expiry of any certificate, including replaced ones; the epoch if none is
+ *     known
+ * @param asManager the certificates with the manager role, oldest first
  */
 public record IssuedCertificates(Instant until, List<ManagerCertificate> asManager) {
   public static final IssuedCertificates NONE = new IssuedCertificates(Instant.EPOCH, List.of());
 
   private static final int HEXADECIMAL = 16;
 
-  /**
-   * A node gets two or three in a certificate's life; only a manager can have itself given more.
-   */
+  /** A node gets two or three per certificate lifetime; only a manager can request more. */
   private static final int MANAGER_CERTIFICATES_MAX = 64;
 
-  /** Clocks are wrong: what has just ended may still be taken somewhere. */
+  /** Allows for clock skew: a certificate that just expired may still be accepted somewhere. */
   private static final Duration GRACE = Duration.ofDays(7);
 
   /**
-   * One that names the node a manager.
+   * A certificate with the manager role.
    *
    * @param serial in hexadecimal
-   * @param demoted whether the node was a worker at any time after it was issued
+   * @param demoted whether the node was a worker at any time after the certificate was issued
    */
   public record ManagerCertificate(String serial, Instant until, boolean demoted) {}
 
@@ -46,7 +43,7 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
     asManager = List.copyOf(asManager);
   }
 
-  /** With the certificate of {@code issued}, if it can be read, and without what is long over. */
+  /** Returns a copy with {@code issued} added, if it parses, and long-expired entries dropped. */
   public IssuedCertificates with(Certificate issued, Instant now) {
     return read(issued).map(certificate -> with(certificate, issued.getRole(), now)).orElse(this);
   }
@@ -72,7 +69,7 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
     return new IssuedCertificates(last, kept.subList(surplus, kept.size()));
   }
 
-  /** The node is a worker: whatever named it a manager until now does so no longer. */
+  /** Returns a copy in which all manager certificates are marked as demoted. */
   public IssuedCertificates asOfAWorker() {
     if (asManager.stream().allMatch(ManagerCertificate::demoted)) {
       return this;
@@ -84,7 +81,7 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
             .toList());
   }
 
-  /** Whether that certificate is known to be older than a demotion of the node. */
+  /** Whether the certificate with this serial is known to predate a demotion of the node. */
   public boolean isFromBeforeADemotion(String serial) {
     return asManager.stream().anyMatch(one -> one.demoted() && one.serial().equals(serial));
   }

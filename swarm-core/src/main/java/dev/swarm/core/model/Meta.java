@@ -3,10 +3,10 @@ package dev.swarm.core.model;
 import java.time.Instant;
 
 /**
- * Version and times of an object.
+ * The version and timestamps of an object.
  *
- * @param version the log's sequence number of its last change; what an update must name
- * @param createdAtMillis since the epoch, as all times here
+ * @param version the Raft log sequence number of the last change, which an update must supply
+ * @param createdAtMillis in epoch milliseconds, like the update time
  */
 public record Meta(long version, long createdAtMillis, long updatedAtMillis) {
   public static final Meta NONE = new Meta(0, 0, 0);
@@ -19,7 +19,7 @@ public record Meta(long version, long createdAtMillis, long updatedAtMillis) {
     return Instant.ofEpochMilli(updatedAtMillis);
   }
 
-  /** The same object, changed by entry {@code version} at {@code atMillis}. */
+  /** Returns the metadata after a change by entry {@code version} at {@code atMillis}. */
   public Meta touched(long version, long atMillis) {
     return this == NONE
         ? new Meta(version, atMillis, atMillis)

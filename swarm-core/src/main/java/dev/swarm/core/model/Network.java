@@ -5,49 +5,49 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A network that spans nodes.
+ * A swarm-scoped network.
  *
- * @param object the state in wire form; its id and meta are not used, {@code meta} is
+ * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
 public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
   public static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
-  /** The label by which an engine's own network stands for one of the cluster's on its node. */
+  /** The label that links an engine's local network to the ID of a swarm network. */
   public static final String ID_LABEL = "dev.swarm.network.id";
 
-  /** The label of such a network that says what the cluster's driver is. */
+  /** The label on an engine's local network that holds the swarm network's driver. */
   public static final String DRIVER_LABEL = "dev.swarm.network.driver";
 
-  /** The label of such a network that names the node. */
+  /** The label on an engine's local network that holds the node ID. */
   public static final String NODE_LABEL = "dev.swarm.node.id";
 
-  /** The option that asks for encryption, whatever its value: stock engines read it so. */
+  /** The option that enables encryption. As in Docker Engine, its value is ignored. */
   private static final String ENCRYPTED = "encrypted";
 
-  /** The option that says which VXLANs carry a network, one a subnet. */
+  /** The option that lists the network's VXLAN IDs, one per subnet. */
   public static final String VXLAN_IDS = "com.docker.network.driver.overlay.vxlanid_list";
 
-  /** The option that says how many bytes a packet on it may have. */
+  /** The option that sets the network's MTU, in bytes. */
   public static final String MTU_OPTION = "com.docker.network.driver.mtu";
 
-  /** The value of {@link #MTU_OPTION}, if it is one. */
+  /** Parses a value of {@link #MTU_OPTION}; empty if it is malformed. */
   public static OptionalInt mtu(String text) {
     return text.matches("[1-9]\\d{2,4}")
         ? OptionalInt.of(Integer.parseInt(text))
         : OptionalInt.empty();
   }
 
-  /** Whether what its tasks send each other is to be unreadable between nodes. */
+  /** Whether traffic between nodes must be encrypted. */
   public boolean isEncrypted() {
     return object.getSpec().getDriverConfig().containsOptions(ENCRYPTED);
   }
 
-  /** The VXLANs that carry it, in the order of its subnets. */
+  /** Returns the VXLAN IDs, in subnet order. */
   public List<Integer> vxlanIds() {
     return vxlanIds(object.getDriverState().getOptionsOrDefault(VXLAN_IDS, ""));
   }
 
-  /** The numbers in a list of them; what is none is left out. */
+  /** Parses a comma-separated list of VXLAN IDs, skipping malformed items. */
   public static List<Integer> vxlanIds(String list) {
     List<Integer> ids = new ArrayList<>();
     for (String one : list.split(",", -1)) {
@@ -66,7 +66,7 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
     return object.getSpec().getIngress();
   }
 
-  /** Whether every engine has it by itself, and it is here only so that services can name it. */
+  /** Whether this is a built-in engine network, stored only so that services can refer to it. */
   public boolean isPredefined() {
     return object
         .getSpec()
@@ -75,7 +75,7 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
         .equals("true");
   }
 
-  /** Whether its addresses are given out here; otherwise every node has it for itself. */
+  /** Whether this is an overlay network, whose addresses the managers allocate. */
   public boolean spansNodes() {
     return object.getDriverState().getName().equals("overlay");
   }

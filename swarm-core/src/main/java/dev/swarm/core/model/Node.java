@@ -11,14 +11,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A machine of the cluster.
+ * A machine in the cluster, either a manager or a worker.
  *
- * @param spec what the operator wishes of it: labels, role, availability
- * @param description what the machine says of itself; empty before it first registered
- * @param certificate the last one issued to it, with the request it answers
- * @param role what its certificate says
- * @param networks its load balancer's places on the networks that reach it
- * @param issued what is kept of all certificates it was ever given; kept up by the store alone
+ * @param spec the desired labels, role and availability
+ * @param description reported by the node; empty until it first registers
+ * @param certificate the most recently issued certificate, with its signing request
+ * @param role the role in the node's certificate
+ * @param networks the network attachments of the node's load balancer
+ * @param issued the node's certificate history; only the store updates it
  */
 public record Node(
     NodeId id,
@@ -31,33 +31,33 @@ public record Node(
     List<Attachment> networks,
     IssuedCertificates issued)
     implements Subject {
-  /** The type of the plugins by which a node says what networks it can be on. */
+  /** The plugin type under which a node advertises its network drivers. */
   public static final String NETWORK_PLUGIN = "Network";
 
   /**
-   * What a node of this project can: be on networks that span nodes, as the managers tell it. Stock
-   * engines do the same under another name, but learn of each other by gossip.
+   * The network plugin of a native node that gets overlay state from the managers. Docker Engine
+   * nodes advertise {@link #OVERLAY} and use gossip instead.
    */
   public static final String OVERLAY_AS_TOLD = "swarm-overlay";
 
-  /** What such a node says besides if it takes part in the stock engines' gossip, too. */
+  /** The network plugin of a native node that also joins Docker Engine's gossip. */
   public static final String GOSSIP = "swarm-gossip";
 
   /** The network plugin that a native node advertises if it can encrypt overlay traffic. */
   public static final String OVERLAY_ENCRYPTION = "swarm-ipsec";
 
-  /** The type of the plugins by which a node of this project says what it can run. */
+  /** The plugin type under which a native node advertises its runtimes. */
   public static final String RUNTIME_PLUGIN = "Runtime";
 
-  /** What a node can run that would run containers, but whose engine has not answered for long. */
+  /** Advertised in place of the container runtime while the engine is unresponsive. */
   public static final String ENGINE_AWAY = "engine-away";
 
-  /** What a stock engine says that can be on networks that span nodes. */
+  /** The network plugin of a Docker Engine node that supports overlay networks. */
   public static final String OVERLAY = "overlay";
 
   private static final String DEFAULT_TAG = ":latest";
 
-  /** A node that is on no network. */
+  /** Creates a node without network attachments. */
   public Node(
       NodeId id,
       Meta meta,
@@ -70,20 +70,22 @@ public record Node(
         id, meta, spec, description, status, certificate, role, List.of(), IssuedCertificates.NONE);
   }
 
-  /** What the managers know of a node's life. */
+  /** A node's liveness, as the managers see it. */
   public enum State {
-    /** Not heard of since this leader took over, or since the node was created. */
+    /** The node has not registered since it was created or since this leader was elected. */
     UNKNOWN,
     DOWN,
     READY,
-    /** Its program stopped in good order and is to be back soon. */
+    /** The daemon stopped gracefully and is expected to return soon. */
     DISCONNECTED
   }
 
   /**
-   * @param message why, for people
-   * @param addr the address its connection came from, without a port
-   * @param since when it came to this state
+   * A node's liveness state and its details.
+   *
+   * @param message the reason for the state, for users
+   * @param addr the source address of the node's connection, without a port
+   * @param since when the node entered this state
    * @param holdUntil for a Down node, until when its tasks are held because other nodes failed with
    *     it; {@link Instant#EPOCH} if they are not
    */
@@ -108,7 +110,7 @@ public record Node(
     return status.state() == State.DOWN;
   }
 
-  /** Whether its program stopped in good order: it is not heard, and its tasks are to stay. */
+  /** Whether the node is Disconnected: its daemon stopped gracefully, and its tasks stay. */
   public boolean isOnBreak() {
     return status.state() == State.DISCONNECTED;
   }
@@ -121,32 +123,32 @@ public record Node(
     return spec.getAvailability() == NodeSpec.Availability.ACTIVE;
   }
 
-  /** Whether it can be on networks that span nodes, of one kind or the other. */
+  /** Whether the node supports overlay networks, natively or through gossip. */
   public boolean carriesOverlays() {
     return carriesOverlaysAsTold() || carriesOverlaysByGossip();
   }
 
-  /** Whether the managers tell it who else is on its networks. */
+  /** Whether this is a native node that gets overlay state from the managers. */
   public boolean carriesOverlaysAsTold() {
     return hasNetworkPlugin(OVERLAY_AS_TOLD);
   }
 
-  /** Whether it is a stock engine, which hears from others of its kind who is on its networks. */
+  /** Whether this is a Docker Engine node, which gets overlay state through gossip. */
   public boolean carriesOverlaysByGossip() {
     return hasNetworkPlugin(OVERLAY);
   }
 
-  /** Whether stock engines hear of its containers, though it is none. */
+  /** Whether this native node announces its containers to Docker Engine nodes through gossip. */
   public boolean tellsStock() {
     return hasNetworkPlugin(GOSSIP);
   }
 
-  /** Whether it said that its engine does not answer. */
+  /** Whether the node reports that its container engine is unresponsive. */
   public boolean lacksItsEngine() {
     return hasPlugin(RUNTIME_PLUGIN, ENGINE_AWAY);
   }
 
-  /** Whether its engine has a driver for networks of its own by that name. */
+  /** Whether the node advertises a network driver with this name. */
   public boolean hasNetworkPlugin(String name) {
     return hasPlugin(NETWORK_PLUGIN, name);
   }
@@ -178,7 +180,7 @@ public record Node(
     return description.getHostname();
   }
 
-  /** What people call it: its host's name, or its id before it has said that. */
+  /** Returns the hostname, or the ID if the node has not reported a hostname yet. */
   public String name() {
     return hostname().isEmpty() ? id.value() : hostname();
   }
@@ -204,7 +206,7 @@ public record Node(
     return new Node(id, meta, spec, description, status, newCertificate, role, networks, issued);
   }
 
-  /** Its agent is to renew its certificate now. */
+  /** Returns a copy whose certificate status tells the agent to renew now. */
   public Node askedToRenew() {
     IssuanceStatus rotate =
         certificate.getStatus().toBuilder().setState(IssuanceStatus.State.ROTATE).build();

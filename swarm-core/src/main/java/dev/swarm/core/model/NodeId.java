@@ -1,8 +1,8 @@
 package dev.swarm.core.model;
 
-/** Identifies a node. Ordered by its text, so that decisions over several are made in one order. */
+/** Identifies a node. IDs sort by their text, which keeps decisions deterministic. */
 public record NodeId(String value) implements Comparable<NodeId> {
-  /** No node: the id of something not yet known. */
+  /** Stands for an absent or not yet known node. */
   public static final NodeId NONE = new NodeId("");
 
   public boolean isNone() {

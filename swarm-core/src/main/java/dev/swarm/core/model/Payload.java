@@ -5,7 +5,7 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import java.util.Map;
 
-/** A small piece of data for tasks: a secret or a config, which are decided about alike. */
+/** The common interface of secrets and configs, which follow the same rules. */
 public sealed interface Payload<T extends Payload<T>> permits Secret, Config {
   String id();
 
@@ -21,7 +21,7 @@ public sealed interface Payload<T extends Payload<T>> permits Secret, Config {
 
   T withMeta(Meta newMeta);
 
-  /** With these labels in place of its own; nothing else of a payload ever changes. */
+  /** Returns a copy with the labels replaced. Only labels can be updated. */
   T withLabels(Map<String, String> labels);
 
   default String name() {

@@ -5,25 +5,26 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The wait before a slot is tried again: the delay of its restart policy, and twice as long with
- * every further failure in a row. A healthy run, a run that completed and a new spec end the row.
+ * Computes the exponential backoff before a task restarts. It starts at the restart policy's delay
+ * and doubles with each consecutive failure. A healthy run, a completed run or a new spec resets
+ * it.
  */
 public final class RestartDelay {
-  /** No wait grows beyond this; only the policy's own delay may be longer. */
+  /** The cap on the backoff; only the policy's own delay may be longer. */
   public static final Duration MAX = Duration.ofMinutes(5);
 
-  /** What grows where the policy asks for no delay, or next to none. */
+  /** The base of the backoff if the policy's delay is shorter. */
   private static final Duration STEP_MIN = Duration.ofMillis(500);
 
-  /** A run this long is a healthy one where the policy has no window that says otherwise. */
+  /** The run time that counts as healthy if the policy sets no window. */
   public static final Duration HEALTHY = Duration.ofSeconds(30);
 
-  /** So much of what was added to the delay may be taken off again, by the task's id. */
+  /** The largest fraction of the added backoff that jitter removes; derived from the task ID. */
   private static final double JITTER = 0.2;
 
   private RestartDelay() {}
 
-  /** How many tasks of its slot have failed in a row once {@code task} is over, or has to leave. */
+  /** Returns the slot's consecutive failures once {@code task} has ended or is replaced. */
   public static int failuresAfter(Task task, Instant now) {
     boolean healthy = isHealthy(task, now);
     return switch (task.state()) {
@@ -48,16 +49,16 @@ public final class RestartDelay {
     return ran.compareTo(healthy) >= 0;
   }
 
-  /** Whether there is anything to wait for. */
+  /** Whether the restart needs no delay. */
   public static boolean isNone(RestartPolicy policy, int failures) {
     return policy.delay().isZero() && failures <= 1;
   }
 
   /**
-   * How long after the last one ended the next may start.
+   * Returns the delay between the end of a task and the start of its replacement.
    *
-   * @param failures in a row, the last one included
-   * @param id of a task, so that those that failed together don't all come back together
+   * @param failures consecutive failures, including the last one
+   * @param id seeds the jitter, so that tasks that fail together do not restart together
    */
   public static Duration wait(RestartPolicy policy, int failures, TaskId id) {
     Duration delay = policy.delay();
@@ -74,12 +75,12 @@ public final class RestartDelay {
     return grown <= 0 ? delay : delay.plusMillis(grown - (long) (grown * JITTER * share(id)));
   }
 
-  /** From 0 to 1, spread evenly over ids that differ little. */
+  /** Hashes the ID to a number from 0 to 1, evenly spread even for similar IDs. */
   private static double share(TaskId id) {
     return Integer.toUnsignedLong(id.value().hashCode() * 0x9E3779B9) / (double) (1L << 32);
   }
 
-  /** When a task that replaces another may start. */
+  /** Returns when a replacement task may start. */
   public static Instant dueAt(Task task) {
     Instant createdAt = task.meta().createdAt();
     return task.attempt().restart()
@@ -88,7 +89,7 @@ public final class RestartDelay {
         : createdAt;
   }
 
-  /** When the slot of a task that ended may be tried again. */
+  /** Returns when the slot of an ended task may be retried. */
   public static Instant againAt(Task ended, Instant now) {
     RestartPolicy policy = ended.template().policy().restart();
     return ended.endedAt().plus(wait(policy, failuresAfter(ended, now), ended.id()));

@@ -7,13 +7,13 @@ import docker.swarmkit.v1.SecretSpec;
 import java.util.Map;
 
 /**
- * A small piece of confidential data, sent only to nodes that run a task which uses it.
+ * A Docker secret: confidential data that is sent only to nodes whose tasks use it.
  *
- * @param object the state in wire form; its id and meta are not used, {@code meta} is
+ * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
 public record Secret(String id, Meta meta, docker.swarmkit.v1.Secret object)
     implements Payload<Secret> {
-  /** As the spec asks for it, without an id. */
+  /** Creates a secret that has no ID yet. */
   public static Secret of(SecretSpec spec) {
     return new Secret("", Meta.NONE, docker.swarmkit.v1.Secret.newBuilder().setSpec(spec).build());
   }

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A service: the spec that its user sent, and how far the cluster has carried it out.
+ * A service: the spec that the user submitted, and the state that the cluster derived from it.
  *
- * @param spec exactly what the user sent
- * @param mode of the spec, parsed
+ * @param spec exactly as submitted
+ * @param mode parsed from the spec
  * @param specVersion the log sequence at which the spec last changed
  * @param previous the spec before the last update, for a rollback
  * @param endpoint published ports as allocated
  * @param updateStatus of the last rolling update; absent if there was none
- * @param template what tasks created now will run
- * @param job which run of the job this is and when it began; present where the mode is a job's
+ * @param template the template for new tasks
+ * @param job the job's iteration and start time; present only in job modes
  */
 public record Service(
     ServiceId id,
@@ -33,7 +33,7 @@ public record Service(
     TaskTemplate template,
     Optional<JobStatus> job) {
 
-  /** A service as it is first created; version and times are set when it is applied. */
+  /** Creates a new service; the store sets its version and timestamps. */
   public static Service create(
       ServiceId id, ServiceSpec spec, Endpoint endpoint, long specVersion) {
     return new Service(
@@ -49,7 +49,7 @@ public record Service(
         Optional.empty());
   }
 
-  /** The same service as the run of a job that {@code status} tells of. */
+  /** Returns a copy for the job iteration in {@code status}. */
   public Service withJob(JobStatus status) {
     return new Service(
         id,
@@ -64,7 +64,7 @@ public record Service(
         Optional.of(status));
   }
 
-  /** Whether an update, or the way back from one, is going on. */
+  /** Whether an update or a rollback is in progress. */
   public boolean isUpdating() {
     if (updateStatus.isEmpty()) {
       return false;
@@ -77,7 +77,7 @@ public record Service(
     return spec.getAnnotations().getName();
   }
 
-  /** The same service under a new spec. An update in progress under the old one is forgotten. */
+  /** Returns a copy with a new spec and without the previous update status. */
   public Service withSpec(
       ServiceSpec newSpec,
       Endpoint newEndpoint,
@@ -107,8 +107,8 @@ public record Service(
   }
 
   /**
-   * The same service with {@code old} as its template where that says nothing else, so that tasks
-   * made before and after an unrelated change (of the replicas, say) share one.
+   * Returns a copy that reuses {@code old} if it is equivalent to the current template. Tasks then
+   * still share one template after an unrelated change, such as scaling.
    */
   public Service keepingTemplate(TaskTemplate old) {
     boolean same =

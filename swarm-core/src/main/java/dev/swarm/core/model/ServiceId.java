@@ -1,10 +1,8 @@
 package dev.swarm.core.model;
 
-/**
- * Identifies a service. Ordered by its text, so that decisions over several are made in one order.
- */
+/** Identifies a service. IDs sort by their text, which keeps decisions deterministic. */
 public record ServiceId(String value) implements Comparable<ServiceId> {
-  /** No service: the id of something not yet known. */
+  /** Stands for an absent or not yet known service. */
   public static final ServiceId NONE = new ServiceId("");
 
   public boolean isNone() {

@@ -1,12 +1,12 @@
 package dev.swarm.core.model;
 
 /**
- * Position of a task within its service: the number of a replica, or a node. Replicas come first,
- * in order of their number.
+ * A task's position in its service: a replica number, or a node for a global service. Replica slots
+ * sort first, by number.
  */
 public sealed interface Slot extends Comparable<Slot> {
   /**
-   * One of the replicas of a service.
+   * The numbered slot of one replica of a service.
    *
    * @param number counted from 1, as users see it in {@code web.1}
    */
@@ -25,7 +25,7 @@ public sealed interface Slot extends Comparable<Slot> {
     }
   }
 
-  /** The one place a global service has on a node. */
+  /** The slot of a global service on one node. */
   record OnNode(NodeId node) implements Slot {
     @Override
     public int compareTo(Slot other) {

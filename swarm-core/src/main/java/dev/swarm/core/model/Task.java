@@ -4,14 +4,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One attempt to run what a service asks for. A task never moves: when it fails or its node is
- * lost, another task takes its slot.
+ * One container or process of a service. A task never moves: when it fails or its node is lost, a
+ * new task takes its slot.
  *
  * @param node {@link NodeId#NONE} until scheduled; preset for global services
- * @param desired what is wanted of it; never goes back
- * @param networks its places on networks, given together with its node; empty for most tasks
- * @param claims what it holds of its node's generic resources; likewise
- * @param attempt which try of its slot it is
+ * @param desired the desired state, which only advances
+ * @param networks network attachments, assigned together with the node; empty for most tasks
+ * @param claims generic resources, assigned together with the node; empty for most tasks
+ * @param attempt the restart history
  */
 public record Task(
     TaskId id,
@@ -25,7 +25,7 @@ public record Task(
     List<Claim> claims,
     Attempt attempt) {
 
-  /** The first task of its slot, on no network and without generic resources. */
+  /** Creates a slot's first task, without networks or generic resources. */
   public Task(
       TaskId id,
       Meta meta,
@@ -46,59 +46,59 @@ public record Task(
   }
 
   /**
-   * When it came to its state: as its node says, but not later than a manager last heard of it. A
-   * node's clock may be wrong, and nobody waits for years because it is.
+   * Returns when the task entered its state. The node's timestamp is capped at the task's last
+   * update, so that a wrong node clock cannot delay timers indefinitely.
    */
   public Instant since() {
     return status.at().isAfter(meta.updatedAt()) ? meta.updatedAt() : status.at();
   }
 
-  /** When it was first known to run, of one that does. */
+  /** Returns when a running task was first reported running. */
   public Instant runningSince() {
     return attempt.hasRun() ? Instant.ofEpochMilli(attempt.runningAtMillis()) : since();
   }
 
-  /** When it was known to have ended, of one that has. */
+  /** Returns when an ended task was reported ended. */
   public Instant endedAt() {
     return attempt.endedAtMillis() > 0 ? Instant.ofEpochMilli(attempt.endedAtMillis()) : since();
   }
 
-  /** Whether it is wanted to run, now or soon. */
+  /** Whether the task should run, now or soon, as opposed to being marked for shutdown. */
   public boolean isRunnable() {
     return desired.isRunnable();
   }
 
-  /** Whether it has ended, or was called off before any agent knew of it. */
+  /** Whether the task is marked for shutdown and has either ended or never reached an agent. */
   public boolean isDead() {
     return !isRunnable() && (state().isTerminal() || state().isBefore(TaskState.ASSIGNED));
   }
 
-  /** Whether it waits for its time: to start, or even to be given a node. */
+  /** Whether the task is held in desired state READY, waiting to start or to be scheduled. */
   public boolean isHeld() {
     return desired == TaskState.READY && !state().isTerminal();
   }
 
-  /** Whether it waits for a node to be found. */
+  /** Whether the task is waiting for the scheduler. */
   public boolean isUnscheduled() {
     return isRunnable() && state() == TaskState.PENDING;
   }
 
-  /** Whether it takes resources of its node: assigned, and not known to have ended. */
+  /** Whether the task uses its node's resources: it is assigned and not known to have ended. */
   public boolean occupiesNode() {
     return !node.isNone() && !state().isBefore(TaskState.ASSIGNED) && !state().isTerminal();
   }
 
-  /** Whether its addresses are its own; those of a task that ended are free again. */
+  /** Whether the task still owns its IP addresses, which are freed when it ends. */
   public boolean holdsAddresses() {
     return !networks.isEmpty() && !state().isTerminal() && !isDead();
   }
 
-  /** Whether its networks are wanted where it is. */
+  /** Whether the task is runnable and owns addresses, so that its node needs its networks. */
   public boolean bindsNetworks() {
     return isRunnable() && holdsAddresses();
   }
 
-  /** Whether the dispatcher tells the task's node about it. */
+  /** Whether the dispatcher sends the task to its node. */
   public boolean isDispatched() {
     return !node.isNone() && !state().isBefore(TaskState.ASSIGNED);
   }

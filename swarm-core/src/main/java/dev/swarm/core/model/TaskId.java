@@ -1,8 +1,8 @@
 package dev.swarm.core.model;
 
-/** Identifies a task. Ordered by its text, so that decisions over several are made in one order. */
+/** Identifies a task. IDs sort by their text, which keeps decisions deterministic. */
 public record TaskId(String value) implements Comparable<TaskId> {
-  /** No task: the id of something not yet known. */
+  /** Stands for an absent or not yet known task. */
   public static final TaskId NONE = new TaskId("");
 
   public boolean isNone() {

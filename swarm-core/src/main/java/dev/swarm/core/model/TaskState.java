@@ -1,8 +1,8 @@
 package dev.swarm.core.model;
 
 /**
- * Life cycle of a task. A task's state only ever grows. Managers move a task up to {@link
- * #ASSIGNED}, its agent from there on.
+ * The lifecycle states of a task. A task's state only advances. Managers advance it up to {@link
+ * #ASSIGNED}, and the agent from there on.
  */
 public enum TaskState {
   NEW(0),
@@ -26,7 +26,7 @@ public enum TaskState {
     this.number = number;
   }
 
-  /** The number on the wire. */
+  /** Returns the value in SwarmKit's protobuf enum. */
   public int number() {
     return number;
   }
@@ -36,7 +36,9 @@ public enum TaskState {
     return compareTo(RUNNING) > 0;
   }
 
-  /** As a desired state: whether the task is wanted to run, now or soon, for good or to its end. */
+  /**
+   * For a desired state: whether the task should run, now or soon, indefinitely or to completion.
+   */
   public boolean isRunnable() {
     return compareTo(COMPLETE) <= 0;
   }
@@ -50,18 +52,15 @@ public enum TaskState {
   }
 
   /**
-   * Whether a node may say this of a task that was {@code known} to be there: how it ended first is
-   * how it ended. A node that lost its disk and is told to stop what it has no record of says that
-   * it was shut down, and it may have completed.
+   * Whether a node may report this state for a task in state {@code known}. The first terminal
+   * state is final: a node that lost its disk reports unknown tasks as shut down, even if they
+   * completed.
    */
   public boolean mayBeSaidAfter(TaskState known) {
     return known.isTerminal() ? this == known : !isBefore(known);
   }
 
-  /**
-   * The state of that number, or the highest known one below it: numbers of later versions are
-   * placed by order.
-   */
+  /** Returns the state with this number. An unknown number maps to the nearest lower state. */
   public static TaskState ofNumber(int number) {
     TaskState found = NEW;
     for (TaskState state : values()) {

@@ -4,19 +4,19 @@ import docker.swarmkit.v1.PortStatus;
 import java.time.Instant;
 
 /**
- * Last reported status of a task.
+ * The last reported status of a task.
  *
- * @param message what is going on, for people
- * @param err why it is not going on, empty while all is well
- * @param run what the engine made of it
+ * @param message the progress, for users
+ * @param err the error; empty if there is none
+ * @param run the container's runtime details
  */
 public record TaskStatus(TaskState state, Instant at, String message, String err, Run run) {
-  /** The error of a task that waits for an address, which no further node would bring. */
+  /** The error of a task that waits for a free IP address; adding nodes would not help. */
   public static final String NO_ADDRESS =
       "no suitable node (no address is left on one of the task's networks)";
 
   /**
-   * What an engine runs for a task.
+   * The runtime details of a task's container or process.
    *
    * @param pid 0 while there is no process
    */
@@ -29,8 +29,8 @@ public record TaskStatus(TaskState state, Instant at, String message, String err
   }
 
   /**
-   * What is known of a task when {@code said} has been said of it. This is the one place where a
-   * status is kept from going back, whoever brings it; see {@link TaskState#mayBeSaidAfter}.
+   * Returns the status after the report {@code said}. This is the only place that keeps a status
+   * from moving backwards; see {@link TaskState#mayBeSaidAfter}.
    */
   public TaskStatus after(TaskStatus said) {
     return said.state.mayBeSaidAfter(state) ? said : this;

@@ -7,14 +7,13 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.OptionalLong;
 
 /**
- * The part that all tasks of one version of a service have in common, as one object that they
- * share.
+ * The configuration that all tasks of one service version share, as a single object.
  *
  * @param specVersion the log sequence at which the service got this spec
  * @param service name and labels of the service
  * @param endpoint published ports and addresses, as allocated
  * @param policy the spec, parsed
- * @param jobIteration which run of its job the tasks belong to; absent where the service is no job
+ * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
  */
 public record TaskTemplate(
     ServiceId serviceId,
@@ -41,14 +40,12 @@ public record TaskTemplate(
         OptionalLong.empty());
   }
 
-  /** The same for tasks of that run of a job. */
+  /** Returns a copy for the given job iteration. */
   public TaskTemplate withJobIteration(OptionalLong iteration) {
     return new TaskTemplate(serviceId, specVersion, service, spec, endpoint, policy, iteration);
   }
 
-  /**
-   * What is wanted of a task that may run: that it goes on, or as part of a job that it completes.
-   */
+  /** Returns the desired state of a started task: COMPLETE for a job, otherwise RUNNING. */
   public TaskState goal() {
     return jobIteration.isPresent() ? TaskState.COMPLETE : TaskState.RUNNING;
   }
@@ -87,8 +84,8 @@ public record TaskTemplate(
     return spec.getContainer().getPullOptions().getRegistryAuth();
   }
 
-  // A change of placement alone restarts nothing: tasks that no longer fit are found by the
-  // enforcer.
+  // A placement change alone restarts nothing: tasks that no longer fit their node are moved
+  // separately.
   private static TaskSpec runtimeSettings(TaskSpec spec) {
     TaskSpec.Builder settings = spec.toBuilder().clearPlacement();
     if (spec.getContainer().hasPullOptions()) {

@@ -1,4 +1,4 @@
-/** The nouns: nodes, services, tasks and what else a cluster holds, as immutable values. */
+/** The cluster's objects, such as nodes, services and tasks, as immutable values. */
 @NullMarked
 package dev.swarm.core.model;
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * were not met.
  */
 final class ConstraintFilter implements Filter.Selecting {
-  /** So many constraints are named: a sentence is to be read. */
+  /** Limits the constraints listed, to keep the message readable. */
   private static final int NAMED_MAX = 3;
 
   @Override
@@ -47,7 +47,7 @@ final class ConstraintFilter implements Filter.Selecting {
     return "scheduling constraints not satisfied on %d node%s";
   }
 
-  /** Names of each node the first constraint that it fails, as it is the first that is asked. */
+  /** Lists the first constraint that each node fails. */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     List<Constraint> constraints = needs.policy().constraints();

@@ -7,43 +7,43 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One condition that a node must meet to be given a task. A new one is a class and a line in {@link
- * Filters}.
+ * A scheduling filter: one condition that a node must meet to get a task. Register new filters in
+ * {@link Filters}.
  */
 public sealed interface Filter {
-  /** Whether it has anything to ask for such tasks; asked once a pass, not once a node. */
+  /** Whether the filter applies to these tasks. Called once per scheduling pass, not per node. */
   boolean concerns(Needs needs);
 
-  /** What is told of nodes that do not meet it, with %d for their number and %s for a plural s. */
+  /** Returns the rejection message format, with %d for the node count and %s for a plural "s". */
   String sentence();
 
   /**
-   * The sentence about so many nodes.
+   * Returns the rejection message for {@code nodes} rejected nodes.
    *
-   * @param which those nodes, for a filter that has more to say of them
+   * @param which the rejected nodes, for filters that add details
    */
   default String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     return String.format(Locale.ROOT, sentence(), nodes, nodes == 1 ? "" : "s");
   }
 
-  /** Looks at what a node is, whatever tasks it has. */
+  /** A filter on a node's own attributes, independent of its tasks. */
   non-sealed interface OfNode extends Filter {
     boolean admits(Node node, Needs needs);
   }
 
-  /** Looks at what a node has left; asked again whenever it has been given a task. */
+  /** A filter on a node's remaining capacity, re-evaluated after each assignment. */
   non-sealed interface OfRoom extends Filter {
     boolean admits(Room room, Needs needs);
   }
 
   /**
-   * Says which nodes are meant at all: a task leaves one that no longer meets it, and a global
-   * service wants none there. Where any other filter refuses, its task waits and says why.
+   * A filter that defines which nodes are eligible at all. Tasks are moved off a node that fails
+   * it, and a global service creates no task there. Other filters only leave a task pending.
    */
   interface Selecting extends OfNode {
     boolean selects(Node node, TaskPolicy policy);
 
-    /** The condition that a node does not meet, as the user wrote it. */
+    /** Returns the condition that the node fails, as the user wrote it. */
     String unmet(Node node, TaskPolicy policy);
 
     @Override

@@ -13,9 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The filters for tasks of one template, with the number of nodes that each has refused during one
- * pass. A node is refused by the first filter that it does not pass, in the order in which they
- * stand here.
+ * The filter pipeline for the tasks of one template during one scheduling pass. It runs the filters
+ * in order and counts each rejected node against the first filter that it fails.
  */
 public final class Filters {
   private static final List<Filter.OfNode> OF_NODE =
@@ -54,7 +53,7 @@ public final class Filters {
     refusedRoom = new int[ofRoom.length];
   }
 
-  /** Whether a service wants tasks on {@code node} at all, whether or not it can take them now. */
+  /** Whether {@code node} is eligible for the service, even if it cannot take tasks right now. */
   public static boolean select(Node node, TaskPolicy policy) {
     for (int i = 0; i < SELECTING.size(); i++) {
       if (!SELECTING.get(i).selects(node, policy)) {
@@ -64,7 +63,7 @@ public final class Filters {
     return true;
   }
 
-  /** The condition for which a service wants no tasks on {@code node}, as the user wrote it. */
+  /** Returns the condition that makes {@code node} ineligible, as the user wrote it. */
   public static Optional<String> unmet(Node node, TaskPolicy policy) {
     return SELECTING.stream()
         .filter(filter -> !filter.selects(node, policy))
@@ -72,14 +71,14 @@ public final class Filters {
         .findFirst();
   }
 
-  /** Whether {@code node} could take a task of the service, as far as that is up to the node. */
+  /** Whether {@code node} could take a task of the service, ignoring the task's networks. */
   public static boolean couldTake(Node node, NodeTasks tasks, Service service) {
     Filters filters =
         new Filters(new Needs(service.id(), service.template().policy(), TaskNetworks.NONE));
     return filters.admit(node) && filters.admit(new Room(node, tasks.load(), service.id()));
   }
 
-  /** Whether tasks may go to a node as it is; a refusal is counted. */
+  /** Whether the node passes the attribute filters. Counts a rejection. */
   public boolean admit(Node node) {
     int refusing = firstRefusing(node);
     if (refusing < 0) {
@@ -98,7 +97,7 @@ public final class Filters {
     return -1;
   }
 
-  /** Whether there is room for one more task; a refusal is counted. */
+  /** Whether the node has capacity for one more task. Counts a rejection. */
   public boolean admit(Room room) {
     for (int i = 0; i < ofRoom.length; i++) {
       if (!ofRoom[i].admits(room, needs)) {
@@ -110,9 +109,9 @@ public final class Filters {
   }
 
   /**
-   * Why no node was left: each reason with the number of nodes that it held for.
+   * Returns the "no suitable node" message, with each reason and its node count.
    *
-   * @param nodes those asked
+   * @param nodes the nodes that were checked
    */
   public String explain(Collection<Node> nodes) {
     StringJoiner reasons = new StringJoiner("; ", "no suitable node (", ")");

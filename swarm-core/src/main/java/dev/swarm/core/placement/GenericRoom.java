@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Free generic resources of a node during one pass. */
+/** Tracks a node's free generic resources, such as GPUs, during one scheduling pass. */
 final class GenericRoom {
   private final Map<String, Integer> numbers = new HashMap<>();
   private final Map<String, TreeSet<String>> names = new HashMap<>();
@@ -39,7 +39,7 @@ final class GenericRoom {
     }
   }
 
-  /** Whether there is that many of each kind. */
+  /** Whether the wanted count of each kind is free. */
   boolean has(Map<String, Integer> wanted) {
     return wanted.entrySet().stream().allMatch(want -> free(want.getKey()) >= want.getValue());
   }
@@ -49,7 +49,9 @@ final class GenericRoom {
     return named == null ? numbers.getOrDefault(kind, 0) : named.size();
   }
 
-  /** Takes what {@link #has} promised; of things with names the first. */
+  /**
+   * Claims resources after {@link #has} returned true. Named resources are taken in sorted order.
+   */
   List<Claim> take(Map<String, Integer> wanted) {
     List<Claim> taken = new ArrayList<>();
     wanted.forEach(

@@ -4,5 +4,5 @@ import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.TaskPolicy;
 
-/** Requirements that the tasks of one template have of a node. */
+/** The placement requirements that the tasks of one template share. */
 public record Needs(ServiceId service, TaskPolicy policy, TaskNetworks networks) {}

@@ -2,7 +2,9 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 
-/** Passes nodes that have let go of removed networks which would clash with the task's. */
+/**
+ * Rejects nodes that still have tasks on a removed network that conflicts with the task's networks.
+ */
 final class NetworkHeldFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

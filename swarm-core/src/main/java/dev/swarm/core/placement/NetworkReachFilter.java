@@ -8,7 +8,7 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Passes nodes from which a task reaches the others on its networks, encrypted if required. */
+/** Passes nodes from which a task can reach its overlay network peers, encrypted if required. */
 final class NetworkReachFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

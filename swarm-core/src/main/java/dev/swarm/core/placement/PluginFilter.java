@@ -47,7 +47,10 @@ final class PluginFilter implements Filter.OfNode {
     return "missing plugin on %d node%s";
   }
 
-  /** Names what users asked for; that a network is missing they cannot mend. */
+  /**
+   * Lists the missing plugins from the spec. Network drivers are omitted, since users cannot fix
+   * them.
+   */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     String missing =

@@ -2,7 +2,7 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 
-/** Passes nodes that are ready and take new tasks. */
+/** Passes nodes whose state is Ready and whose availability is Active. */
 final class ReadyFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

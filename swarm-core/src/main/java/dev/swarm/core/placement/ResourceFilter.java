@@ -1,6 +1,6 @@
 package dev.swarm.core.placement;
 
-/** Passes nodes that have as much left as the task reserves. */
+/** Passes nodes with enough free CPU, memory and generic resources for the task's reservations. */
 final class ResourceFilter implements Filter.OfRoom {
   @Override
   public boolean concerns(Needs needs) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Resources that a node has left for tasks of one service, while they are placed. */
+/** A node's remaining capacity while the tasks of one service are scheduled. */
 public final class Room {
   private final Node node;
   private final NodeLoad load;
@@ -32,7 +32,7 @@ public final class Room {
     return node;
   }
 
-  /** How many of the service's tasks are wanted to run here. */
+  /** Returns the number of the service's runnable tasks on this node. */
   public int ofService() {
     return ofService;
   }
@@ -47,7 +47,7 @@ public final class Room {
     return wanted.isEmpty() || generic().has(wanted);
   }
 
-  /** Looked at only for the few services that reserve any. */
+  /** Built lazily, because few services reserve generic resources. */
   private GenericRoom generic() {
     if (generic == null) {
       generic = new GenericRoom(node, load);
@@ -64,7 +64,7 @@ public final class Room {
     return true;
   }
 
-  /** Counts one more task here; returns what of the generic resources is now its own. */
+  /** Reserves capacity for one more task and returns its generic resource claims. */
   public List<Claim> take(TaskPolicy policy) {
     ofService++;
     nanoCpus -= policy.nanoCpus();

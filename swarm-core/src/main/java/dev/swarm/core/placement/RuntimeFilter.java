@@ -5,8 +5,9 @@ import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.PluginDescription;
 
 /**
- * Passes nodes that run the task's runtime. A stock engine names no runtimes and runs containers. A
- * global service has no task on a node without its runtime, because that task could never start.
+ * Passes nodes that support the task's runtime. A Docker Engine node advertises no runtimes and
+ * runs containers. A global service has no task on a node without its runtime, because that task
+ * could never start.
  */
 final class RuntimeFilter implements Filter.Selecting {
   @Override

@@ -1,6 +1,6 @@
 /**
- * Filters that a node must pass to be given a task, and the resources it has left. The scheduler
- * asks them, and so does the orchestrator, of nodes that have tasks already.
+ * Node filters and capacity tracking for task placement. The scheduler uses them for new tasks, and
+ * the orchestrator for tasks that already have a node.
  */
 @NullMarked
 package dev.swarm.core.placement;

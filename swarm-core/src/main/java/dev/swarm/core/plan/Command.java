@@ -17,18 +17,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An intended change with its reason, decided by a controller; once committed it is a {@code
- * Change}.
+ * A state change that a controller requests, with its reason. It is committed as {@code Change}s.
  */
 public sealed interface Command {
-  /** The fact for which it is to be done. */
+  /** Returns the reason for the command. */
   Cause cause();
 
-  /** A new task; its id is drawn when the plan becomes an entry. See {@link Change.CreateTask}. */
+  /**
+   * Creates a task. Its ID is generated when the plan is added to a Raft entry. See {@link
+   * Change.CreateTask}.
+   */
   record Create(
       ServiceId service, Slot slot, NodeId node, TaskState desired, Attempt attempt, boolean late)
       implements Command {
-    /** One that follows no failure. */
+    /** Creates a task with no preceding failures. */
     public Create(ServiceId service, Slot slot, NodeId node, TaskState desired, Cause cause) {
       this(service, slot, node, desired, Attempt.first(cause), false);
     }
@@ -43,17 +45,18 @@ public sealed interface Command {
     }
   }
 
-  /** A change that needs nothing from the world. */
+  /** Applies a fixed change that needs no generated IDs or secrets. */
   record Make(Change change, Cause cause) implements Command {}
 
   /**
-   * What depends on ids or secrets: the changes are made when the plan becomes part of an entry.
+   * Applies changes that need generated IDs or secrets. They are computed when the plan is added to
+   * a Raft entry.
    *
-   * @param drawing gives the same changes for the same arguments
+   * @param drawing returns the same changes for the same arguments
    */
   record Draw(Drawing drawing, Cause cause) implements Command {}
 
-  /** Makes changes of what the world gives. */
+  /** Computes changes from the snapshot, the time and a source of random IDs. */
   @FunctionalInterface
   interface Drawing {
     List<Change> draw(Snapshot snapshot, Instant now, IdSource ids);
@@ -62,7 +65,7 @@ public sealed interface Command {
   /**
    * Creates a task and assigns it to a node in one step.
    *
-   * @param assign its task id is replaced by the one that is drawn
+   * @param assign its task ID is replaced by the generated one
    */
   record Placed(Create create, Change.AssignTask assign) implements Drawing {
     @Override
@@ -75,7 +78,7 @@ public sealed interface Command {
     }
   }
 
-  /** What this comes to in {@code snapshot}, with ids for what it creates. */
+  /** Converts the command to changes, generating IDs for new objects. */
   default void materialize(Snapshot snapshot, Instant now, IdSource ids, Consumer<Change> into) {
     switch (this) {
       case Create create -> into.accept(create.as(new TaskId(ids.next())));
@@ -84,17 +87,17 @@ public sealed interface Command {
     }
   }
 
-  /** Calls a task off. */
+  /** Marks a task for shutdown or removal. */
   static Command callOff(TaskId task, TaskState desired, Cause cause) {
     return new Make(Change.AdvanceTask.desire(task, desired, cause), cause);
   }
 
-  /** Lets a task that was held go on. */
+  /** Lets a held task start. */
   static Command start(TaskId task, TaskState desired) {
     return new Make(Change.AdvanceTask.desire(task, desired), Cause.Plain.DUE);
   }
 
-  /** Lets a task that waited for its time have a node. */
+  /** Releases a delayed task to the scheduler. */
   static Command release(TaskId task, TaskState desired, Instant now) {
     TaskStatus status = TaskStatus.of(TaskState.PENDING, now, "pending task scheduling");
     return new Make(

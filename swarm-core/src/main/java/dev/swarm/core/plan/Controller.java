@@ -7,29 +7,29 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Keeps one kind of thing as the cluster's specs ask: declares its keys, which changes wake them,
- * and the plan for each. Stateless; the same arguments always give the same result. To add one,
- * write it and put it on the list in {@code loop.Controllers}.
+ * A level-triggered reconciler for one kind of object. It lists its reconcile keys, maps state
+ * changes to keys, and plans the commands for each key. Implementations are stateless and
+ * deterministic, and are registered in {@code loop.Controllers}.
  *
- * @param <K> its keys
+ * @param <K> the reconcile key type
  */
 public interface Controller<K extends Key> {
-  /** The type of its keys; no other controller has the same. */
+  /** Returns the key type, which no other controller may use. */
   Class<K> keys();
 
   /**
-   * All its keys, in a fixed order, made as they are asked for: a manager that begins to lead looks
-   * at each of them, and finds whatever its predecessor left undone.
+   * Returns all keys lazily, in a fixed order. A new leader reconciles each of them to finish its
+   * predecessor's work.
    */
   Stream<K> all(Snapshot snapshot);
 
   /**
-   * Names the keys to be looked at after a change. Too many cost time, too few lose work.
+   * Reports the keys to reconcile after a change. Extra keys cost time; missing keys lose work.
    *
    * @param now the state after the change
    */
   void wake(Snapshot now, Delta delta, Consumer<? super K> wake);
 
-  /** What is to be done about one key. Reconciling the result again asks for nothing. */
+  /** Plans the commands for one key. Reconciling the resulting state again yields no commands. */
   Plan reconcile(Snapshot snapshot, K key, Instant now);
 }

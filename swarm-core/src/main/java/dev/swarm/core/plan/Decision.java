@@ -5,22 +5,22 @@ import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 
 /**
- * A request, decided on the control loop against everything decided before it, committed or about
- * to be. Must not block, and may be run more than once.
+ * A request handler that runs on the control loop and sees all earlier changes, including
+ * uncommitted ones. It must not block, and may run more than once.
  */
 @FunctionalInterface
 public interface Decision<R> {
   Verdict<R> decide(Snapshot draft, Context context);
 
   /**
-   * What the world gives a decision.
+   * The inputs of a decision other than the snapshot.
    *
    * @param index the version that objects changed by this decision will have
-   * @param ids draws the ids of what it creates
+   * @param ids generates IDs for new objects
    */
   record Context(Instant now, long index, IdSource ids) {}
 
-  /** The program made a mistake with a request. Nothing was changed by it. */
+  /** Reports an internal error (a bug) while handling a request. The request changed nothing. */
   final class FaultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -3,10 +3,10 @@ package dev.swarm.core.plan;
 import dev.swarm.core.store.Snapshot;
 
 /**
- * Names one thing that a controller reconciles: a value, of a type that is the controller's own. A
- * change marks keys; reconciling one too often does no harm.
+ * A reconcile key: a value that identifies one unit of a controller's work, such as a slot. State
+ * changes queue keys, and reconciling a key twice is harmless.
  */
 public interface Key {
-  /** What people call it, as in {@code slot 3 of service web}. Must not fail, whatever is gone. */
+  /** Returns a label such as {@code slot 3 of service web}. Must not fail if the object is gone. */
   String describe(Snapshot snapshot);
 }

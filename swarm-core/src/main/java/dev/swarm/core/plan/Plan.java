@@ -5,24 +5,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Result of reconciling one key.
+ * A controller's result for one reconcile key: the commands to run, and when to reconcile again.
  *
  * @param commands to carry out, in order
- * @param wakeAt when to look again though nothing changed; {@link Instant#MAX} for never
- * @param more whether there is more to do at once: the plan was cut to its bound
+ * @param wakeAt when to reconcile again even if nothing changes; {@link Instant#MAX} for never
+ * @param more whether the plan was truncated, so that the key must be requeued immediately
  */
 public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
-  /** All is as it should be. */
+  /** The plan for a key that needs no action. */
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
-  /** The most commands one plan carries, so that a turn of the loop and an entry stay bounded. */
+  /** The command limit per plan, which limits the size of a loop iteration and of a Raft entry. */
   public static final int COMMANDS_MAX = 5_000;
 
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Collects a plan. */
+  /** Accumulates the commands and the wake-up time of a plan. */
   public static final class Builder {
     private final List<Command> commands = new ArrayList<>();
     private Instant wakeAt = Instant.MAX;
@@ -33,7 +33,9 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
       return this;
     }
 
-    /** Whether the plan has no room left; whoever leaves something out then says {@link #more}. */
+    /**
+     * Whether the command limit is reached. A caller that omits commands must call {@link #more}.
+     */
     public boolean isFull() {
       return commands.size() >= COMMANDS_MAX;
     }
@@ -43,7 +45,7 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
       return this;
     }
 
-    /** Asks to be looked at again at the earliest of the times given. */
+    /** Requests another reconciliation at {@code at}. The earliest requested time wins. */
     public Builder wakeAt(Instant at) {
       if (at.isBefore(wakeAt)) {
         wakeAt = at;

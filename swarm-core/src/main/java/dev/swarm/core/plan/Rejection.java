@@ -1,36 +1,36 @@
 package dev.swarm.core.plan;
 
 /**
- * Refusal of a request, with the reason for whoever made it. Nothing has changed.
+ * The error with which a request is rejected. A rejected request changes nothing.
  *
- * @param message one line that says what is wrong and, where it is not plain, what to do
+ * @param message one line that states the problem and, unless it is obvious, the remedy
  */
 public record Rejection(Kind kind, String message) {
-  /** What went wrong, as far as a program needs to know. */
+  /** The machine-readable error category, similar to a gRPC status code. */
   public enum Kind {
-    /** The request itself is wrong. */
+    /** The request is malformed. */
     INVALID,
     NOT_FOUND,
     /** The name, port or address is taken. */
     ALREADY_EXISTS,
     /** The object changed since the caller read it. */
     STALE,
-    /** The request is right, but not in the state the cluster is in. */
+    /** The request is valid, but not in the cluster's current state. */
     FAILED_PRECONDITION,
     PERMISSION_DENIED,
-    /** Try again later, or elsewhere. */
+    /** Retry later, or on another manager. */
     UNAVAILABLE,
-    /** What is asked for does not exist here yet. */
+    /** The requested feature is not implemented. */
     UNIMPLEMENTED
   }
 
-  /** A rejection on its way to the one who asked. */
+  /** An exception that carries a request's rejection to the caller. */
   public static final class RejectedException extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient Rejection rejection;
 
     public RejectedException(Rejection rejection) {
-      super(rejection.message(), null, true, false); // an answer, not a fault: no stack
+      super(rejection.message(), null, true, false); // an expected result: no stack trace
       this.rejection = rejection;
     }
 
@@ -47,7 +47,7 @@ public record Rejection(Kind kind, String message) {
     return new Rejection(Kind.NOT_FOUND, message);
   }
 
-  /** The version named in an update is not the object's. */
+  /** Returns the rejection for an update that supplies an outdated object version. */
   public static Rejection stale() {
     return new Rejection(Kind.STALE, "update out of sequence");
   }

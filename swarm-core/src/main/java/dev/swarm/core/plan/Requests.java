@@ -5,25 +5,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Submits requests to the control loop: the one way to change the cluster's state from outside of
- * it. Safe for many threads.
+ * Submits requests to the control loop, the only way for other code to change the cluster state.
+ * Thread-safe.
  */
 public interface Requests {
   /** The newest committed state that this manager knows. Never blocks. */
   Snapshot snapshot();
 
   /**
-   * The state as it is now: nothing is missing in it that was acknowledged before this was asked,
-   * whoever leads by now. Fails with {@link Rejection.RejectedException} when nobody can tell. By
-   * default what this manager knows is all there is.
+   * Performs a linearizable read: the result includes every change acknowledged before the call,
+   * even by another leader. Fails with {@link Rejection.RejectedException} if that cannot be
+   * confirmed. The default implementation returns the local snapshot.
    */
   default CompletionStage<Snapshot> read() {
     return CompletableFuture.completedStage(snapshot());
   }
 
   /**
-   * Has a request decided and, if it was accepted, committed. Fails with {@link
-   * Rejection.RejectedException} when it was refused, or when this manager does not lead.
+   * Runs the decision and, if it accepts the request, commits its changes. Fails with {@link
+   * Rejection.RejectedException} if the request is rejected or this manager is not the leader.
    */
   <R> CompletionStage<R> submit(Decision<R> decision);
 }

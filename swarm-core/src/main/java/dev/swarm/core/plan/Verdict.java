@@ -7,13 +7,13 @@ import java.util.function.Function;
 
 /** Outcome of deciding a request: rejected, or accepted with the changes to commit. */
 public sealed interface Verdict<R> {
-  /** Refused; nothing changes. */
+  /** A rejected request, which changes nothing. */
   record Rejected<R>(Rejection rejection) implements Verdict<R> {}
 
   /**
-   * Carried out by committing {@code changes}; none means there was nothing to do.
+   * An accepted request with the changes to commit, which may be none.
    *
-   * @param reply makes the answer from the snapshot that has the changes in it
+   * @param reply builds the response from a snapshot that includes the changes
    */
   record Accepted<R>(List<Change> changes, Function<Snapshot, R> reply) implements Verdict<R> {}
 

@@ -23,17 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Connection between one agent and one manager's dispatcher. The identity of the agent belongs to
- * the link (the certificate of the connection), never to a message. gRPC is one adapter of it, a
- * direct call inside one JVM another, the simulator's network a third.
+ * The connection between one agent and one manager's dispatcher. The agent's identity comes from
+ * the connection's certificate, never from a message. Implementations use gRPC, direct calls within
+ * one JVM, or the simulator's network.
  *
- * <p>No method blocks. Receivers and stages are completed on a thread of the adapter's choosing.
+ * <p>No method blocks. The implementation chooses the thread that calls receivers and completes
+ * stages.
  */
 public interface AgentLink extends AutoCloseable {
-  /** How a manager ends the session of a node that it does not know; swarmkit's words. */
+  /** SwarmKit's error text with which a manager ends the session of an unknown node. */
   String UNKNOWN_NODE = "node not registered";
 
-  /** What the cause begins with when a manager does not know a method. */
+  /** The prefix of the close cause if the manager does not implement a method. */
   String UNIMPLEMENTED = "UNIMPLEMENTED";
 
   /**
@@ -42,40 +43,41 @@ public interface AgentLink extends AutoCloseable {
    */
   Cancellable session(SessionRequest request, StreamReceiver<SessionMessage> receiver);
 
-  /** One beat on the link's standing connection. */
+  /** Sends a heartbeat on the link's long-lived connection. */
   CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request);
 
   /**
-   * One beat on a connection made for it alone: what still gets through when the standing
-   * connection's segments wait in a retransmission back-off.
+   * Sends a heartbeat on a new connection, which gets through while the long-lived connection is
+   * stalled in TCP retransmission backoff.
    */
   CompletionStage<HeartbeatResponse> heartbeatOnFreshConnection(HeartbeatRequest request);
 
   Cancellable assignments(AssignmentsRequest request, StreamReceiver<AssignmentsMessage> receiver);
 
   /**
-   * Opens a stream of the node's assignments and of the state of its networks, in one order. Where
-   * the manager does not know it, it ends with a cause that begins with {@link #UNIMPLEMENTED}, as
-   * it does by default.
+   * Opens one ordered stream of the node's assignments and network state. If unsupported, as by
+   * default, the stream closes with a cause that begins with {@link #UNIMPLEMENTED}.
    */
   default Cancellable follow(FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     receiver.closed(UNIMPLEMENTED);
     return () -> {};
   }
 
-  /** Says up to where the node's kernel has followed. By default nobody listens. */
+  /**
+   * Reports how much of the network state the node has applied to its kernel. A no-op by default.
+   */
   default CompletionStage<AppliedResponse> applied(AppliedRequest request) {
     return CompletableFuture.completedFuture(AppliedResponse.getDefaultInstance());
   }
 
-  /** Says what the node has, to a manager that asked for that. By default nobody listens. */
+  /** Reports the node's tasks to a manager that requested them. A no-op by default. */
   default CompletionStage<TellTasksResponse> tellTasks(TellTasksRequest request) {
     return CompletableFuture.completedFuture(TellTasksResponse.getDefaultInstance());
   }
 
   /**
-   * Says that the node's program stops in good order and will be back soon: its session is over,
-   * and its tasks stay. By default nobody listens.
+   * Announces that the daemon is stopping gracefully and will return soon. The session ends, and
+   * the tasks stay. A no-op by default.
    */
   default CompletionStage<TakeBreakResponse> takeBreak(TakeBreakRequest request) {
     return CompletableFuture.completedFuture(TakeBreakResponse.getDefaultInstance());
@@ -104,7 +106,7 @@ public interface AgentLink extends AutoCloseable {
     /** Whether the manager ended the call, for instance because the subscription is gone. */
     boolean ended();
 
-    /** Ends the publication in good order. */
+    /** Ends the call gracefully. */
     void complete();
   }
 }

@@ -1,6 +1,6 @@
 package dev.swarm.core.port;
 
-/** Something under way that can be cancelled. Cancelling twice, or too late, does nothing. */
+/** A handle for cancelling an operation. Cancelling twice, or after completion, does nothing. */
 @FunctionalInterface
 public interface Cancellable {
   void cancel();

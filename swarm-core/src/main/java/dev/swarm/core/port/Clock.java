@@ -2,11 +2,11 @@ package dev.swarm.core.port;
 
 import java.time.Instant;
 
-/** Source of time. Simulated time and the machine's clock are two adapters of it. */
+/** A source of wall-clock and monotonic time, either real or simulated. */
 public interface Clock {
-  /** The time of day. May jump; never use it to measure how long something took. */
+  /** Returns the wall-clock time. It may jump, so never use it to measure durations. */
   Instant now();
 
-  /** A steady count of nanoseconds from an arbitrary origin, for measuring durations. */
+  /** Returns monotonic nanoseconds from an arbitrary origin, for measuring durations. */
   long nanoTime();
 }

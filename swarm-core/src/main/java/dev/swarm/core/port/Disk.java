@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * A small durable store of named values. A {@link #put} or {@link #remove} that returned is on
- * disk. Names are letters, digits, {@code .}, {@code _} and {@code -}, at most 128 of them.
+ * A small durable key-value store. A {@link #put} or {@link #remove} is on disk when it returns.
+ * Names have at most 128 characters: letters, digits, {@code .}, {@code _} and {@code -}.
  */
 public interface Disk {
   void put(String name, byte[] value) throws IOException;
 
-  /** Removes {@code name}; does nothing where it is absent. */
+  /** Removes {@code name}; does nothing if it is absent. */
   void remove(String name) throws IOException;
 
-  /** Everything stored, in the order of names. */
+  /** Returns all entries, sorted by name. */
   Map<String, byte[]> readAll() throws IOException;
 }

@@ -3,8 +3,8 @@ package dev.swarm.core.port;
 import java.time.Duration;
 
 /**
- * Runs tasks one at a time, in the order they were given: whatever is only touched from one event
- * loop needs no lock. The real one is a thread, the simulated one a priority queue.
+ * A serial executor that runs tasks in submission order, so that state confined to it needs no
+ * lock. It is a thread in production and a priority queue in simulations.
  */
 public interface EventLoop {
   /** Runs {@code task} soon. May be called from any thread. */

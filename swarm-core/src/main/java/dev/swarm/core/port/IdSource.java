@@ -5,14 +5,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/**
- * Draws identifiers: 25 characters of base 36, never the same twice. Safe for use by many threads.
- */
+/** Generates unique IDs of 25 base-36 characters. Thread-safe. */
 @FunctionalInterface
 public interface IdSource {
   String next();
 
-  /** Random bytes that nobody can guess; here as good as the identifiers drawn. */
+  /** Returns unguessable bytes. By default they are hashed from two IDs, and are only as random. */
   default byte[] secret(int bytes) {
     try {
       byte[] drawn = (next() + next()).getBytes(StandardCharsets.UTF_8);

@@ -7,20 +7,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stages that a part has handed out and not completed yet. When the part closes they fail, and
- * so does every one that is asked for later: nobody waits for what nothing will complete. Safe for
- * use by many threads.
+ * Tracks a component's incomplete futures. On close, these and all later futures fail, so that no
+ * caller waits forever. Thread-safe.
  */
 public final class Promises {
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Throwable end;
 
-  /** A stage to be completed by whoever asks; one that has failed already after {@link #close}. */
+  /**
+   * Returns a tracked future for the caller to complete. After {@link #close} it has already
+   * failed.
+   */
   public <T> CompletableFuture<T> open() {
     return track(new CompletableFuture<>());
   }
 
-  /** A stage that ends as {@code stage} does, or with {@link #close} if that is sooner. */
+  /** Returns a stage that mirrors {@code stage}, unless {@link #close} fails it first. */
   public <T> CompletionStage<T> follow(CompletionStage<T> stage) {
     CompletableFuture<T> promise = open();
     stage.whenComplete(
@@ -35,7 +37,7 @@ public final class Promises {
   }
 
   private <T> CompletableFuture<T> track(CompletableFuture<T> promise) {
-    // Listed first: a close between the look and the listing would be missed.
+    // Register first: otherwise a close between the check and the registration would be missed.
     open.add(promise);
     var _ = promise.whenComplete((value, error) -> open.remove(promise));
     Throwable why = end;
@@ -49,9 +51,7 @@ public final class Promises {
     return end != null;
   }
 
-  /**
-   * Fails what is open and what will be asked for, with {@code why}; a second call does nothing.
-   */
+  /** Fails all pending and later futures with {@code why}. A second call does nothing. */
   public void close(Throwable why) {
     synchronized (this) {
       if (end != null) {

@@ -5,9 +5,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
-/** Puts an exception into words for people, without the names of classes. */
+/** Formats an exception as a message for users, without Java class names. */
 public final class Reason {
-  /** The class name that a wrapper puts before a message. Unbounded, it overflows the stack. */
+  /**
+   * Matches the class name that a wrapper prepends. Unbounded repetition would overflow the stack.
+   */
   private static final Pattern CLASS =
       Pattern.compile("(?:[a-z_]\\w*\\.){1,32}[A-Z][\\w$]*(?:Exception|Error|Throwable)(?:: |$)");
 
@@ -16,7 +18,7 @@ public final class Reason {
 
   private Reason() {}
 
-  /** The message of {@code error}, or in words what kind of failure it is. Never empty. */
+  /** Returns the exception's message or, if it has none, its type in words. Never empty. */
   public static String of(Throwable error) {
     Throwable cause = error;
     for (Throwable inner = cause.getCause(); isWrapper(cause) && inner != null; ) {
@@ -29,7 +31,7 @@ public final class Reason {
     if (said.isEmpty()) {
       return kind;
     }
-    // Those have a file for their message, and nothing else.
+    // The message of these exceptions is only a file name.
     return cause.getClass().getName().startsWith("java.nio.file.") ? kind + ": " + said : said;
   }
 

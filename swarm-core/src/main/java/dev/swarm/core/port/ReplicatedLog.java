@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An ordered log of opaque entries on which the managers agree. What it has acknowledged is on disk
- * on a majority of them and is never lost.
+ * The Raft log: an ordered log of opaque entries on which the managers agree. An acknowledged entry
+ * is on disk on a majority of managers and is never lost.
  */
 public interface ReplicatedLog extends AutoCloseable {
-  /** The largest entry taken, in bytes. */
+  /** The maximum entry size, in bytes. */
   int ENTRY_BYTES_MAX = 2 << 20;
 
   /**
-   * Restores what is on disk into {@code machine} (at most one {@link StateMachine#restore}, then
-   * {@link StateMachine#committed} in order), then takes part in the cluster. Returns once the
-   * local replica serves; leadership is announced through the machine.
+   * Replays the stored state into {@code machine} (at most one {@link StateMachine#restore}, then
+   * {@link StateMachine#committed} in order), then joins the Raft group. Returns once the local
+   * replica is serving; leadership is announced through the machine.
    */
   void start(StateMachine machine) throws IOException;
 
@@ -28,21 +28,21 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletionStage<Void> propose(byte[] entry);
 
   /**
-   * Completes once a majority has confirmed that this replica led when it was asked, and all that
-   * was committed by then is applied here: what is read from the state machine after that is no
-   * older than the question. Fails as {@link #propose} does.
+   * Performs a Raft read index check. Completes once a majority has confirmed this replica's
+   * leadership and all entries committed before the call are applied, so that a subsequent read is
+   * linearizable. Fails as {@link #propose} does.
    */
   CompletionStage<Void> confirm();
 
-  /** Who leads now, as far as this replica knows. */
+  /** Returns the current leader, as far as this replica knows. */
   Leadership leadership();
 
-  /** The voting members, by the log's own view. */
+  /** Returns the voting members in the Raft configuration. */
   List<Peer> peers();
 
   /**
-   * Whether a voting member answered lately, as far as a leader sees it; its own is reachable. What
-   * another than the leader says of others means nothing.
+   * Whether a voting member answered the leader recently. The local member is always reachable.
+   * Results for other members are meaningful only on the leader.
    */
   boolean reachable(String peerId);
 
@@ -53,7 +53,8 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletionStage<Void> removePeer(String peerId);
 
   /**
-   * Gives up leadership, if this replica leads, to {@code peerId} or to whoever is fit when empty.
+   * Transfers leadership, if this replica leads, to {@code peerId}, or to any suitable member if it
+   * is empty.
    */
   CompletionStage<Void> transferLeadership(String peerId);
 
@@ -61,18 +62,25 @@ public interface ReplicatedLog extends AutoCloseable {
   void close();
 
   /**
-   * @param address host:port of the manager's one port.
+   * A member of the Raft group.
+   *
+   * @param address the manager's host:port
    */
   record Peer(String id, String address) {}
 
   /**
+   * A replica's view of the current Raft leader.
+   *
    * @param leaderId empty while unknown
-   * @param term Raft's term
-   * @param self whether this replica leads and has applied everything before its term.
+   * @param term the Raft term
+   * @param self whether this replica leads and has applied all entries of earlier terms
    */
   record Leadership(String leaderId, long term, boolean self) {}
 
-  /** This replica does not lead; {@code leaderId} is empty when it does not know who does. */
+  /**
+   * Signals that this replica is not the leader. {@code leaderId} is empty if the leader is
+   * unknown.
+   */
   final class NotLeaderException extends Exception {
     private static final long serialVersionUID = 1L;
     private final String leaderId;

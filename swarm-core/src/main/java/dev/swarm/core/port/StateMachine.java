@@ -17,43 +17,42 @@ public interface StateMachine {
   void restore(InputStream image) throws IOException;
 
   /**
-   * The state as of the last {@code committed}: immutable, so that it can be written later by
-   * another thread.
+   * Returns the state as of the last {@code committed}. It is immutable, so another thread can
+   * write it later.
    */
   Image image();
 
   /**
-   * What the state itself says of when snapshots are due; without a word the log decides. Called
-   * after {@code committed}, on its thread.
+   * Returns the Raft snapshot policy stored in the state; if empty, the log uses its own. Called
+   * after {@code committed}, on the same thread.
    */
   default Optional<SnapshotRule> snapshotRule() {
     return Optional.empty();
   }
 
   /**
-   * When the log's snapshots are due.
+   * The policy for taking and retaining Raft snapshots.
    *
-   * @param entries one after so many entries, at least 1
-   * @param older how many are kept beside the newest
+   * @param entries the number of entries between snapshots, at least 1
+   * @param older how many snapshots are kept besides the newest
    */
   record SnapshotRule(long entries, int older) {}
 
   /**
-   * Who leads, as far as this replica knows, or who votes, is another; nobody leads while this
-   * replica asks for votes. Called after everything committed in earlier terms was applied, and
-   * before anything that another leads to is: one that led hears so before it applies what its
-   * successor made.
+   * Reports a change of the known leader or of the voters. There is no leader while this replica is
+   * a candidate. Called after all entries of earlier terms are applied and before any entry of a
+   * new leader, so a deposed leader is notified before it applies its successor's entries.
    */
   void leadership(ReplicatedLog.Leadership leadership);
 
   /**
-   * Everything that was committed when this replica started has been applied: until now the state
-   * may have been an old one, from now on it only lags. Called at most once; one that leads is up
-   * to date anyway.
+   * Reports that all entries committed before this replica started are applied. The state may have
+   * been stale until now, and only lags from now on. Called at most once; a leader is up to date
+   * anyway.
    */
   default void current() {}
 
-  /** An immutable state that can be written out. */
+  /** An immutable copy of the state that can be written as a Raft snapshot. */
   @FunctionalInterface
   interface Image {
     void write(OutputStream out) throws IOException;

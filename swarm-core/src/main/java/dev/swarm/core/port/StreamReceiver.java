@@ -5,13 +5,13 @@ public interface StreamReceiver<T> {
   void next(T message);
 
   /**
-   * Whether a message would go on its way at once, and not wait behind others. Who sends what can
-   * be put together later asks first.
+   * Whether a message would be sent immediately rather than queued. Senders that can coalesce
+   * messages check this first.
    */
   default boolean isReady() {
     return true;
   }
 
-  /** The stream is over and nothing more will come; {@code cause} says why, for people to read. */
+  /** Reports the end of the stream, with a human-readable {@code cause}. */
   void closed(String cause);
 }

@@ -1,6 +1,6 @@
 /**
- * Interfaces through which the core uses the world: time, order of events, ids, a replicated log,
- * links to agents.
+ * Interfaces (hexagonal-architecture ports) to the clock, event loop, ID generator, Raft log and
+ * agent connections.
  */
 @NullMarked
 package dev.swarm.core.port;

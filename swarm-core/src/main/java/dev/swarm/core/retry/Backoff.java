@@ -3,10 +3,10 @@ package dev.swarm.core.retry;
 import java.time.Duration;
 
 /**
- * Growing pauses between attempts: each is twice the one before, up to a bound.
+ * Exponential backoff: each delay is twice the previous one, up to a maximum.
  *
- * @param first after the first failure in a row
- * @param max no pause is longer
+ * @param first the delay after the first failure
+ * @param max the longest delay
  */
 public record Backoff(Duration first, Duration max) {
   public Backoff {
@@ -15,7 +15,7 @@ public record Backoff(Duration first, Duration max) {
     }
   }
 
-  /** The pause that follows {@code last}. */
+  /** Returns the delay that follows {@code last}. */
   public Duration after(Duration last) {
     return last.compareTo(max.dividedBy(2)) < 0 ? last.multipliedBy(2) : max;
   }

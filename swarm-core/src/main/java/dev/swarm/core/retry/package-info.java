@@ -1,4 +1,4 @@
-/** Pauses before something is tried again. */
+/** Exponential backoff for retries. */
 @NullMarked
 package dev.swarm.core.retry;
 

@@ -9,14 +9,14 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A clock that moves only when told to, with the one queue of everything that is to happen then: in
- * the order of its times, and of arrival within one. For one thread.
+ * A simulated clock and event loop (discrete-event simulation). Time advances only on request, and
+ * events run in order of due time, then of submission. Not thread-safe.
  */
 public final class VirtualTime implements Clock, EventLoop {
   private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final long NEVER = Long.MAX_VALUE / 2;
 
-  /** So many do not happen in one go where everything comes to rest. */
+  /** More events than this in one call mean that the simulation does not settle. */
   private static final int EVENTS_MAX = 1_000_000;
 
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
@@ -53,9 +53,7 @@ public final class VirtualTime implements Clock, EventLoop {
     this(ORIGIN);
   }
 
-  /**
-   * @param origin the time of day at the beginning, where {@link #nanoTime} is 0
-   */
+  /** Creates a clock that starts at {@code origin}, with {@link #nanoTime} 0. */
   public VirtualTime(Instant origin) {
     this.origin = origin;
   }
@@ -85,12 +83,14 @@ public final class VirtualTime implements Clock, EventLoop {
     return add(nowNanos + Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 0, NEVER), task);
   }
 
-  /** As {@link #schedule}, for what is never called off. */
+  /** Like {@link #schedule}, for a task that is never cancelled. */
   public void after(Duration delay, Runnable task) {
     var _ = schedule(delay, task);
   }
 
-  /** Runs {@code task} when {@link #nanoTime} has come to {@code atNanos}; soon if it has. */
+  /**
+   * Runs {@code task} when {@link #nanoTime} reaches {@code atNanos}, or soon if it already has.
+   */
   public void at(long atNanos, Runnable task) {
     var _ = add(atNanos, task);
   }
@@ -116,7 +116,7 @@ public final class VirtualTime implements Clock, EventLoop {
     return true;
   }
 
-  /** Lets time go by, and all that falls due meanwhile happen. */
+  /** Advances time and runs all events that become due. */
   public void pass(Duration span) {
     long until = nowNanos + span.toNanos();
     for (int ran = 0; step(until); ran++) {
@@ -131,12 +131,12 @@ public final class VirtualTime implements Clock, EventLoop {
     pass(Duration.ofMillis(millis));
   }
 
-  /** Runs what is due now. */
+  /** Runs the events that are due now. */
   public void run() {
     pass(Duration.ZERO);
   }
 
-  /** Time goes on and nothing runs: what was due then runs late. */
+  /** Advances time without running events, like a paused process. Due events run late. */
   public void pause(Duration span) {
     nowNanos += span.toNanos();
   }

@@ -1,6 +1,6 @@
 /**
- * Virtual time, in which managers and workers run unchanged: for our simulations and tests, and for
- * those of whoever embeds them.
+ * Virtual time, in which managers and workers run unchanged, for simulations and tests, including
+ * those of embedding applications.
  */
 @NullMarked
 package dev.swarm.core.sim;

@@ -1,10 +1,10 @@
 package dev.swarm.core.spec;
 
-/** Converts counts, which the wire has without a sign, to numbers that Java can calculate with. */
+/** Converts protobuf's unsigned counts to {@code int} without overflow. */
 public final class Counts {
   private Counts() {}
 
-  /** The number, or the largest that there is room for. */
+  /** Returns the count, capped at {@link Integer#MAX_VALUE}. */
   public static int of(long unsigned) {
     return unsigned < 0 || unsigned > Integer.MAX_VALUE ? Integer.MAX_VALUE : (int) unsigned;
   }

@@ -3,33 +3,33 @@ package dev.swarm.core.spec;
 import java.time.Duration;
 
 /**
- * Default values of specs: for the cluster, where nobody said anything, and for the client's help.
- * The numbers are swarmkit's ({@code api/defaults/service.go}) and Docker's.
+ * Default values of spec fields, used by the managers and in the client's help. They match SwarmKit
+ * ({@code api/defaults/service.go}) and Docker.
  */
 public final class Defaults {
-  /** Of a service whose spec has no mode. */
+  /** The replica count of a service whose spec has no mode. */
   public static final int REPLICAS = 1;
 
-  /** Between the end of a task and the start of the next. */
+  /** The delay between the end of a task and the start of its replacement. */
   public static final Duration RESTART_DELAY = Duration.ofSeconds(5);
 
-  /** Slots that an update works on at once. */
+  /** The number of slots that an update replaces concurrently. */
   public static final int UPDATE_PARALLELISM = 1;
 
-  /** No cluster has its nodes report more often than this because it was told to. */
+  /** The shortest heartbeat period that can be configured. */
   public static final Duration HEARTBEAT_MIN = Duration.ofSeconds(1);
 
   /** How long an update watches a new task for failure. */
   public static final Duration UPDATE_MONITOR = Duration.ofSeconds(5);
 
-  /** Between asking a task to stop and killing it. */
+  /** The time between asking a task to stop and killing it. */
   public static final Duration STOP_GRACE_PERIOD = Duration.ofSeconds(10);
 
-  /** Tasks of one slot that are kept, those that ended included. */
+  /** The number of tasks kept per slot, including ended ones. */
   public static final int TASK_HISTORY_LIMIT = 5;
 
   /**
-   * Between two beats of an agent; managers take it as "adapt", see docs/design/architecture.md.
+   * The heartbeat period. Managers treat this value as "adaptive"; see docs/design/architecture.md.
    */
   public static final Duration HEARTBEAT_PERIOD = Duration.ofSeconds(5);
 

@@ -5,15 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Converts times and durations between their wire form and Java's. Whatever the wire says becomes a
- * time with which one can calculate: what lies outside the years that the wire form is defined for
- * becomes the first or the last of them, so that no sum of two such times overflows.
+ * Converts timestamps and durations between protobuf and {@code java.time}. Values outside
+ * protobuf's range are clamped, so that adding two of them cannot overflow.
  */
 public final class Durations {
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
-  /** Ten thousand years; protobuf's own bound. */
+  /** Ten thousand years, protobuf's limit. */
   private static final long SECONDS_MAX = 315_576_000_000L;
 
   private static final int NANOS_MAX = 999_999_999;
@@ -44,7 +43,7 @@ public final class Durations {
         .build();
   }
 
-  /** Whether the wire form is one that protobuf defines. */
+  /** Whether the timestamp is within protobuf's range. */
   public static boolean isValid(Timestamp wire) {
     return wire.getSeconds() >= FIRST.getEpochSecond()
         && wire.getSeconds() <= LAST.getEpochSecond()
@@ -52,7 +51,7 @@ public final class Durations {
         && wire.getNanos() <= NANOS_MAX;
   }
 
-  /** Whether the wire form is one that protobuf defines. */
+  /** Whether the duration is within protobuf's range and its fields agree in sign. */
   public static boolean isValid(com.google.protobuf.Duration wire) {
     long seconds = wire.getSeconds();
     int nanos = wire.getNanos();

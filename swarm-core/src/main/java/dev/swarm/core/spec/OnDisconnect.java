@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a service asks of nodes that hear no manager: that its tasks are stopped after a while, so
- * that no other runs beside them. Its node counts from when it sent the last beat that was
- * answered, and managers wait for longer than that can take before they start another.
+ * The {@code --on-disconnect} policy for at-most-one tasks: a node that loses contact with the
+ * managers stops the task after a timeout (self-fencing). The node counts from when it sent its
+ * last acknowledged heartbeat. Managers wait longer than that before they start a replacement.
  *
- * @param stopAfter how long a task goes on unheard
+ * @param stopAfter how long a task keeps running without contact
  */
 public record OnDisconnect(Duration stopAfter) {
-  /** The service's label, like {@code stop=30s}. */
+  /** The service label, with a value such as {@code stop=30s}. */
   public static final String LABEL = "dev.swarm.on-disconnect";
 
   public static final String REFUSAL =
@@ -24,12 +24,12 @@ public record OnDisconnect(Duration stopAfter) {
           + LABEL
           + ") must be like stop=30s, stop=5m or stop=1h, from 10s to 24h";
 
-  /** A node that begins anew does not know when it was heard, and waits so long for a session. */
+  /** How long a restarted agent, which does not know its last contact, waits for a session. */
   public static final Duration UNKNOWN_FOR = Duration.ofSeconds(5);
 
   /**
-   * More than what a node may be late by, beyond the limit and the task's own time to stop: {@link
-   * #UNKNOWN_FOR}, a look each second, the engine, and how far managers' clocks differ.
+   * Extra wait beyond the timeout and the stop grace period. It covers {@link #UNKNOWN_FOR}, the
+   * agent's one-second checks, engine latency and clock skew between managers.
    */
   public static final Duration MARGIN = Duration.ofSeconds(15);
 
@@ -37,12 +37,12 @@ public record OnDisconnect(Duration stopAfter) {
   private static final Duration MAX = Duration.ofHours(24);
   private static final Pattern STOP = Pattern.compile("stop=(\\d{1,6})([smh])");
 
-  /** What the labels of a service ask for; nothing if they say nothing that is understood. */
+  /** Parses the service's label; empty if it is absent or malformed. */
   public static Optional<OnDisconnect> of(Annotations service) {
     return Optional.ofNullable(service.getLabelsMap().get(LABEL)).flatMap(OnDisconnect::parse);
   }
 
-  /** Whether the label, if there is one, can be followed. */
+  /** Whether the label is absent or valid. */
   public static boolean isValid(Annotations service) {
     return !service.containsLabels(LABEL) || of(service).isPresent();
   }
@@ -65,8 +65,8 @@ public record OnDisconnect(Duration stopAfter) {
   }
 
   /**
-   * By when such a task has ended on a node that nobody heard any more at {@code down}, if its
-   * agent lives.
+   * Returns the time by which the task has stopped on a node that went Down at {@code down},
+   * provided that its agent is alive.
    */
   public Instant endedBy(Instant down, TaskSpec spec) {
     return down.plus(stopAfter).plus(StopGrace.of(spec)).plus(MARGIN);

@@ -5,20 +5,20 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Restart policy of tasks: which ones that ended are replaced, and when.
+ * The restart policy, which decides whether and when an ended task is replaced.
  *
- * @param maxAttempts replacements allowed within {@code window}; 0 means any number
- * @param window how far back attempts count; zero means for ever
+ * @param maxAttempts replacements allowed within {@code window}; 0 means unlimited
+ * @param window how far back attempts count; zero means forever
  */
 public record RestartPolicy(Condition condition, Duration delay, int maxAttempts, Duration window) {
-  /** When a task is replaced at all. */
+  /** The condition under which an ended task is replaced. */
   public enum Condition {
     NONE,
     ON_FAILURE,
     ANY
   }
 
-  /** What a spec without a policy means. */
+  /** The policy of a spec that sets none. */
   public static final RestartPolicy DEFAULT =
       new RestartPolicy(Condition.ANY, Defaults.RESTART_DELAY, 0, Duration.ZERO);
 
@@ -41,11 +41,11 @@ public record RestartPolicy(Condition condition, Duration delay, int maxAttempts
   }
 
   /**
-   * Whether a task that ended gets a replacement.
+   * Whether an ended task gets a replacement.
    *
-   * @param completed whether it ended as a task does that has done what it was for
-   * @param restarts when this slot was restarted before, under this version of the spec
-   * @param endedAt when it ended: attempts count within the window before, whoever decides when
+   * @param completed whether the task ended successfully
+   * @param restarts the slot's earlier restarts under this spec version
+   * @param endedAt the end of the window, so that the result does not depend on the current time
    */
   public boolean shouldRestart(boolean completed, List<Instant> restarts, Instant endedAt) {
     return switch (condition) {

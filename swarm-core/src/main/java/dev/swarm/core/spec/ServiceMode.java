@@ -2,24 +2,22 @@ package dev.swarm.core.spec;
 
 import docker.swarmkit.v1.ServiceSpec;
 
-/**
- * Mode of a service, parsed: how many tasks it has, on which nodes, and whether they run to an end.
- */
+/** The parsed mode of a service: replicated or global, and long-running or a job. */
 public sealed interface ServiceMode {
-  /** So many tasks that run on, wherever there is room. */
+  /** A fixed number of long-running tasks, on any suitable nodes. */
   record Replicated(int replicas) implements ServiceMode {}
 
-  /** One task that runs on, on every node that the service may use. */
+  /** One long-running task on every eligible node. */
   record Global() implements ServiceMode {}
 
   /**
-   * So many tasks that run to their end.
+   * A fixed number of tasks that run to completion.
    *
-   * @param concurrent how many of them may run at once
+   * @param concurrent how many may run concurrently
    */
   record ReplicatedJob(int completions, int concurrent) implements ServiceMode {}
 
-  /** One task that runs to its end, on every node that the service may use. */
+  /** One task that runs to completion on every eligible node. */
   record GlobalJob() implements ServiceMode {}
 
   static ServiceMode parse(ServiceSpec spec) {
@@ -35,7 +33,7 @@ public sealed interface ServiceMode {
     };
   }
 
-  /** Whether tasks run to their end, and a new spec means another run. */
+  /** Whether tasks run to completion, and a new spec starts another run. */
   default boolean isJob() {
     return switch (this) {
       case ReplicatedJob _, GlobalJob _ -> true;
@@ -43,7 +41,7 @@ public sealed interface ServiceMode {
     };
   }
 
-  /** Whether the slots are the nodes. */
+  /** Whether the service has one slot per node. */
   default boolean isGlobal() {
     return switch (this) {
       case Global _, GlobalJob _ -> true;
@@ -51,7 +49,7 @@ public sealed interface ServiceMode {
     };
   }
 
-  /** Whether they differ in numbers at most, which an update may change. */
+  /** Whether both modes are of the same kind. An update may change only a mode's counts. */
   default boolean isLike(ServiceMode other) {
     return getClass() == other.getClass();
   }

@@ -8,7 +8,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How long a task may take to end when it is asked to. */
+/** Reads a task's stop grace period: how long it may take to exit before it is killed. */
 public final class StopGrace {
   private static final Duration MAX = Duration.ofDays(1);
 

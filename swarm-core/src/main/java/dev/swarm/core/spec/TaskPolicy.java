@@ -18,16 +18,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The part of a task spec that scheduling and restarting use. Parsed once a service version.
+ * The part of a task spec that scheduling and restarts use, parsed once per service version.
  *
  * @param nanoCpus reserved, in billionths of a processor
  * @param memoryBytes reserved
- * @param generic how many of each kind of generic resources are reserved; empty for most
+ * @param generic the reserved count of each kind of generic resource; usually empty
  * @param spreadLabels descriptors of spread preferences, outermost first
- * @param maxReplicas per node; 0 means any number
- * @param hostPorts published ports that the task binds on its node
- * @param fixedPorts those of them that no node can share with others through the ingress network
- * @param plugins drivers of volumes and logs, and kinds of mounts, that the node's engine must have
+ * @param maxReplicas per node; 0 means unlimited
+ * @param hostPorts all published ports; the task binds them on a node without the routing mesh
+ * @param fixedPorts the host-mode ports, which the task binds on any node
+ * @param plugins the volume drivers, log drivers and mount types that the node must support
  * @param runtime {@code container} or the kind of a generic runtime
  * @param usesHostAddresses whether a port is published on one host address
  */
@@ -48,7 +48,7 @@ public record TaskPolicy(
 
   public static final String CONTAINER = "container";
 
-  /** Says of a node of this project that its engine mounts images. */
+  /** The plugin that a native node advertises if its engine supports image mounts. */
   public static final PluginDescription IMAGE_MOUNTS = plugin("Mount", "image");
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
@@ -83,7 +83,7 @@ public record TaskPolicy(
         false);
   }
 
-  /** Parses a spec that was validated when it came in; what validation lets pass must parse. */
+  /** Parses a validated spec. Every spec that passes validation must parse. */
   public static TaskPolicy parse(TaskSpec spec, Endpoint endpoint) {
     Resources reserved = spec.getResources().getReservations();
     Placement placement = spec.getPlacement();
@@ -106,12 +106,12 @@ public record TaskPolicy(
         HostAddresses.anyIn(endpoint.getPortsList()));
   }
 
-  /** Whether anything of a node is reserved. */
+  /** Whether the task reserves CPU, memory or generic resources. */
   public boolean reserves() {
     return nanoCpus > 0 || memoryBytes > 0 || !generic.isEmpty();
   }
 
-  /** This policy where {@code today} says where tasks may go. */
+  /** Returns a copy with the placement settings of {@code today}. */
   public TaskPolicy withPlacementOf(TaskPolicy today) {
     return new TaskPolicy(
         nanoCpus,
@@ -129,9 +129,7 @@ public record TaskPolicy(
         usesHostAddresses);
   }
 
-  /**
-   * The ports that a task takes for itself on a node, by whether it carries the ingress network.
-   */
+  /** Returns the ports that a task binds exclusively on a node with or without overlay support. */
   public List<NodePort> portsOn(boolean carriesOverlays) {
     return carriesOverlays ? fixedPorts : hostPorts;
   }

@@ -21,7 +21,7 @@ public record UpdatePolicy(
     float maxFailureRatio,
     boolean startFirst) {
 
-  /** What a spec without an update config means. */
+  /** The policy of a spec that has no update config. */
   public static final UpdatePolicy DEFAULT =
       new UpdatePolicy(
           Defaults.UPDATE_PARALLELISM,

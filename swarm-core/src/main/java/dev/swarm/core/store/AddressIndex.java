@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The taken addresses of each network, kept in step with the tasks, nodes and services holding
- * them.
- */
+/** Updates each network's allocated IP addresses as tasks, nodes and services change. */
 final class AddressIndex {
   private final Table.Builder<String, Addresses> byNetwork;
   private final Predicate<String> networkExists;
@@ -34,7 +31,7 @@ final class AddressIndex {
     boolean bound = before != null && before.bindsNetworks();
     boolean binds = after != null && after.bindsNetworks();
     if (old == fresh && bound == binds) {
-      return; // a task's places are one list as long as it has them
+      return; // a task keeps the same list object while it has attachments
     }
     replace(old, fresh);
     if (before != null && !old.isEmpty()) {
@@ -81,7 +78,7 @@ final class AddressIndex {
     }
   }
 
-  /** Whatever was told of an earlier one of that id. */
+  /** Clears the removal record of an earlier network with the same ID. */
   void networkMade(String network) {
     Addresses found = byNetwork.get(network);
     if (found != null && found.removed().isPresent()) {
@@ -89,10 +86,7 @@ final class AddressIndex {
     }
   }
 
-  /**
-   * The search on a network that is gone need not go on anywhere, but it is remembered until all
-   * have let go of it.
-   */
+  /** Drops a removed network's entry, or marks it as removed while addresses are still in use. */
   void networkRemoved(Network network) {
     Addresses left = byNetwork.get(network.id());
     if (left != null && left.taken().isEmpty()) {
@@ -102,7 +96,7 @@ final class AddressIndex {
     }
   }
 
-  /** Goes on where the state that an image was made of stood. */
+  /** Restores the allocation cursor from a Raft snapshot. */
   void restore(String network, String last) {
     Addresses found = byNetwork.get(network);
     byNetwork.put(network, (found == null ? Addresses.NONE : found).withLast(last));

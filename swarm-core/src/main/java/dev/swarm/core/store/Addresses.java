@@ -5,14 +5,14 @@ import dev.swarm.core.model.NodeId;
 import java.util.Optional;
 
 /**
- * The addresses of one network that are taken, and who is on it.
+ * The allocated IP addresses of one network, and the number of tasks that each node has on it.
  *
- * @param taken how many hold each address: one, unless something is wrong
- * @param last the one taken last; the search for the next goes on behind it, so that an address
- *     just given back rests for a while
- * @param holders how many tasks that are wanted running each node has on the network
- * @param present how many tasks each node has on it in all, those that are on their way out too
- * @param removed the network, where it is no more and only some have not let go of it yet
+ * @param taken the reference count of each address; normally 1
+ * @param last the allocation cursor. The next search starts after it, so that a freed address is
+ *     not reused immediately
+ * @param holders the runnable tasks per node
+ * @param present all tasks per node, including those that are shutting down
+ * @param removed the network, if it was removed while addresses are still in use
  */
 public record Addresses(
     Table<String, Integer> taken,
@@ -23,13 +23,13 @@ public record Addresses(
   public static final Addresses NONE =
       new Addresses(Table.empty(), "", Table.empty(), Table.empty(), Optional.empty());
 
-  /** An address without the prefix length of its subnet. */
+  /** Strips the prefix length from an address in CIDR notation. */
   public static String bare(String address) {
     int slash = address.indexOf('/');
     return slash < 0 ? address : address.substring(0, slash);
   }
 
-  /** The same with {@code address}, a bare one, taken once more. */
+  /** Returns a copy with {@code address}, which has no prefix length, allocated once more. */
   public Addresses plus(String address) {
     return new Addresses(count(taken, address, 1), address, holders, present, removed);
   }
@@ -42,17 +42,17 @@ public record Addresses(
     return new Addresses(taken, address, holders, present, removed);
   }
 
-  /** The same with {@code more} tasks of a node on the network, or that many fewer. */
+  /** Returns a copy with {@code more} (possibly negative) added to the node's runnable tasks. */
   Addresses held(NodeId node, int more) {
     return new Addresses(taken, last, count(holders, node, more), present, removed);
   }
 
-  /** The same with {@code more} tasks of a node that have not let go of it, or fewer. */
+  /** Returns a copy with {@code more} (possibly negative) added to the node's attached tasks. */
   Addresses present(NodeId node, int more) {
     return new Addresses(taken, last, holders, count(present, node, more), removed);
   }
 
-  /** The same of a network that is no more, or is there. */
+  /** Returns a copy with the removed network set or cleared. */
   Addresses of(Optional<Network> gone) {
     return new Addresses(taken, last, holders, present, gone);
   }

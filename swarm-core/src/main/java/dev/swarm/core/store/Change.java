@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One committed step of the cluster's state. Applying one to a state it no longer fits (its task is
- * gone, say) does nothing, equally on every manager.
+ * One mutation of the cluster state, as stored in the Raft log. A change that no longer applies,
+ * for example because its task is gone, is a no-op on every manager.
  */
 public sealed interface Change {
   record PutCluster(Cluster cluster) implements Change {}
@@ -49,12 +49,12 @@ public sealed interface Change {
   record RemoveConfig(String id) implements Change {}
 
   /**
-   * A new task in a slot, running the service's spec as it is when this is applied.
+   * Creates a task in a slot, with the spec that the service has when the change is applied.
    *
    * @param node preset for a global service, otherwise {@link NodeId#NONE}
-   * @param attempt which try of its slot it is, and why it is made
-   * @param late whether it gets no node before its time has come: what failed while it was prepared
-   *     would only fail again at once
+   * @param attempt the restart history and the reason for the task
+   * @param late whether scheduling waits for the restart delay, because a task that failed during
+   *     preparation would fail again immediately
    */
   record CreateTask(
       TaskId id,
@@ -65,7 +65,7 @@ public sealed interface Change {
       Attempt attempt,
       boolean late)
       implements Change {
-    /** One that follows no failure. */
+    /** Creates a task with no preceding failures. */
     public CreateTask(
         TaskId id, ServiceId service, Slot slot, NodeId node, TaskState desired, boolean restart) {
       this(id, service, slot, node, desired, Attempt.after(restart, 0, Cause.Plain.NONE), false);
@@ -73,12 +73,12 @@ public sealed interface Change {
   }
 
   /**
-   * Moves a task on. Neither its desired state nor its state ever goes back, and how it ended first
-   * is how it ended: what says otherwise is ignored.
+   * Advances a task's desired state or status. Neither moves backwards, and the first terminal
+   * state is final; conflicting values are ignored.
    *
-   * @param desired {@link TaskState#NEW} leaves it
-   * @param node {@link NodeId#NONE} leaves it; ignored for a task that has one
-   * @param cause why it is called off; {@link Cause.Plain#NONE} where it is not
+   * @param desired {@link TaskState#NEW} leaves the desired state unchanged
+   * @param node {@link NodeId#NONE} leaves the node unchanged; ignored if the task has one
+   * @param cause why the task is shut down; otherwise {@link Cause.Plain#NONE}
    */
   record AdvanceTask(
       TaskId id, TaskState desired, NodeId node, Optional<TaskStatus> status, Cause cause)
@@ -101,10 +101,10 @@ public sealed interface Change {
   }
 
   /**
-   * Gives a task that waits for one its node. Ignored once the task has moved on.
+   * Assigns a pending task to a node. Ignored if the task is no longer pending.
    *
-   * @param networks its places on networks
-   * @param claims what it gets of the node's generic resources
+   * @param networks the task's network attachments
+   * @param claims the generic resources that the task gets
    * @param volumeLeftOn see {@link Attempt#volumeLeftOn}
    */
   record AssignTask(
@@ -120,8 +120,8 @@ public sealed interface Change {
   }
 
   /**
-   * A task of no service: it stands for a container that its node runs of its own accord, and gives
-   * that a place on networks. It is removed by whoever asked for it, or when its node is gone.
+   * Creates a network attachment task, which has no service and attaches a standalone container to
+   * networks. It is removed on request, or when its node is gone.
    */
   record AttachTask(TaskId id, NodeId node, TaskSpec spec, List<Attachment> networks)
       implements Change {}

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Effects of a run of changes, object by object, in order. An object may occur more than once.
+ * The objects that a batch of changes modified, in order. An object may occur more than once.
  *
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
  */
@@ -27,13 +27,13 @@ public record Delta(
 
   /** One object before and after; absent before means created, absent after means removed. */
   public record Changed<T>(Optional<T> before, Optional<T> after) {
-    /** The object as it is, or as it last was. */
+    /** Returns the new version, or the last version of a removed object. */
     public T latest() {
       return after.or(() -> before).orElseThrow();
     }
   }
 
-  /** Whether something of the node changed that matters to tasks on it, or to come. */
+  /** Whether the node changed in a way that affects its tasks or scheduling. */
   public static boolean concernsTasks(Changed<Node> changed) {
     if (changed.before().isEmpty() || changed.after().isEmpty()) {
       return true;
@@ -47,7 +47,7 @@ public record Delta(
         || !before.description().equals(after.description());
   }
 
-  /** Whether the task no longer takes anything of its node, as it did before. */
+  /** Whether the change released the task's resources on its node. */
   public static boolean leftItsNode(Changed<Task> changed) {
     return changed.before().filter(Task::occupiesNode).isPresent()
         && changed.after().filter(Task::occupiesNode).isEmpty();

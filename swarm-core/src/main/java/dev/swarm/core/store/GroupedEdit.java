@@ -2,7 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.ServiceId;
 
-/** A table of entries grouped by service while a snapshot is edited. It has no empty groups. */
+/** A mutable builder for a table whose entries are grouped by service. Empty groups are dropped. */
 final class GroupedEdit<K, V> {
   private final Table.Builder<ServiceId, Table<K, V>> groups;
 

@@ -12,19 +12,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds out when more than a third of all nodes went down together. The snapshot keeps the answer,
- * because every task of those nodes asks. Managers do not count: whoever leads hears a majority of
- * them, or it would not lead.
+ * Detects a mass failure: more than a third of all nodes going Down together. The snapshot caches
+ * the result, because every task on those nodes needs it. Down managers are not counted, since a
+ * leader always reaches a majority of managers.
  */
 public final class MassDown {
-  /** Nodes that went down within this time of each other went together. */
+  /** Nodes that go Down within this window count as failing together. */
   public static final Duration WINDOW = Duration.ofSeconds(10);
 
   private MassDown() {}
 
   /**
-   * When the last node of the latest mass went, or {@link Instant#MIN}. One that goes alone after
-   * it changes nothing.
+   * Returns when the last node of the latest mass failure went Down, or {@link Instant#MIN}. A
+   * later isolated failure does not change the result.
    */
   static Instant at(Table<NodeId, Node> nodes, Table<NodeId, NodeId> down) {
     if (!isMass(down.size(), nodes.size())) {

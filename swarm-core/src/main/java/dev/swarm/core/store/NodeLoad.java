@@ -5,14 +5,14 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.NodePort;
 
 /**
- * Resources of a node that its tasks take.
+ * The resources that tasks use on one node.
  *
  * @param nanoCpus reserved by tasks that may be running, in billionths of a processor
  * @param memoryBytes likewise
- * @param active tasks wanted to run
- * @param perService those of each service
+ * @param active the number of runnable tasks
+ * @param perService the number of runnable tasks per service
  * @param ports how many tasks that may be running hold each port
- * @param generic how much they hold of each generic resource; keys count 1
+ * @param generic the amount held of each generic resource; each key has a count of 1
  */
 public record NodeLoad(
     long nanoCpus,

@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of one node, what they take of it, and what failed there lately.
+ * The index entry of one node: its tasks, their resource use and recent task failures.
  *
- * @param node the node itself, so that who looks at all nodes and their load goes through one
- *     table; null where tasks are left of one that is gone
+ * @param node included so that a scan of nodes and their load needs only one table; null if the
+ *     node was removed and tasks remain
  * @param failures newest last, at most {@link #FAILURES_MAX}
  */
 public record NodeTasks(
@@ -31,7 +31,7 @@ public record NodeTasks(
   public static final NodeTasks EMPTY =
       new NodeTasks(null, Table.empty(), NodeLoad.NONE, List.of());
 
-  /** One task that ended badly on this node. */
+  /** A task that failed or was rejected on this node. */
   public record Failure(ServiceId service, long specVersion, Instant at) {}
 
   static List<Failure> withFailure(List<Failure> failures, Task task, Instant at) {

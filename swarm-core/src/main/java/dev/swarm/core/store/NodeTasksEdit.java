@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks of one node, and what they take of it, while a snapshot is edited. */
+/** A mutable builder for one node's index entry: its tasks and their resource use. */
 final class NodeTasksEdit {
   final Table.Builder<TaskId, TaskId> tasks;
   private final Table.Builder<ServiceId, Integer> perService;
@@ -37,13 +37,13 @@ final class NodeTasksEdit {
     node = base.node();
   }
 
-  /** The node's newest version; null where it is gone. */
+  /** Sets the node's latest version; null if the node was removed. */
   void put(@Nullable Node newest) {
     node = newest;
     forgetGone();
   }
 
-  /** What failed on a node that is gone is forgotten with the last of its tasks. */
+  /** Drops a removed node's failure history once its last task is gone. */
   private void forgetGone() {
     if (node == null && tasks.isEmpty()) {
       failures = List.of();
@@ -56,7 +56,7 @@ final class NodeTasksEdit {
     forgetGone();
   }
 
-  /** Counts what a task takes, or no longer takes where {@code sign} is -1. */
+  /** Adds a task's resources to the load, or subtracts them if {@code sign} is -1. */
   void count(Task task, int sign) {
     if (!task.occupiesNode()) {
       return;
@@ -94,7 +94,7 @@ final class NodeTasksEdit {
     failures = restored;
   }
 
-  /** Whether there is nothing to keep. */
+  /** Whether the node is removed and has no tasks left. */
   boolean isEmpty() {
     return node == null && tasks.isEmpty();
   }

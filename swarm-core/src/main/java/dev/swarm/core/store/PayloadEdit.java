@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** One run of changes to the secrets, or to the configs, and to the names that they take. */
+/** Applies a batch of changes to the secrets or the configs, and to their name index. */
 final class PayloadEdit<T extends Payload<T>> {
   private final Table.Builder<String, T> byId;
   private final UnaryOperator<Meta> touch;

@@ -10,18 +10,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The value given last of each kind that the cluster chooses itself. The search for the next one
- * begins behind it, so that a value which somebody may still be letting go of rests until all
- * others had their turn.
+ * The round-robin allocation cursors for subnets, VXLAN IDs and published ports. Each search starts
+ * after the last allocated value, so that a value that is still being released is reused last.
  *
- * @param subnet of a network; empty before the first
- * @param vxlanId likewise; 0 before the first
- * @param port published on every node; 0 before the first
+ * @param subnet the last allocated subnet; initially empty
+ * @param vxlanId the last allocated VXLAN ID; initially 0
+ * @param port the last allocated routing mesh port; initially 0
  */
 public record Rotation(String subnet, int vxlanId, int port) {
   public static final Rotation START = new Rotation("", 0, 0);
 
-  /** After a network was made. What its user chose is no turn of anybody's. */
+  /** Advances the cursors for a new network. User-specified values do not move them. */
   Rotation after(Network made) {
     var spec = made.object().getSpec();
     String given = subnet;
@@ -36,7 +35,7 @@ public record Rotation(String subnet, int vxlanId, int port) {
     return new Rotation(given, id.orElse(vxlanId), port);
   }
 
-  /** After a service was made or changed. */
+  /** Advances the port cursor for a created or updated service. */
   Rotation after(Optional<Service> before, Service made) {
     Set<NodePort> known = new HashSet<>();
     before.ifPresent(

@@ -4,14 +4,14 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 
 /**
- * The tasks of one service, by slot.
+ * The index of one service's tasks, by slot.
  *
- * @param runnable slots that have a task which is wanted to run
- * @param resting slots that have tasks, but none which is wanted to run
- * @param outdated slots that have one which is wanted to run and runs an old spec
+ * @param runnable slots with a runnable task
+ * @param resting slots that have tasks, but no runnable one
+ * @param outdated slots with a runnable task that has an old spec
  * @param unscheduled tasks that wait for a node
- * @param numbers which numbers the slots have taken
- * @param completed how many tasks are wanted to complete and have
+ * @param numbers the slot numbers in use
+ * @param completed the number of runnable tasks that have completed
  */
 public record ServiceTasks(
     Table<Slot, SlotTasks> slots,

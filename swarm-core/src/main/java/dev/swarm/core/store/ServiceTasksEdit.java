@@ -3,7 +3,7 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 
-/** The tasks of one service while a snapshot is edited. */
+/** A mutable builder for the index of one service's tasks. */
 final class ServiceTasksEdit {
   final Table.Builder<Slot, SlotTasks> slots;
   final Table.Builder<Slot, Slot> runnable;

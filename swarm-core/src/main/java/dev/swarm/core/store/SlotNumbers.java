@@ -15,9 +15,9 @@ public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
   static final SlotNumbers NONE = new SlotNumbers(0, Table.empty());
 
   /**
-   * The lowest numbers from 1 to {@code max} that are free, in order.
+   * Returns up to {@code count} of the lowest free slots from 1 to {@code max}, in order.
    *
-   * @param others slots that have taken a number and can be filled all the same
+   * @param others slots that are in use but may be filled anyway
    */
   public List<Slot> free(int count, int max, Collection<Slot> others) {
     List<Slot> found = new ArrayList<>(gaps.keys());
@@ -30,7 +30,7 @@ public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
     return found.subList(0, Math.min(count, found.size()));
   }
 
-  /** The numbers while a snapshot is edited. */
+  /** A mutable builder for the slot numbers in use. */
   static final class Edit {
     private int last;
     private final Table.Builder<Slot, Slot> gaps;

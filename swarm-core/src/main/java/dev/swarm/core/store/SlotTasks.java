@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tasks of one slot and what must be remembered after they are gone.
+ * The tasks of one slot, and its restart times, which outlive individual tasks.
  *
  * @param tasks oldest first
- * @param restarts when tasks here were restarted under {@code restartVersion}, oldest first;
- *     bounded by {@link #RESTARTS_MAX}
+ * @param restarts the restart times under spec version {@code restartVersion}, oldest first; at
+ *     most {@link #RESTARTS_MAX}
  */
 public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restartVersion) {
-  /** More attempts than this within a window are as good as unlimited. */
+  /** A limit of more attempts than this per window is effectively unlimited. */
   public static final int RESTARTS_MAX = 1000;
 
   static final SlotTasks EMPTY = new SlotTasks(List.of(), List.of(), 0);

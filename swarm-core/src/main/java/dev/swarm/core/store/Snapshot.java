@@ -20,22 +20,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The whole cluster at one moment: immutable, shared by all readers without locks.
+ * The whole cluster state at one moment. It is immutable, so readers share it without locks.
  *
- * @param index the sequence number of the last entry in it
- * @param at when that entry was made
- * @param servicesByName so that a name is taken once
+ * @param index the sequence number of the last applied Raft entry
+ * @param at the timestamp of that entry
+ * @param servicesByName the index that keeps service names unique
  * @param tasksOf tasks of each service by slot; kept while tasks remain, even after the service
- * @param tasksOn every node with its tasks, and tasks left of nodes that are gone
- * @param waiting services that have tasks which wait for a node
- * @param down nodes that are down
- * @param globals services that want a task on every node
- * @param addresses taken on each network
+ * @param tasksOn every node with its tasks, and the remaining tasks of removed nodes
+ * @param waiting services with tasks that wait for a node
+ * @param down nodes that are Down
+ * @param globals services in a global mode
+ * @param addresses the allocated addresses of each network
  * @param invitations join tokens with limits
- * @param rotation what was given away last of that which the cluster chooses itself
- * @param massDownAt when many of the nodes that are down went together ({@link MassDown}); {@link
- *     Instant#MIN} if they did not
- * @param onDownNodes replicas that are assigned to a Down node and still wanted to run
+ * @param rotation the allocation cursors for subnets, VXLAN IDs and ports
+ * @param massDownAt the time of the latest mass failure among Down nodes ({@link MassDown}), or
+ *     {@link Instant#MIN}
+ * @param onDownNodes runnable replicas that are assigned to a Down node
  * @param volumeNodes the node that last held each slot's node-local volume; see {@link VolumeNodes}
  */
 public record Snapshot(
@@ -136,10 +136,10 @@ public record Snapshot(
         Table.empty());
   }
 
-  /** A snapshot and what led to it. */
+  /** The result of applying changes: the new snapshot and its difference from the old one. */
   public record Step(Snapshot snapshot, Delta delta) {}
 
-  /** This state after the changes of entry {@code index}. The same on every manager. */
+  /** Applies the changes of Raft entry {@code index}. The result is the same on every manager. */
   public Step apply(long index, Instant at, List<Change> changes) {
     return new SnapshotEdit(this, index, at).apply(changes);
   }
@@ -149,7 +149,7 @@ public record Snapshot(
     return cluster.filter(Cluster::holdsStill).isPresent();
   }
 
-  /** What may be written into the log now; see {@link FeatureLevel}. */
+  /** Returns the {@link FeatureLevel} at which Raft entries may be written. */
   public int featureLevel() {
     return cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
   }
@@ -184,7 +184,7 @@ public record Snapshot(
     return tasksOn.getOrDefault(node, NodeTasks.EMPTY);
   }
 
-  /** The tasks given to a node, in order of their ids. */
+  /** Returns the node's tasks, sorted by ID. */
   public Stream<Task> tasksOnInOrder(NodeId node) {
     return tasksOn(node).tasks().keys().stream().sorted().flatMap(id -> tasks.find(id).stream());
   }
@@ -193,7 +193,7 @@ public record Snapshot(
     return addresses.getOrDefault(network, Addresses.NONE);
   }
 
-  /** Networks that are no more, while some have not let go of them. */
+  /** Returns the removed networks whose addresses are still in use. */
   public Stream<Network> removedNetworks() {
     return addresses.stream().flatMap(on -> on.removed().stream());
   }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One run of changes to a snapshot: the objects, and the indexes that follow from them. */
+/** Builds the next snapshot by applying a batch of changes to the objects and their indexes. */
 final class SnapshotEdit {
   private final long index;
   private final Instant at;
@@ -87,7 +87,7 @@ final class SnapshotEdit {
             after.massDownAt().isBefore(massDownBefore)));
   }
 
-  /** Objects as they were stored, their indexes made anew. For an empty base only. */
+  /** Loads stored objects and rebuilds their indexes. The base snapshot must be empty. */
   Snapshot restore(SnapshotImage image) {
     cluster = image.cluster();
     image.networks().forEach(network -> networks.put(network.id(), network));
@@ -185,7 +185,7 @@ final class SnapshotEdit {
       case Change.AssignTask assign -> edit.assign(assign);
       case Change.AttachTask attach -> edit.attach(attach);
       case Change.RemoveTask remove -> edit.remove(remove.id());
-      // Nobody waits for changes of these: they are in no delta.
+      // Nothing reacts to token changes, so the delta omits them.
       case Change.PutInvitation put -> {
         Invitation old = invitations.get(put.invitation().id());
         Meta meta = touch(old == null ? Meta.NONE : old.meta());
@@ -253,7 +253,7 @@ final class SnapshotEdit {
     changedNodes.add(changed(old, made));
   }
 
-  /** History: whoever puts a node may have a copy of it that is older than its last certificate. */
+  /** Extends the stored certificate history, because the caller's copy of the node may be stale. */
   private IssuedCertificates issued(@Nullable Node old, Node put) {
     IssuedCertificates before = old == null ? put.issued() : old.issued();
     boolean same =

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A snapshot without its indexes, as it is stored; what cannot be derived from objects is listed.
+ * The contents of a Raft snapshot: all objects, and the state that cannot be derived from them,
+ * without indexes.
  */
 public record SnapshotImage(
     long index,
@@ -78,13 +79,13 @@ public record SnapshotImage(
   /** The order of a slot's tasks, and its restarts. */
   public record SlotHistory(ServiceId service, Slot slot, SlotTasks tasks) {}
 
-  /** What failed lately on a node. */
+  /** The recent task failures on one node. */
   public record NodeHistory(NodeId node, List<NodeTasks.Failure> failures) {}
 
-  /** The address of a network that was taken last. */
+  /** The allocation cursor of a network: its most recently allocated address. */
   public record Cursor(String network, String last) {}
 
-  /** The snapshot with all its indexes. */
+  /** Rebuilds the in-memory snapshot, including its indexes. */
   public Snapshot toSnapshot() {
     return new SnapshotEdit(Snapshot.EMPTY, index, at).restore(this);
   }

@@ -10,8 +10,8 @@ import kotlinx.collections.immutable.PersistentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map whose next version shares the unchanged parts. The only class that knows which
- * library's map it is. Its order is that of hashes: sort before deciding anything by it.
+ * An immutable, persistent hash map (HAMT) whose versions share unchanged parts. No other class
+ * depends on the underlying library. Iteration is in hash order, so sort before making decisions.
  */
 public final class Table<K, V> {
   private static final Table<?, ?> EMPTY = new Table<>(ExtensionsKt.persistentHashMapOf());
@@ -31,7 +31,7 @@ public final class Table<K, V> {
     return Optional.ofNullable(map.get(key));
   }
 
-  /** The value, or null; for the hot paths. */
+  /** Returns the value or null, avoiding an {@code Optional} on hot paths. */
   public @Nullable V get(K key) {
     return map.get(key);
   }
@@ -53,17 +53,17 @@ public final class Table<K, V> {
     return map.isEmpty();
   }
 
-  /** In no order that a decision may rest on. */
+  /** Returns the values in unspecified order. */
   public Collection<V> values() {
     return map.values();
   }
 
-  /** In no order that a decision may rest on. */
+  /** Returns the keys in unspecified order. */
   public Collection<K> keys() {
     return map.keySet();
   }
 
-  /** In no order that a decision may rest on. */
+  /** Returns the entries in unspecified order. */
   public Collection<Map.Entry<K, V>> entries() {
     return map.entrySet();
   }
@@ -76,7 +76,7 @@ public final class Table<K, V> {
     return new Builder<>(this);
   }
 
-  /** A run of changes that copies each touched part of the map once. Not for several threads. */
+  /** A mutable builder that copies each modified part of the map only once. Not thread-safe. */
   public static final class Builder<K, V> {
     private Table<K, V> base;
     private PersistentMap.@Nullable Builder<K, V> edits;
@@ -112,7 +112,7 @@ public final class Table<K, V> {
       return edits().remove(key);
     }
 
-    /** Puts what {@code change} makes of the value, or removes it where that is null. */
+    /** Replaces the value with the result of {@code change}; a null result removes the key. */
     public void compute(K key, Function<@Nullable V, @Nullable V> change) {
       V next = change.apply(get(key));
       if (next == null) {

@@ -5,9 +5,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of all secrets, or of all configs, in which case does not count. Immutable.
+ * An immutable, case-insensitive index of all secret names or all config names.
  *
- * @param bearers how many have each name: requests see to it that it is one, the store does not
+ * @param bearers the number of objects with each name; request validation enforces uniqueness, the
+ *     store does not
  */
 public record TakenNames(Table<String, Integer> bearers) {
   static final TakenNames NONE = new TakenNames(Table.empty());
@@ -16,7 +17,7 @@ public record TakenNames(Table<String, Integer> bearers) {
     return bearers.contains(key(name));
   }
 
-  /** These after one was made, changed or removed. */
+  /** Returns the index after an object was created, updated or removed. */
   TakenNames after(@Nullable Payload<?> old, @Nullable Payload<?> made) {
     Table.Builder<String, Integer> edit = bearers.edit();
     if (old != null) {

@@ -21,22 +21,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Tasks while a snapshot is edited. */
+/** Applies task changes (create, advance, assign, attach, remove) while a snapshot is built. */
 final class TaskEdit {
   private final Instant at;
   private final UnaryOperator<Meta> touch;
   private final Table.Builder<ServiceId, Service> services;
   private final Table.Builder<NodeId, Node> nodes;
   private final TaskIndex index;
-  // One object for all tasks assigned by one entry.
+  // Shared by all tasks that one Raft entry assigns, to save memory.
   private final TaskStatus assigned;
   private final TaskStatus created;
   private final TaskStatus waits;
-  // One object for all tasks of one entry that have the same behind them.
+  // Interns equal attempts within one Raft entry, to save memory.
   private final Map<Attempt, Attempt> attempts = new HashMap<>();
 
   /**
-   * @param touch what an object's version becomes by this entry
+   * Creates an editor for one Raft entry.
+   *
+   * @param touch stamps metadata with the entry's version and time
    */
   TaskEdit(
       Instant at,

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks while a snapshot is edited, and the indexes that follow from them. */
+/** Maintains the task table and its per-service and per-node indexes while a snapshot is built. */
 final class TaskIndex {
   private final Instant at;
   private final Table.Builder<ServiceId, Service> services;
@@ -35,7 +35,9 @@ final class TaskIndex {
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
-   * @param services as they are while the tasks are edited
+   * Opens the indexes of {@code base} for editing.
+   *
+   * @param services a live view that reflects changes made during the edit
    * @param down likewise
    */
   TaskIndex(
@@ -59,7 +61,7 @@ final class TaskIndex {
     return tasks.get(id);
   }
 
-  /** What changed so far, step by step. */
+  /** Returns the task changes so far, in order. */
   List<Changed<Task>> changed() {
     return changed;
   }
@@ -143,11 +145,11 @@ final class TaskIndex {
     return open;
   }
 
-  /** Finds what runs another spec than the service has now. */
+  /** Recomputes which slots have tasks with an outdated spec. */
   void findOutdated(Service service) {
     ServiceTasks index = tasksOf(service.id()).build();
     if (index.slots().isEmpty()) {
-      return; // without tasks there is no index, as there is none in a state read from an image
+      return; // no tasks means no index, as in a state restored from a Raft snapshot
     }
     Map<TaskTemplate, Boolean> current = new IdentityHashMap<>();
     Table.Builder<Slot, Slot> outdated = Table.<Slot, Slot>empty().edit();
@@ -186,7 +188,7 @@ final class TaskIndex {
     }
   }
 
-  /** Replaces one task by another version of it; either may be absent. */
+  /** Replaces a task with its new version; null stands for creation or removal. */
   void store(@Nullable Task before, @Nullable Task after) {
     if (after != null) {
       tasks.put(after.id(), after);

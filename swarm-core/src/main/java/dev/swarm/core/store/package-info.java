@@ -1,5 +1,5 @@
 /**
- * The snapshot of the cluster, the changes it goes through, and the one function that applies them.
+ * The immutable snapshot of the cluster state, its indexes, and the changes that are applied to it.
  */
 @NullMarked
 package dev.swarm.core.store;

@@ -12,28 +12,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Limits for a message from outside: bytes and elements of every field, known to us or not, and
- * times that exist. Checked before anybody reads the message; rules for what a field may say follow
- * where it is read.
+ * Size limits for received protobuf messages: the bytes and element count of every field, including
+ * unknown fields. Timestamps and durations must also be valid. These checks run before a message is
+ * used; semantic validation follows later.
  *
- * @param textBytesMax of a text, or of raw bytes, where nothing else is said
- * @param elementsMax of a list or map, likewise
- * @param special the fields of which something else is said, by their full names
+ * @param textBytesMax the default limit for a string or bytes field
+ * @param elementsMax the default limit for a list or map
+ * @param special per-field overrides, by full field name
  */
 public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> special) {
   private static final int UNKNOWN_BYTES_MAX = 16 << 10;
   private static final String V1 = "docker.swarmkit.v1.";
 
-  /** What one field may hold: bytes of a text or a message, elements of a list. */
+  /** The limits of one field: bytes per string or message, and elements per list. */
   public record Limit(int bytesMax, int elementsMax) {}
 
-  /** What nodes send, of which a worker may have turned; and what strangers send. */
+  /** The limits for nodes, which may be compromised, and for unauthenticated clients. */
   public static final Bounds OF_NODES =
       new Bounds(
           4 << 10,
           1_000,
           Map.ofEntries(
-              // Cut when it is read.
+              // Truncated when read.
               text("TaskStatus.message", 4 << 20),
               text("TaskStatus.err", 4 << 20),
               list("UpdateTaskStatusRequest.updates", 1 << 20 << 3, 10_000),
@@ -48,13 +48,14 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               text("IssueNodeCertificateRequest.csr", 16 << 10),
               text("IssueNodeCertificateRequest.token", 256),
               text("AttachNetworkRequest.config", 64 << 10),
-              // One piece of output may be long, and a batch has many.
+              // One log message may be long, and a batch has many.
               text("LogMessage.data", 2 << 20),
-              // A variable of a container, with --log-opt env, is as long as Linux lets it be.
+              // With --log-opt env, a value can be as long as Linux allows for an environment
+              // variable.
               text("LogAttr.value", 128 << 10),
               list("PublishLogsMessage.messages", 4 << 20, 10_000)));
 
-  /** What people send, through clients that a manager let in; the rules of each object go on. */
+  /** The limits for authenticated API clients. Each object's own validation also applies. */
   public static final Bounds OF_PEOPLE = new Bounds(2 << 20, 20_000, Map.of());
 
   private static Map.Entry<String, Limit> text(String field, int bytesMax) {
@@ -65,7 +66,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
     return Map.entry(V1 + field, new Limit(bytesMax, elementsMax));
   }
 
-  /** The first field that holds too much, in a sentence; empty if none does. */
+  /** Returns an error message for the first field that violates a limit; empty if none does. */
   public Optional<String> problem(Message message) {
     Optional<String> unknown = unknown(message.getUnknownFields());
     if (unknown.isPresent()) {
@@ -80,7 +81,10 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
     return Optional.empty();
   }
 
-  /** Groups are written by no version of the protocol, and nest without end. */
+  /**
+   * Limits unknown fields. Rejects groups, which the protocol never uses and which can nest without
+   * limit.
+   */
   private static Optional<String> unknown(UnknownFieldSet fields) {
     if (fields.getSerializedSize() > UNKNOWN_BYTES_MAX) {
       return Optional.of(
@@ -112,7 +116,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
   }
 
   private Limit usual(FieldDescriptor field) {
-    // A message is as large as its fields, and those have bounds.
+    // A nested message is limited through its own fields.
     boolean nested = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
     return new Limit(nested ? Integer.MAX_VALUE : textBytesMax, elementsMax);
   }
@@ -132,7 +136,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
   }
 
   /**
-   * The entries of a map have names of their own; what is said of the map holds for their texts.
+   * Checks a nested message. Map entries are skipped, because the map field's limit covers them.
    */
   private Optional<String> nested(FieldDescriptor field, Message message) {
     return field.isMapField() ? Optional.empty() : problem(message);

@@ -1,11 +1,8 @@
 package dev.swarm.core.wire;
 
-/**
- * A text for people, cut in its middle when it is too long to keep: its first and last bytes stay,
- * with a mark of how much is missing.
- */
+/** Shortens long text by cutting out its middle and inserting the number of omitted bytes. */
 public final class Excerpt {
-  /** Room for the mark, whatever number it carries. */
+  /** Space for the omission marker with any number. */
   private static final int MARK_BYTES_MAX = 40;
 
   private Excerpt() {}
@@ -59,7 +56,7 @@ public final class Excerpt {
     return start;
   }
 
-  /** What a text takes in UTF-8. */
+  /** Returns the text's size in UTF-8. */
   static long bytes(String text) {
     return bytes(text, 0, text.length());
   }
@@ -74,7 +71,10 @@ public final class Excerpt {
     return bytes;
   }
 
-  /** Half a pair is counted as what replaces it may take. */
+  /**
+   * Returns a code point's size in UTF-8. An unpaired surrogate counts as 3 bytes, like its
+   * replacement.
+   */
   private static int bytes(int point) {
     return point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
   }

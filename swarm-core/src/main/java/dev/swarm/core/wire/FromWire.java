@@ -19,7 +19,7 @@ import dev.swarm.core.spec.ServiceMode;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Converts wire messages to the model. */
+/** Converts SwarmKit's protobuf messages to model objects. */
 public final class FromWire {
   private FromWire() {}
 
@@ -51,9 +51,9 @@ public final class FromWire {
   }
 
   /**
-   * A node without what only the log says of it.
+   * Converts a node, without the fields that only the Raft log stores.
    *
-   * @param since when the node came to its state, which the wire form does not say
+   * @param since when the node entered its state, which the message does not contain
    */
   public static Node node(docker.swarmkit.v1.Node wire, Instant since) {
     Node.State state =
@@ -77,7 +77,7 @@ public final class FromWire {
         IssuedCertificates.NONE);
   }
 
-  /** The service with the template that its own spec makes. */
+  /** Converts a service and builds its task template from its spec. */
   public static Service service(docker.swarmkit.v1.Service wire) {
     ServiceId id = new ServiceId(wire.getId());
     long specVersion = wire.getSpecVersion().getIndex();

@@ -1,17 +1,17 @@
 package dev.swarm.core.wire;
 
-/** Largest size of each message between nodes, for whoever receives it. */
+/** The maximum sizes of gRPC messages and headers that nodes accept. */
 public final class MessageLimits {
-  /** By a manager, of anybody who calls it. */
+  /** The largest request that a manager accepts from any caller. */
   public static final int CALLED_BYTES_MAX = 4 << 20;
 
   /**
-   * Of a manager that was called. A complete set of assignments is large (stock agents take up to 2
-   * GiB), and a manager that passes a worker's call on takes what that worker would take.
+   * The largest response accepted from a manager. A full assignment set is large (Docker Engine
+   * accepts 2 GiB), and a forwarding manager must accept as much as the worker.
    */
   public static final int ANSWERED_BYTES_MAX = 256 << 20;
 
-  /** All headers of a call together; the edge asks for less of strangers. */
+  /** The total size of a call's headers. Unauthenticated clients have a lower limit. */
   public static final int HEADER_BYTES_MAX = 64 << 10;
 
   private MessageLimits() {}

@@ -8,14 +8,18 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 
 /**
- * A task's status as its node reports it, brought within bounds: a worker is not trusted with how
- * much a manager stores, nor with the time.
+ * Sanitizes a task status that a node reports. Workers are untrusted, so text is truncated and
+ * timestamps are capped.
  */
 public final class Reported {
-  /** Of a message or an error, in bytes: what an engine says fits; a log that got in does not. */
+  /**
+   * The limit for a message or error, in bytes: enough for engine errors, but not for log dumps.
+   */
   public static final int TEXT_BYTES_MAX = 4 << 10;
 
-  /** A node's clock may be so far ahead; what it says of a later time happened now. */
+  /**
+   * The tolerated clock skew. A timestamp further in the future is replaced by the manager's time.
+   */
   public static final Duration SKEW_MAX = Duration.ofSeconds(10);
 
   private static final int ID_BYTES_MAX = 256;
@@ -26,6 +30,8 @@ public final class Reported {
   private Reported() {}
 
   /**
+   * Converts and sanitizes a reported status.
+   *
    * @param now the manager's time
    */
   public static TaskStatus status(docker.swarmkit.v1.TaskStatus wire, Instant now) {
@@ -55,7 +61,7 @@ public final class Reported {
             ports(told.ports()));
   }
 
-  /** Field by field, so that nothing comes along that is not known here. */
+  /** Copies field by field, to drop unknown fields. */
   private static PortStatus ports(PortStatus told) {
     PortStatus.Builder kept = PortStatus.newBuilder();
     int bytes = 0;

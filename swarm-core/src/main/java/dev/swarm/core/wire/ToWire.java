@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Converts the model to wire messages. */
+/** Converts model objects to SwarmKit's protobuf messages. */
 public final class ToWire {
   private ToWire() {}
 
@@ -82,9 +82,9 @@ public final class ToWire {
   }
 
   /**
-   * A node as agents must see it, its networks in full.
+   * Converts a node for agents, with the full network objects in its attachments.
    *
-   * @param networks by id
+   * @param networks looks up a network by ID
    */
   public static docker.swarmkit.v1.Node node(
       Node node, Function<String, Optional<Network>> networks) {
@@ -148,9 +148,9 @@ public final class ToWire {
   }
 
   /**
-   * A task as agents and users see it.
+   * Converts a task for agents and API clients.
    *
-   * @param networks by id
+   * @param networks looks up a network by ID
    */
   public static docker.swarmkit.v1.Task task(
       Task task, Function<String, Optional<Network>> networks) {
@@ -163,7 +163,10 @@ public final class ToWire {
             .build();
   }
 
-  /** Places in full. One on a network that is gone by now is left out: its holder is going too. */
+  /**
+   * Expands attachments with their networks. Skips removed networks, whose users are going away
+   * too.
+   */
   private static List<NetworkAttachment> attachments(
       List<Attachment> attachments,
       List<NetworkAttachmentConfig> configs,

@@ -1,4 +1,6 @@
-/** Converts the model's objects to their wire form, and back. */
+/**
+ * Converts model objects to and from SwarmKit's protobuf messages, and limits received messages.
+ */
 @NullMarked
 package dev.swarm.core.wire;
 
