@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Elementary checks that the rules for specs are made of. Each returns empty when all is well. */
+/** Basic validation checks for specs. Each returns a rejection, or empty if the value is valid. */
 public final class Checks {
   public static final Optional<Rejection> OK = Optional.empty();
 
-  /** Ten years: longer than anyone means, and far from where sums of times overflow. */
+  /** Ten years: longer than any real setting, and far from overflowing time arithmetic. */
   private static final long DURATION_SECONDS_MAX = 10L * 365 * 24 * 3600;
 
   private static final int NANOS_PER_SECOND = 1_000_000_000;
@@ -24,14 +24,16 @@ public final class Checks {
     return wrong ? Optional.of(Refuse.invalid(message)) : OK;
   }
 
-  /** The first complaint about any of {@code all}. */
+  /** Checks each element and returns the first rejection. */
   public static <T> Optional<Rejection> each(
       Collection<? extends T> all, Function<? super T, Optional<Rejection>> check) {
     return all.stream().map(check).flatMap(Optional::stream).findFirst();
   }
 
   /**
-   * @param message what to say of a key that occurs twice
+   * Rejects duplicate keys.
+   *
+   * @param message builds the error message for a duplicate
    */
   public static <K> Optional<Rejection> distinct(Collection<K> keys, Function<K, String> message) {
     Set<K> seen = new HashSet<>();
@@ -45,7 +47,7 @@ public final class Checks {
             .formatted(what, value < 0 && min == 0 ? "out of range" : value, min, max));
   }
 
-  /** Not negative, well formed, and of a length that somebody can have meant. */
+  /** Checks that a duration is non-negative, well formed and at most ten years. */
   public static Optional<Rejection> duration(Duration wire, String what) {
     if (wire.getSeconds() < 0 || wire.getNanos() < 0) {
       return refuseIf(true, what + " cannot be negative");
@@ -55,7 +57,7 @@ public final class Checks {
         what + " cannot be longer than ten years");
   }
 
-  /** A duration that is either zero, which means a default, or at least {@code min}. */
+  /** Checks that a duration is either zero, which selects the default, or at least {@code min}. */
   public static Optional<Rejection> durationAtLeast(
       Duration wire, java.time.Duration min, String minInWords, String what) {
     return duration(wire, what)

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Filters of list requests. One without values lets everything pass. */
+/** Matches objects against the filters of list requests. An empty filter matches everything. */
 public final class ListFilters {
   private ListFilters() {}
 
@@ -17,7 +17,7 @@ public final class ListFilters {
     return prefixes.isEmpty() || prefixes.stream().anyMatch(value::startsWith);
   }
 
-  /** All wanted labels are there; a label wanted with no value may have any. */
+  /** Whether all wanted labels are present. An empty wanted value matches any value. */
   public static boolean labels(Map<String, String> wanted, Map<String, String> labels) {
     return wanted.entrySet().stream()
         .allMatch(
@@ -27,7 +27,7 @@ public final class ListFilters {
                         || label.getValue().equals(labels.get(label.getKey()))));
   }
 
-  /** Every kind of condition that is given must be met. */
+  /** Whether the object matches every kind of filter that is given. */
   public static boolean all(
       List<String> names,
       List<String> namePrefixes,
@@ -41,7 +41,7 @@ public final class ListFilters {
         && labels(labels, annotations.getLabelsMap());
   }
 
-  /** Secrets and configs: one name, prefix or id is enough, then the labels must match. */
+  /** Whether any name, prefix or ID matches, and all labels do. Used for secrets and configs. */
   public static boolean any(
       List<String> names,
       List<String> namePrefixes,

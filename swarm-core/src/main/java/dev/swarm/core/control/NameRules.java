@@ -4,7 +4,7 @@ import dev.swarm.core.plan.Rejection;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Rules for the names of objects. */
+/** Validates the names of services, networks, secrets, configs and runtimes. */
 public final class NameRules {
   private static final int DNS_LABEL_CHARS_MAX = 63;
   private static final int SECRET_CHARS_MAX = 64;
@@ -16,7 +16,7 @@ public final class NameRules {
 
   private NameRules() {}
 
-  /** Names of services and networks, which resolve in DNS. */
+  /** Validates a service or network name, which must resolve in DNS. */
   public static Optional<Rejection> dnsLabel(String what, String name) {
     if (name.isEmpty()) {
       return Checks.refuseIf(true, "a " + what + " needs a name");
@@ -33,7 +33,7 @@ public final class NameRules {
             .formatted(name, what));
   }
 
-  /** Names of secrets and configs, which become file names. */
+  /** Validates a secret or config name, which becomes a file name. */
   public static Optional<Rejection> fileName(String what, String name) {
     if (name.isEmpty()) {
       return Checks.refuseIf(true, "a " + what + " needs a name");
@@ -45,7 +45,7 @@ public final class NameRules {
             .formatted(name, what, SECRET_CHARS_MAX));
   }
 
-  /** Kinds of generic runtimes. */
+  /** Validates the name of a generic runtime. */
   public static Optional<Rejection> runtime(String kind) {
     if (kind.equalsIgnoreCase("container") || kind.equalsIgnoreCase("attachment")) {
       return Checks.refuseIf(

@@ -6,7 +6,7 @@ import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 
-/** Finds networks by what users give: an id or a name. */
+/** Looks up networks by ID or name, and finds the ingress network. */
 public final class Networks {
   private Networks() {}
 
@@ -26,7 +26,7 @@ public final class Networks {
         .findAny();
   }
 
-  /** Whether a port of the service is every node's. */
+  /** Whether the service publishes a port on the routing mesh. */
   public static boolean publishesToIngress(ServiceSpec spec) {
     return spec.getEndpoint().getPortsList().stream()
         .anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS);

@@ -17,16 +17,18 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Requests about payloads, the same for secrets and for configs: stored once, labels the only part
- * that changes, not removed while a service uses it.
+ * Handles requests for both secrets and configs. Only their labels can be updated, and they cannot
+ * be removed while a service uses them.
  *
- * @param kind all in which the two differ
+ * @param kind the differences between secrets and configs
  */
 public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
 
   /**
-   * @param hasSpec whether the request brought one
-   * @param asked what is to be made, without an id
+   * Validates and creates a secret or config.
+   *
+   * @param hasSpec whether the request has a spec
+   * @param asked the requested object, without an ID
    */
   public <R> Decision<R> create(boolean hasSpec, T asked, Function<T, R> reply) {
     String noun = kind.noun();
@@ -48,8 +50,10 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
   }
 
   /**
-   * @param version empty if the request names none
-   * @param data as the request has it; none means that it is to stay
+   * Updates the labels, and rejects any other change.
+   *
+   * @param version empty if the request has none
+   * @param data the data in the request; empty means unchanged
    */
   public <R> Decision<R> update(
       String id,
@@ -105,7 +109,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(kind.noun(), id)));
   }
 
-  /** All of them, by id. */
+  /** Returns all objects of this kind, sorted by ID. */
   public Stream<T> list(Snapshot snapshot) {
     return kind.table().apply(snapshot).stream().sorted(Comparator.comparing(Payload::id));
   }

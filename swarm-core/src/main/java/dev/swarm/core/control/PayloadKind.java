@@ -12,15 +12,15 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * Differences between secrets and configs, as far as requests are decided by them.
+ * The functions that specialize the shared request handling for either secrets or configs.
  *
- * @param noun for messages
- * @param data refuses data that must not be, and where it must not come from
- * @param table where they are in a snapshot
- * @param names where their names are
- * @param put the change that stores one
- * @param remove the change that removes the one with the id
- * @param uses whether a service uses the one with the id
+ * @param noun the kind's name in messages
+ * @param data validates the data and its source
+ * @param table selects the objects in a snapshot
+ * @param names selects their name index
+ * @param put builds the change that stores an object
+ * @param remove builds the change that removes an ID
+ * @param uses whether a service uses the object with an ID
  */
 public record PayloadKind<T extends Payload<T>>(
     String noun,

@@ -5,7 +5,7 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import java.util.Optional;
 
-/** Rules that secrets and configs share. */
+/** Validation rules that secrets and configs share. */
 public final class PayloadRules {
   private static final int LABELS_BYTES_MAX = 64 << 10;
   private static final String GO_TEMPLATES = "golang";
@@ -21,7 +21,9 @@ public final class PayloadRules {
   }
 
   /**
-   * @param bytesLimit the first length that is too much, as the engine has it
+   * Validates the size of the data.
+   *
+   * @param bytesLimit the exclusive upper limit, as in Docker Engine
    */
   public static Optional<Rejection> data(String what, int bytes, int bytesLimit) {
     return Checks.refuseIf(

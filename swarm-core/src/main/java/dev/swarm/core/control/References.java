@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 
 /** Checks the secrets, configs and networks that a spec refers to. */
 public final class References {
-  /** Networks that every engine has by itself. */
+  /** The networks that are built into every engine. */
   private static final Set<String> PREDEFINED = Set.of("host", "bridge", "none");
 
   private static final int USERS_NAMED_MAX = 10;
 
   private References() {}
 
-  /** Everything a service uses must be there. */
+  /** Checks that every secret, config and network of the service exists. */
   public static Optional<Rejection> check(ServiceSpec spec, Snapshot snapshot) {
     return secrets(spec.getTask(), snapshot)
         .or(() -> configs(spec.getTask(), snapshot))
@@ -81,7 +81,7 @@ public final class References {
         !PREDEFINED.contains(target), "network '" + target + "' not found: create it first");
   }
 
-  /** Targets of a spec's networks, the deprecated ones of the service included. */
+  /** Returns a spec's network targets, including those in the deprecated service-level field. */
   public static Stream<String> networks(ServiceSpec spec) {
     @SuppressWarnings("deprecation") // older clients still send them there
     List<NetworkAttachmentConfig> older = spec.getNetworksList();
@@ -99,7 +99,7 @@ public final class References {
         .anyMatch(reference -> reference.getConfigId().equals(id));
   }
 
-  /** Why something cannot be removed: services use it, and which ones. */
+  /** Returns an error message that lists the services using an object; empty if none does. */
   public static Optional<String> inUse(
       String what, String name, Snapshot snapshot, Predicate<ServiceSpec> uses) {
     List<String> users =

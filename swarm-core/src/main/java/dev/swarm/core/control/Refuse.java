@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds the rejections of control requests. A message stays one line, whatever a user put into a
- * name.
+ * Builds the rejections of control requests. Messages stay on one line, even with hostile user
+ * input.
  */
 public final class Refuse {
   private static final int MESSAGE_CHARS_MAX = 400;
@@ -37,6 +37,8 @@ public final class Refuse {
   }
 
   /**
+   * Returns a not-found rejection, or an invalid-request rejection if the ID is blank.
+   *
    * @param what the kind of object, such as {@code service}
    */
   public static Rejection notFound(String what, String id) {
@@ -46,7 +48,8 @@ public final class Refuse {
   }
 
   /**
-   * Refuses at once if {@code wrong} holds something, and otherwise decides when it is its turn.
+   * Returns a decision that rejects with {@code wrong} if it is present, and otherwise the supplied
+   * decision.
    */
   public static <R> Decision<R> unless(Optional<Rejection> wrong, Supplier<Decision<R>> decision) {
     return wrong
@@ -58,7 +61,7 @@ public final class Refuse {
     return new Rejection(kind, oneLine(message));
   }
 
-  /** The text without control characters, cut where it gets unreadable. */
+  /** Replaces control characters with spaces and truncates long text. */
   static String oneLine(String text) {
     int end = Math.min(text.length(), MESSAGE_CHARS_MAX);
     StringBuilder line = new StringBuilder(end + 1);

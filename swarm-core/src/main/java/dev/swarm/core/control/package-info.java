@@ -1,6 +1,6 @@
 /**
- * Requests of operators: each is a pure decision or a query. Every kind of object has a package of
- * its own; this one holds what their rules share.
+ * Control API requests, each implemented as a pure decision or a query. Every object kind has a
+ * subpackage; this package holds the shared validation.
  */
 @NullMarked
 package dev.swarm.core.control;

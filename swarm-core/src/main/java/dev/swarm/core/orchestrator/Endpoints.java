@@ -5,11 +5,13 @@ import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 
-/** Restores the published ports of a service that goes back to an earlier spec. */
+/** Restores the published ports of a service that is rolled back. */
 final class Endpoints {
   private Endpoints() {}
 
-  /** The ports of {@code spec}; those it left to be chosen keep the number they have now. */
+  /**
+   * Returns the endpoint for {@code spec}. Dynamically allocated ports keep their current numbers.
+   */
   static Endpoint under(Endpoint current, ServiceSpec spec) {
     Endpoint.Builder endpoint = current.toBuilder().setSpec(spec.getEndpoint()).clearPorts();
     for (PortConfig port : HostAddresses.ports(spec)) {

@@ -14,28 +14,30 @@ import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides whether a task may stay on its node, and why not. */
+/** The verdict on whether a task may stay on its node, must wait, or must be replaced. */
 sealed interface Fitness {
   Fitness FIT = new Fit();
 
-  /** All is well. */
+  /** The task stays on its node. */
   record Fit() implements Fitness {}
 
-  /** Its node is Down, and its reschedule delay or a mass-failure hold has not ended. */
+  /** The task's node is Down, and its reschedule delay or a mass-failure hold has not ended. */
   record Held(Instant until) implements Fitness {}
 
-  /** Its node is Down and the wait is over. It stays until a replacement has a node. */
+  /**
+   * The task's node is Down and the wait is over. The task stays until a replacement has a node.
+   */
   record Stranded(Cause why) implements Fitness {}
 
-  /** It ended by itself. */
+  /** The task reached a terminal state on its own. */
   record Ended(Cause how) implements Fitness {}
 
-  /** It has to be replaced: its node is lost, is being emptied, or not meant for it. */
+  /** The task must be replaced because its node is lost, drained or no longer eligible. */
   record Leaves(Cause why) implements Fitness {}
 
   static Fitness of(Snapshot snapshot, Task task, Service service, Instant now) {
     if (task.state() == TaskState.COMPLETE && task.desired() == TaskState.COMPLETE) {
-      return FIT; // it did what was wanted of it
+      return FIT; // a completed job task
     }
     if (task.state() == TaskState.ORPHANED) {
       boolean removed = snapshot.nodes().get(task.node()) == null;
@@ -83,7 +85,7 @@ sealed interface Fitness {
     return fenced || !task.occupiesNode() ? new Leaves(why) : new Stranded(why);
   }
 
-  /** How a task ended. */
+  /** Maps a task's terminal state to a cause. */
   static Cause end(Task task) {
     return switch (task.state()) {
       case COMPLETE -> Cause.Plain.COMPLETED;
@@ -97,7 +99,7 @@ sealed interface Fitness {
   }
 
   private static Cause failure(Task task) {
-    // The word of stock engines for it, and of ours.
+    // Both Docker Engine and native nodes use this text.
     if (task.status().err().contains("unhealthy container")) {
       return Cause.Plain.UNHEALTHY;
     }

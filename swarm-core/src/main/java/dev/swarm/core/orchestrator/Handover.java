@@ -29,7 +29,10 @@ final class Handover {
         .anyMatch(task -> !task.isRunnable() && mustStopFirst(snapshot, task));
   }
 
-  /** Whether {@code old} is fenced, or writes storage on a node that can confirm its end. */
+  /**
+   * Whether {@code old} is an at-most-one task, or writes storage on a node that can confirm its
+   * end.
+   */
   static boolean mustStopFirst(Snapshot snapshot, Task old) {
     if (!old.occupiesNode()) {
       return false;
@@ -39,7 +42,9 @@ final class Handover {
             && snapshot.nodes().find(old.node()).filter(node -> !node.isDown()).isPresent());
   }
 
-  /** When a held task may start; {@link Instant#MAX} if only a status report can release it. */
+  /**
+   * Returns when a held task may start; {@link Instant#MAX} if only a status report can release it.
+   */
   static Instant startAt(Snapshot snapshot, Service service, Task held) {
     Instant startAt = RestartDelay.dueAt(held);
     for (Task stopping : StoppingTasks.before(snapshot, held)) {
@@ -76,7 +81,10 @@ final class Handover {
         asked.plus(StopGrace.of(stopping.template().spec())).plus(KILL_MARGIN));
   }
 
-  /** A node that failed while it stopped a task may still be writing the task's shared storage. */
+  /**
+   * Returns when the wait ends for a node that failed while stopping a task, and may still be
+   * writing to shared storage.
+   */
   private static Instant afterNodeLoss(Service service, Task stopping, Instant downSince) {
     if (Storage.of(stopping.template().spec()) != Storage.SHARED
         || !stopping.meta().updatedAt().isBefore(downSince)) {

@@ -11,22 +11,21 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The part of reconciling that only jobs have: their tasks run to an end. Each completion has a
- * slot of its own. An update starts another run from nothing, and ends what is left of the last
- * one.
+ * Reconciles jobs, whose tasks run to completion. Each completion has its own slot. An update
+ * starts a new run and stops the remaining tasks of the previous one.
  */
 final class JobReconciler {
   private JobReconciler() {}
 
-  /** Whether a task belongs to a run of its job before the present one. */
+  /** Whether the task belongs to an earlier iteration of its job. */
   static boolean isOfEarlierRun(Service service, Task task) {
     return service.mode().isJob()
         && !task.template().jobIteration().equals(service.template().jobIteration());
   }
 
   /**
-   * Whether no task of an earlier run is wanted to run. Otherwise has each slot that has one end
-   * it; the present run goes on after that.
+   * Plans the shutdown of runnable tasks from earlier runs. Returns true if there are none, so that
+   * the current run can proceed.
    */
   static boolean earlierRunsEnded(
       Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
@@ -43,7 +42,7 @@ final class JobReconciler {
     return outdated.isEmpty();
   }
 
-  /** Starts as many tasks as may run at once, until there is one for every completion. */
+  /** Creates tasks up to the concurrency limit, until there is one for every completion. */
   static void fillSlots(
       Snapshot snapshot, Service service, ServiceMode.ReplicatedJob job, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());

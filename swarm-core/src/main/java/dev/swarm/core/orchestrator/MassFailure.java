@@ -17,12 +17,12 @@ import java.util.Optional;
  * does not end for one node when the others return.
  */
 public final class MassFailure {
-  /** How long their tasks stay, counted from the last of them. */
+  /** The length of the hold, counted from the last node's failure. */
   static final Duration GRACE = Duration.ofSeconds(30);
 
   private MassFailure() {}
 
-  /** When the last hold after a mass failure ends; {@link Instant#MIN} if there is none. */
+  /** Returns when the last mass-failure hold ends; {@link Instant#MIN} if there is none. */
   public static Instant heldUntil(Snapshot snapshot) {
     return snapshot.down().stream()
         .flatMap(id -> snapshot.nodes().find(id).stream())
@@ -32,7 +32,7 @@ public final class MassFailure {
         .orElseGet(() -> derivedHold(snapshot));
   }
 
-  /** Until when the tasks of a Down node are held. */
+  /** Returns the time until which the tasks of a Down node are held. */
   static Instant heldUntil(Snapshot snapshot, Node node) {
     Instant derived = derivedHold(snapshot);
     Instant stored = node.status().holdUntil();
@@ -44,7 +44,9 @@ public final class MassFailure {
     return hasStoredHold(node) || wentTogether(snapshot, node);
   }
 
-  /** The Down node with the current hold stored in it; empty if nothing needs to be stored. */
+  /**
+   * Returns the Down node with the current hold stored in it; empty if nothing needs to be stored.
+   */
   static Optional<Node> withStoredHold(Snapshot snapshot, Node node, Instant now) {
     Instant until = derivedHold(snapshot);
     Node.Status status = node.status();
@@ -59,13 +61,16 @@ public final class MassFailure {
         : Optional.empty();
   }
 
-  /** The hold that follows from the nodes that are Down now. */
+  /** Returns the end of the hold, as computed from the nodes that are Down now. */
   static Instant derivedHold(Snapshot snapshot) {
     Instant last = snapshot.massDownAt();
     return last.equals(Instant.MIN) ? last : last.plus(GRACE);
   }
 
-  /** A shorter stored hold only waited for the verdict on other unresponsive nodes. */
+  /**
+   * Whether the node has a stored mass-failure hold. A shorter hold only awaits other nodes'
+   * timeouts.
+   */
   private static boolean hasStoredHold(Node node) {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));
   }

@@ -16,10 +16,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reconciles nodes, and tasks left on those that are gone; the decision is {@link NodeReconciler}.
+ * The controller for nodes and for the leftover tasks of removed nodes, using {@link
+ * NodeReconciler}.
  */
 public final class NodeController implements Controller<NodeKey> {
-  /** A node and its tasks. */
+  /** The reconcile key for one node and its tasks. */
   public record NodeKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -18,10 +18,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Reconciles the tasks of one node: gives up those of a node long gone, evicts what no longer fits.
+ * Reconciles the tasks of one node. It orphans the tasks of a removed or long-Down node, and evicts
+ * tasks whose reservations no longer fit.
  */
 public final class NodeReconciler {
-  /** After this long down, a node's tasks are given up, except those that still wait for it. */
+  /**
+   * After this long Down, a node's tasks are orphaned, except those that still wait for the node.
+   */
   static final Duration ORPHANED_AFTER = Duration.ofHours(24);
 
   private NodeReconciler() {}
@@ -68,7 +71,7 @@ public final class NodeReconciler {
                         cause)));
   }
 
-  /** A node that shrank keeps its oldest tasks, as many as still fit. */
+  /** Evicts the newest tasks from a node whose capacity shrank, until the rest fit. */
   private static void evictOverload(Snapshot snapshot, Node node, Instant now, Plan.Builder plan) {
     NodeLoad load = snapshot.tasksOn(node.id()).load();
     Resources total = node.description().getResources();

@@ -52,7 +52,9 @@ public final class NodeWaits {
     }
   }
 
-  /** All waits, by service and node. The cost follows the number of waiting tasks. */
+  /**
+   * Returns all waits, sorted by service and node. The cost is proportional to the waiting tasks.
+   */
   public static List<Wait> of(Snapshot snapshot, Instant now) {
     Map<Wait, Wait> waits = new TreeMap<>(ORDER);
     snapshot.onDownNodes().stream()

@@ -16,9 +16,12 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Moves replicas off Down nodes, one service at a time; the decision is {@link Rescheduler}. */
+/**
+ * The controller that moves replicas off Down nodes, one service at a time, using {@link
+ * Rescheduler}.
+ */
 public final class RescheduleController implements Controller<RescheduleKey> {
-  /** The replicas of a service that are on Down nodes. */
+  /** The reconcile key for a service's replicas on Down nodes. */
   public record RescheduleKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

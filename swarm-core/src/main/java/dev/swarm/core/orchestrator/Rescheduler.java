@@ -38,7 +38,7 @@ final class Rescheduler {
   private final Instant now;
   private final Plan.Builder plan = Plan.builder();
 
-  /** By the id of the slot's newest task, which stands in for the id of its replacement. */
+  /** Keyed by the ID of the slot's newest task, which stands in for the ID of its replacement. */
   private final Map<TaskId, Move> moves = new HashMap<>();
 
   private record Move(List<Command> shutdowns, Command.Create create) {}
@@ -78,7 +78,9 @@ final class Rescheduler {
     return plan.wakeAt(placement.wakeAt()).build();
   }
 
-  /** The replacement for the slot of {@code task}, if all tasks of the slot are done waiting. */
+  /**
+   * Proposes a replacement for the slot of {@code task}, if all tasks of the slot are done waiting.
+   */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();
     List<Task> runnable =
@@ -113,7 +115,9 @@ final class Rescheduler {
             TaskStatus.of(TaskState.PENDING, now, "")));
   }
 
-  /** Turns a command of the dry run into real ones. Explanations have no task to go to. */
+  /**
+   * Turns a dry-run command into real ones. Error reports are dropped, as their tasks do not exist.
+   */
   private void adopt(Command command) {
     if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
       Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));

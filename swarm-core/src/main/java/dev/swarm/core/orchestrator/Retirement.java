@@ -8,12 +8,13 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
 
 /**
- * Removes a task that is not to stay in the history: stops it, and forgets it once no agent has it.
+ * Removes a task without keeping it in the history: stops it, then deletes it once no agent runs
+ * it.
  */
 final class Retirement {
   private Retirement() {}
 
-  /** Wanted gone, and forgotten as soon as no agent has it any more. */
+  /** Deletes the task if no agent runs it; otherwise marks it for removal. */
   static void add(Snapshot snapshot, Task task, Cause cause, Plan.Builder plan) {
     if (isGone(snapshot, task)) {
       plan.add(Command.remove(task.id(), cause));

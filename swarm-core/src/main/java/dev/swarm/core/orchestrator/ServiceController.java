@@ -17,9 +17,9 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reconciles services as a whole; the decision is {@link ServiceReconciler}. */
+/** The controller for service-wide scaling and updates, using {@link ServiceReconciler}. */
 public final class ServiceController implements Controller<ServiceKey> {
-  /** A service, or what is left of one. */
+  /** The reconcile key for one service, which may already be removed. */
   public record ServiceKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
@@ -42,7 +42,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     return services(snapshot).map(ServiceKey::new);
   }
 
-  /** All services, and those gone that tasks are left of. */
+  /** Returns all services, including removed ones that still have tasks. */
   static Stream<ServiceId> services(Snapshot snapshot) {
     return Stream.concat(snapshot.services().keys().stream(), snapshot.tasksOf().keys().stream())
         .sorted()
@@ -81,7 +81,10 @@ public final class ServiceController implements Controller<ServiceKey> {
     services.stream().filter(id -> isUpdating(now, id)).sorted().map(ServiceKey::new).forEach(wake);
   }
 
-  /** Nothing followed it, and that is not only for its slot to judge. */
+  /**
+   * Whether the change left the task's slot without a replacement, which may need a service-level
+   * decision.
+   */
   private static boolean leftItsSlotVacant(Snapshot now, Changed<Task> changed) {
     Task task = changed.latest();
     ServiceTasks left = now.tasksOf(task.serviceId());
@@ -89,11 +92,11 @@ public final class ServiceController implements Controller<ServiceKey> {
         changed.before().filter(Task::isRunnable).isPresent()
             && changed.after().filter(Task::isRunnable).isEmpty()
             && !left.runnable().contains(task.slot());
-    // One that had ended for good filled its slot until it was forgotten.
+    // A task that ended permanently fills its slot until it is deleted.
     return stopped || (changed.after().isEmpty() && !left.slots().contains(task.slot()));
   }
 
-  /** A job runs only so many at once. */
+  /** Whether a job task left its node, which frees capacity under the concurrency limit. */
   private static boolean mayStartAnother(Changed<Task> changed) {
     return changed.latest().template().jobIteration().isPresent() && Delta.leftItsNode(changed);
   }

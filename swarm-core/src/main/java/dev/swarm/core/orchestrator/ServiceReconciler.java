@@ -23,15 +23,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares what a service wants with its slots: fills vacant ones, gives up surplus ones, updates.
+ * Reconciles a service's slots with its spec: fills vacant slots, removes surplus ones and advances
+ * rolling updates.
  */
 public final class ServiceReconciler {
   private ServiceReconciler() {}
 
-  /** Idempotent: reconciling the result again asks for nothing. */
+  /**
+   * Plans the service's next changes. Idempotent: reconciling the result again yields no commands.
+   */
   public static Plan reconcile(Snapshot snapshot, ServiceId id, Instant now) {
     if (id.isNone()) {
-      return Plan.NOTHING; // tasks of no service each look after themselves
+      return Plan.NOTHING; // attachment tasks are reconciled per slot
     }
     Optional<Service> found = snapshot.services().find(id);
     ServiceTasks tasks = snapshot.tasksOf(id);
@@ -50,7 +53,7 @@ public final class ServiceReconciler {
         coverNodes(snapshot, service, now, plan);
         update(snapshot, service, now, plan);
       }
-      // A job is not updated but run anew.
+      // Updating a job runs it again.
       case ServiceMode.ReplicatedJob job -> {
         if (JobReconciler.earlierRunsEnded(snapshot, service, now, plan)) {
           JobReconciler.fillSlots(snapshot, service, job, plan);
@@ -69,7 +72,7 @@ public final class ServiceReconciler {
     if (plan.isEmpty()) {
       Updater.advance(snapshot, service, now, plan);
     } else if (!snapshot.tasksOf(service.id()).outdated().isEmpty()) {
-      plan.more(); // the update goes on when the slots are as they should be
+      plan.more(); // the update continues once the slots are reconciled
     }
   }
 
@@ -89,8 +92,8 @@ public final class ServiceReconciler {
   }
 
   /**
-   * The slots of a global service are its nodes. Each looks after itself while it has a task; this
-   * finds those never seen, and those that had ended for good under another spec.
+   * Reconciles a global service on the nodes that have no runnable task: new nodes, and nodes whose
+   * task ended permanently under another spec. Other slots are reconciled individually.
    */
   private static void coverNodes(
       Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
@@ -130,7 +133,7 @@ public final class ServiceReconciler {
     retireBeyond(wanted, dead, snapshot, service, plan);
   }
 
-  /** Fills a slot in which nothing happened that would have to be waited for. */
+  /** Creates a task that starts without a restart delay. */
   static void create(Service service, Slot slot, Plan.Builder plan) {
     if (plan.isFull()) {
       plan.more();
@@ -141,7 +144,7 @@ public final class ServiceReconciler {
     }
   }
 
-  /** Gives up those slots whose number is too high. */
+  /** Removes the slots whose number exceeds {@code max}. */
   static void retireBeyond(
       int max, Collection<Slot> slots, Snapshot snapshot, Service service, Plan.Builder plan) {
     Cause cause = new Cause.ScaledDown(max);
@@ -164,8 +167,8 @@ public final class ServiceReconciler {
   }
 
   /**
-   * Slots in the order in which to give them up: those not running or on a Down node, then those on
-   * nodes that have most of the service's tasks, then the highest numbers.
+   * Sorts slots for scale-down: first those not running or on a Down node, then those on nodes with
+   * the most tasks of the service, then the highest numbers.
    */
   private static List<Slot> surplusFirst(
       Snapshot snapshot, Service service, Collection<Slot> slots) {

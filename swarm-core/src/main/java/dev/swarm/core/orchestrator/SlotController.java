@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reconciles the slots of services one by one; the decision is {@link SlotReconciler}. */
+/** The controller for the individual slots of services, using {@link SlotReconciler}. */
 public final class SlotController implements Controller<SlotKey> {
-  /** A slot; of no service, the containers that a node's own user attached to networks. */
+  /** The reconcile key for one slot. Without a service, it covers a node's attachment tasks. */
   public record SlotKey(ServiceId service, Slot slot) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
@@ -84,7 +84,10 @@ public final class SlotController implements Controller<SlotKey> {
     }
   }
 
-  /** What a slot keeps beyond the limit, it keeps for one spec or while one update goes on. */
+  /**
+   * Whether the spec changed or an update ended, so that tasks kept beyond the history limit can
+   * go.
+   */
   private static boolean releasesHistory(Changed<Service> changed) {
     Service after = changed.latest();
     return changed

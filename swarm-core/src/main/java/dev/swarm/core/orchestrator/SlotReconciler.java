@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reconciles one slot of a service: replaces a task that ended, was lost or has to leave, lets a
- * held task start when its time has come, and removes old history.
+ * Reconciles one slot of a service: replaces tasks that ended or must leave their node, starts held
+ * tasks when they are due, and prunes the task history.
  */
 public final class SlotReconciler {
   /** How long a replacement waits, at least, for its predecessor to stop on another node. */
@@ -65,7 +65,7 @@ public final class SlotReconciler {
       return plan.build();
     }
     if (tasks.size() == 1 && isSettled(service.get(), tasks.getFirst())) {
-      return Plan.NOTHING; // nearly all slots nearly always, and there may be a million
+      return Plan.NOTHING; // fast path for the common case; there may be a million slots
     }
     superviseRunnable(service.get(), tasks);
     if (plan.isEmpty()) {
@@ -83,8 +83,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Whether nobody will come to ask for a task of no service to be removed: its node is gone, or
-   * one of ours, which only reports that it is over.
+   * Whether an attachment task must be deleted here because no detach request will come. Its node
+   * is gone, or is a native node, which only reports that the task ended.
    */
   private boolean isLeftBehind(Task task) {
     Node node = snapshot.nodes().get(task.node());
@@ -139,7 +139,10 @@ public final class SlotReconciler {
     }
   }
 
-  /** {@link Rescheduler} replaces a stranded task, unless an update has already placed another. */
+  /**
+   * Classifies a task. {@link Rescheduler} replaces a stranded task, unless an update has already
+   * placed another.
+   */
   private Fitness fitness(Service service, Task task, List<Task> runnable) {
     Fitness fitness = Fitness.of(snapshot, task, service, now);
     return fitness instanceof Fitness.Stranded(Cause why)
@@ -150,8 +153,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * What a job's earlier run left: its ended tasks are history, the others are stopped and
-   * forgotten.
+   * Handles a task of an earlier job run: keeps it as history if it ended, and otherwise removes
+   * it.
    */
   private void endEarlierRun(Task task) {
     TaskState wanted = task.state().isTerminal() ? TaskState.SHUTDOWN : TaskState.REMOVE;
@@ -192,8 +195,7 @@ public final class SlotReconciler {
           service,
           ended,
           node,
-          new Cause.SpecChanged(
-              service.specVersion())); // how the old spec ended says nothing of the new one
+          new Cause.SpecChanged(service.specVersion())); // the old spec's failures do not count
       return;
     }
     RestartPolicy policy = service.template().policy().restart();
@@ -219,7 +221,7 @@ public final class SlotReconciler {
     plan.add(replacement(snapshot, service, old, node, cause, now));
   }
 
-  /** The replacement for a task that did not end by itself or that runs an old spec. */
+  /** Builds the replacement for a task that was evicted or runs an old spec. */
   static Command.Create replacement(
       Snapshot snapshot, Service service, Task old, NodeId node, Cause cause, Instant now) {
     boolean alike = service.template().isCurrent(old);
@@ -240,7 +242,7 @@ public final class SlotReconciler {
     return snapshot.slot(serviceId, slot).restartsOf(service.template().specVersion());
   }
 
-  /** A task held at READY starts once its predecessors have stopped and its delay is over. */
+  /** Starts tasks held at READY once their predecessors have stopped and their delay is over. */
   private void startHeld(Service service, List<Task> tasks) {
     for (int i = 0; i < tasks.size(); i++) {
       Task held = tasks.get(i);
@@ -281,7 +283,7 @@ public final class SlotReconciler {
     Optional<Task> word = lastWord(service, tasks);
     Optional<Task> volume =
         surplus > 0 ? VolumeNodes.onlyEvidence(snapshot, serviceId, slot) : Optional.empty();
-    // The newest task stays whatever the limit: if it ended for good, it is what says so.
+    // The newest task is kept regardless of the limit: it records whether the slot is finished.
     for (Task task : tasks.subList(0, Math.max(0, tasks.size() - 1))) {
       if (surplus <= 0) {
         return;
@@ -299,13 +301,13 @@ public final class SlotReconciler {
     }
   }
 
-  /** Whether it is to be forgotten, or was called off before its node was told of it. */
+  /** Whether the task is marked for removal, or was cancelled before it was assigned. */
   private static boolean isNothing(Task task) {
     return task.desired() == TaskState.REMOVE
         || (!task.isRunnable() && task.state().isBefore(TaskState.ASSIGNED));
   }
 
-  /** The newest failure of an update: while that goes on, what it counts its failures by. */
+  /** Returns the slot's newest failed task during an update, which needs it to count failures. */
   private static Optional<Task> evidence(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();
     return tasks.stream()
@@ -314,7 +316,7 @@ public final class SlotReconciler {
         .reduce((older, newer) -> newer);
   }
 
-  /** How many tasks a slot keeps; every task, if less than 0. */
+  /** Returns how many tasks a slot keeps; negative means unlimited. */
   static long historyLimit(Optional<Cluster> cluster) {
     return cluster
         .filter(found -> found.object().getSpec().hasOrchestration())
@@ -323,8 +325,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * The task whose end counts for the slot: its newest, if that runs the service's spec. Where an
-   * update was taken back it is the old task that outlived it.
+   * Returns the task whose outcome decides whether the slot is finished: the newest, if it has the
+   * current spec. After a rollback, it is the old task that outlived the update.
    */
   private static Optional<Task> lastWord(Service service, List<Task> tasks) {
     for (Task task : tasks.reversed()) {
@@ -338,8 +340,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Whether the slot's last task ended for good: its policy asked for no other when it ended. What
-   * leaves the window later does not change that, or it would depend on who looks when.
+   * Whether the slot's last task ended and the restart policy allows no replacement. The policy is
+   * evaluated at the task's end time, so the result does not change as the window moves.
    */
   static boolean isFinished(Snapshot snapshot, Service service, Slot slot) {
     Optional<Task> word = lastWord(service, snapshot.tasksIn(service.id(), slot));

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rolls a service from old tasks to new ones, a few slots at a time. The progress follows from the
- * tasks themselves, so that another manager can go on where this one stopped.
+ * Performs the rolling update or rollback of a service, a few slots at a time. Progress is derived
+ * from the tasks, so a new leader can resume it.
  */
 final class Updater {
   private final Snapshot snapshot;
@@ -63,7 +63,7 @@ final class Updater {
     };
   }
 
-  /** Adds what the update of {@code service} needs next. */
+  /** Adds the next commands of the service's update to the plan. */
   static void advance(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     switch (stateOf(service)) {
@@ -127,8 +127,7 @@ final class Updater {
         (progress.failure().isPresent() ? again : waiting).add(slot);
       }
     }
-    // Every slot has its turn before one that failed is tried again: that is how a failure of most
-    // tells itself from a failure of one.
+    // Try every slot before retrying a failed one, to tell a widespread failure from a single one.
     waiting.addAll(again);
     int total = Math.max(1, tasks.slots().size());
     if (failed > policy.maxFailureRatio() * total
@@ -216,14 +215,14 @@ final class Updater {
   }
 
   /**
-   * How far one slot is.
+   * The update progress of one slot.
    *
-   * @param old its old tasks that are wanted still
-   * @param made its new task that is wanted, if there is one
-   * @param busy it is being replaced, or was so recently that the delay is not over
-   * @param settled its new task has run for the time it is monitored
-   * @param failure the new task that failed while it was monitored
-   * @param wakeAt when that changes though nothing is reported
+   * @param old the runnable tasks with an old spec
+   * @param made the runnable task with the new spec, if any
+   * @param busy whether the slot is being replaced or is still in the update delay
+   * @param settled whether the new task has passed the monitor period
+   * @param failure the ID of a new task that failed during the monitor period
+   * @param wakeAt when the progress changes without a status report
    */
   private record Progress(
       List<Task> old,
@@ -232,7 +231,7 @@ final class Updater {
       boolean settled,
       Optional<String> failure,
       Instant wakeAt) {
-    /** It has an old task and no new one yet. */
+    /** Whether the slot has an old task and no new one yet. */
     boolean outdated() {
       return !old.isEmpty() && made.isEmpty();
     }
@@ -251,7 +250,7 @@ final class Updater {
         failedAt = task.endedAt();
       }
       if (!task.isRunnable() || (current && task.state().isTerminal())) {
-        continue; // a new task that ended takes nobody's place
+        continue; // a new task that ended replaces nothing
       }
       if (current) {
         made = Optional.of(task);
@@ -273,7 +272,7 @@ final class Updater {
       return new Progress(outdated, fresh, false, true, failure, Instant.MAX);
     }
     if (task.attempt().restart()) {
-      // It runs after one of this update's that has had its verdict.
+      // A restart: the outcome of this update's first task in the slot is already counted.
       return until(next, new Progress(outdated, fresh, false, true, failure, Instant.MAX));
     }
     if (task.state() != TaskState.RUNNING) {
@@ -287,7 +286,7 @@ final class Updater {
         new Progress(outdated, fresh, false, settled, failure, settled ? Instant.MAX : watched));
   }
 
-  /** The slot is busy for as long as its delay lasts. */
+  /** Marks the slot as busy until {@code delayed}. */
   private Progress until(Instant delayed, Progress then) {
     if (!delayed.isAfter(now)) {
       return then;
@@ -303,7 +302,7 @@ final class Updater {
         .orElse(Instant.MAX);
   }
 
-  // It is watched from when it runs; before that any end is a failure.
+  // The monitor period starts when the task runs; a failure before that always counts.
   private boolean failedUnderWatch(Task task) {
     return failed(service, task)
         && !task.meta().createdAt().isBefore(startedAt())
@@ -311,8 +310,8 @@ final class Updater {
   }
 
   /**
-   * Whether a task that an update made ended otherwise than it should. What is to go on running
-   * should not end at all; where the policy asks for no other after a success, that was the end.
+   * Whether a task created by an update failed. A successful exit also counts if the restart
+   * condition is "any", because such a task should keep running.
    */
   static boolean failed(Service service, Task task) {
     if (task.attempt().restart() || !service.template().isCurrent(task)) {
@@ -334,7 +333,7 @@ final class Updater {
     Instant again = failedBefore ? RestartDelay.againAt(last, now) : now;
     if (again.isAfter(now)) {
       plan.wakeAt(again);
-      return; // a new task that fails at once is not tried again at once
+      return; // back off after a new task failed
     }
     List<Task> old = tasks.stream().filter(Task::isRunnable).toList();
     var node = slot instanceof Slot.OnNode onNode ? onNode.node() : NodeId.NONE;
@@ -356,8 +355,8 @@ final class Updater {
   }
 
   /**
-   * Old tasks that are in the way: what an interrupted update left beside the one that does the
-   * slot's work, and that one too when the new one can take its place.
+   * Stops the tasks left by an interrupted update, and the serving task once its replacement is
+   * ready.
    */
   private void stopOld(Progress progress) {
     List<Task> old = progress.old();
@@ -373,7 +372,7 @@ final class Updater {
     progress.made().ifPresent(made -> handOver(serving, made));
   }
 
-  /** Of the tasks an interrupted update left in a slot, the one that does the slot's work. */
+  /** Returns the old task that serves the slot: the newest running one, or else the oldest. */
   private static Task serving(List<Task> old) {
     return old.stream()
         .filter(task -> task.state() == TaskState.RUNNING)
@@ -382,12 +381,12 @@ final class Updater {
   }
 
   /**
-   * Stops the old task when the new one is ready to take its place. With start-first that is when
-   * it runs. Otherwise it is when it is prepared (its image is there), or when it cannot be placed
-   * while the old one holds its room.
+   * Stops the old task when the new one is ready. With start-first, the new task must be running.
+   * With stop-first, it must be prepared (image pulled), or be unschedulable, since the old task
+   * may hold its resources.
    */
   private void handOver(Task old, Task made) {
-    // One that is held was made while the policy was to stop first, and starts only after that.
+    // A held task was created under stop-first, and starts only after the old task has stopped.
     boolean startsFirst = policy.startFirst() && made.desired() == TaskState.RUNNING;
     boolean ready =
         startsFirst ? made.state() == TaskState.RUNNING : !made.state().isBefore(TaskState.READY);

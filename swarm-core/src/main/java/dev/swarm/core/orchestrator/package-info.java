@@ -1,6 +1,5 @@
 /**
- * Keeps the tasks of services as their specs ask: creates, updates, restarts, evicts and removes
- * them.
+ * Reconciles tasks with their service's spec: creates, updates, restarts, evicts and removes them.
  */
 @NullMarked
 package dev.swarm.core.orchestrator;

@@ -30,8 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Places tasks of one template that may run on any node. Tasks return to their volumes first. For
- * the others the nodes are filtered once, then each task costs one step of a priority queue.
+ * Schedules a batch of tasks that share a template and have no preset node. Tasks with node-local
+ * volumes return to those nodes first. For the rest, the nodes are filtered once, and each task
+ * then costs one priority queue step.
  */
 final class BatchPlacement {
   private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
@@ -67,7 +68,7 @@ final class BatchPlacement {
     boolean local = Storage.of(tasks.getFirst().template().spec()) == Storage.LOCAL;
     List<Task> rest = local ? batch.returnToVolumes(tasks) : tasks;
     if (batch.placed) {
-      plan.more(); // the next pass sees what these tasks took
+      plan.more(); // the next pass sees the capacity that they used
     } else if (!rest.isEmpty()) {
       batch.spread(new ArrayDeque<>(rest));
     }
@@ -123,7 +124,7 @@ final class BatchPlacement {
         if (networks.isFull()) {
           break;
         }
-        choice.get().passOver(); // a node that is on the networks already needs fewer addresses
+        choice.get().passOver(); // a node that is already attached needs fewer addresses
         continue;
       }
       assign(tasks.removeFirst(), candidate, places.get());
@@ -133,7 +134,7 @@ final class BatchPlacement {
       return;
     }
     if (placed && networks.isOpen()) {
-      plan.more(); // why the rest waits is known once the networks are in use
+      plan.more(); // the rest can be explained once the networks are in use
       return;
     }
     explain(tasks, exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values()));
@@ -163,7 +164,7 @@ final class BatchPlacement {
   }
 
   private void explain(Deque<Task> tasks, String why) {
-    // A change that makes room wakes the service; this timer only keeps the reason current.
+    // A change that frees capacity requeues the service; this timer only refreshes the reason.
     plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
     for (Task task : tasks) {
       Task stopping = blocked.get(task.id());
@@ -197,7 +198,7 @@ final class BatchPlacement {
     return apart ? nativeNodes : fit;
   }
 
-  /** Counts each node's tasks of an old spec; without this, new tasks would pile up elsewhere. */
+  /** Counts each node's tasks with an old spec; without this, new tasks would pile up elsewhere. */
   private Map<NodeId, Integer> leaving() {
     Map<NodeId, Integer> counts = new HashMap<>();
     for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {

@@ -6,7 +6,7 @@ import dev.swarm.core.placement.Room;
 import dev.swarm.core.spec.TaskPolicy;
 import java.util.List;
 
-/** A node that may take tasks of one service during one pass, and how it ranks among them. */
+/** A node that may take tasks of one service during one scheduling pass, with its rank. */
 final class Candidate {
   private static final int COUNT_BITS = 20;
   private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
@@ -17,9 +17,12 @@ final class Candidate {
   private int active;
 
   /**
-   * @param active tasks of all services here
-   * @param leaving tasks of the service here that an update is about to replace: they don't count
-   * @param failing whether tasks of the service keep failing here
+   * Creates a candidate.
+   *
+   * @param active the node's runnable tasks, of all services
+   * @param leaving the service's tasks on the node that an update will replace; they are not
+   *     counted
+   * @param failing whether the service's tasks keep failing on the node
    */
   Candidate(Room room, int active, int leaving, boolean failing) {
     this.room = room;
@@ -40,15 +43,15 @@ final class Candidate {
     return room.ofService() - leaving;
   }
 
-  /** Counts one more task here; returns what of the generic resources is now its own. */
+  /** Reserves capacity for one more task and returns its generic resource claims. */
   List<Claim> take(TaskPolicy policy) {
     active++;
     return room.take(policy);
   }
 
   /**
-   * The lower the better: nodes where the service keeps failing come last, then the fewest of its
-   * tasks count, then the fewest in all. Of 41 bits.
+   * Returns a 41-bit rank; lower is better. Nodes on which the service keeps failing come last. The
+   * rest are ordered by their tasks of this service, then by all their tasks.
    */
   long rank() {
     long ofServiceFirst = (long) count(ofService()) << COUNT_BITS | count(active);

@@ -3,11 +3,11 @@ package dev.swarm.core.scheduler;
 import java.util.List;
 
 /**
- * Candidates, best first; those of one rank in the order they were given. A heap of numbers: with a
- * hundred thousand nodes, following references to compare would cost more than all the filters.
+ * A stable priority queue of candidate nodes, best first. It is a binary heap of packed longs: with
+ * 100,000 nodes, comparing objects would cost more than all the filters.
  */
 final class CandidateQueue {
-  /** So many low bits of a number say which candidate it is, the others how it ranks. */
+  /** The low bits of a heap entry hold the candidate's position; the high bits hold its rank. */
   private static final int POSITION_BITS = 21;
 
   private final Candidate[] candidates;
@@ -34,7 +34,7 @@ final class CandidateQueue {
     return candidates[position].rank() << POSITION_BITS | position;
   }
 
-  /** The best one's position, for {@link #candidate} and {@link #giveBack}; -1 if none is left. */
+  /** Removes the best candidate and returns its position, or -1 if the queue is empty. */
   int poll() {
     if (size == 0) {
       return -1;
@@ -49,7 +49,7 @@ final class CandidateQueue {
     return candidates[position];
   }
 
-  /** Puts one that was taken out back, ranked as it is now. */
+  /** Reinserts a polled candidate with its current rank. */
   void giveBack(int position) {
     heap[size] = number(position);
     int child = size++;

@@ -8,8 +8,8 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 
 /**
- * Detects that a network, or an address on one, was released: what waits for that may fit on any
- * node now.
+ * Detects changes that release a network or an IP address, after which pending tasks may fit on any
+ * node.
  */
 final class FreedAddresses {
   private FreedAddresses() {}

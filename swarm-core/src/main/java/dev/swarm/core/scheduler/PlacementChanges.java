@@ -14,7 +14,7 @@ import dev.swarm.core.store.Table;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Finds the services for which a change may have made room on some node. */
+/** Finds the services whose unplaced tasks may fit on a node after a state change. */
 public final class PlacementChanges {
   private final Snapshot now;
   private final Table<ServiceId, ?> services;
@@ -27,8 +27,10 @@ public final class PlacementChanges {
   }
 
   /**
+   * Reports the services to schedule again.
+   *
    * @param now the state after the change
-   * @param services those that have a task to place
+   * @param services the services that have a task to place
    */
   public static void wake(
       Snapshot now, Delta delta, Table<ServiceId, ?> services, Consumer<ServiceId> wake) {
@@ -63,7 +65,7 @@ public final class PlacementChanges {
     }
   }
 
-  /** The task no longer counts towards its service's limit of replicas on one node. */
+  /** Whether the task stopped counting towards its service's per-node replica limit. */
   private static boolean givenUp(Changed<Task> changed) {
     return changed.before().filter(Task::isRunnable).isPresent()
         && changed.after().filter(Task::isRunnable).isEmpty();
@@ -79,7 +81,10 @@ public final class PlacementChanges {
     }
   }
 
-  /** A task that waits for its volume's node may go elsewhere once that node is ruled out. */
+  /**
+   * Wakes services with node-local volumes, whose tasks may move once the volume's node is ruled
+   * out.
+   */
   private void withLocalVolumes() {
     for (ServiceId id : inOrder()) {
       Service service = now.services().get(id);
@@ -90,7 +95,7 @@ public final class PlacementChanges {
     }
   }
 
-  /** Tasks of older specs may need something else than the service's current spec says. */
+  /** Whether the service has tasks of an older spec, whose requirements may differ. */
   private boolean isMixed(ServiceId id) {
     return !now.tasksOf(id).outdated().isEmpty();
   }

@@ -40,12 +40,18 @@ import org.jspecify.annotations.Nullable;
  * tasks that have none preset.
  */
 public final class Scheduler {
-  /** Tasks placed in one pass. Assignments are small, and every pass filters all nodes. */
+  /**
+   * The task limit per pass. It is high because assignments are small and every pass filters all
+   * nodes.
+   */
   static final int TASKS_A_PASS = 10_000;
 
   private Scheduler() {}
 
-  /** Places what waits. A task that fits nowhere is told why; it waits until something changes. */
+  /**
+   * Schedules the service's pending tasks. A task that fits nowhere gets an error and stays
+   * pending.
+   */
   public static Plan reconcile(Snapshot snapshot, ServiceId serviceId, Instant now) {
     Optional<Service> service = snapshot.services().find(serviceId);
     Table<TaskId, TaskId> waiting = snapshot.tasksOf(serviceId).unscheduled();
@@ -71,7 +77,7 @@ public final class Scheduler {
     }
     placePreset(snapshot, service.get(), preset, now, plan);
     if (!plan.isEmpty() && !anywhere.isEmpty()) {
-      return plan.more().build(); // what the nodes have left is known when these are placed
+      return plan.more().build(); // remaining capacity is known once these are placed
     }
     placeAnywhere(snapshot, service.get(), anywhere, now, plan);
     if (cut && plan.isEmpty()) {
@@ -93,12 +99,12 @@ public final class Scheduler {
     return plan.build();
   }
 
-  /** The stopping task that {@code task} would overlap with if it were assigned to {@code node}. */
+  /** Returns the stopping task that {@code task} would overlap with on {@code node}. */
   static Optional<Task> blocker(Snapshot snapshot, Task task, Node node) {
     return task.isHeld() ? Optional.empty() : StoppingTasks.on(snapshot, task, node.id());
   }
 
-  /** Old before new: the lower slot first, and within a slot the task that waited longer. */
+  /** Orders tasks by slot, then by age, oldest first. */
   private static int inOrder(Task a, Task b) {
     int bySlot = a.slot().compareTo(b.slot());
     if (bySlot != 0) {
@@ -108,7 +114,10 @@ public final class Scheduler {
     return byAge != 0 ? byAge : a.id().compareTo(b.id());
   }
 
-  /** None of a full pass could be placed and all of them know why: the others learn it too. */
+  /**
+   * Copies the error to the remaining tasks after a full pass that placed nothing and changed no
+   * error.
+   */
   private static void explainRest(
       Snapshot snapshot,
       Table<TaskId, TaskId> waiting,
@@ -129,8 +138,8 @@ public final class Scheduler {
   }
 
   /**
-   * What counts for a waiting task: it takes what its own spec says, of which nothing is changed
-   * any more; where it may go is what the service says today.
+   * Returns a pending task's policy: resources from its own spec, and placement from the service's
+   * current spec.
    */
   static TaskPolicy policyOf(Service service, Task task) {
     TaskPolicy today = service.template().policy();
@@ -141,7 +150,8 @@ public final class Scheduler {
 
   private static void placePreset(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
-    // Where the first one goes may decide for all: see NetworkReach.
+    // Native nodes go first: the first task on a network may decide which nodes can join. See
+    // NetworkReach.
     tasks.sort(
         Comparator.comparing((Task task) -> !isOurs(snapshot.nodes().get(task.node())))
             .thenComparing(Scheduler::inOrder));
@@ -149,12 +159,12 @@ public final class Scheduler {
     AddressBook book = new AddressBook(snapshot);
     for (Task task : tasks) {
       if (given.contains(task.node())) {
-        plan.more(); // what the node has left is known when the first is placed
+        plan.more(); // remaining capacity is known once the first is placed
         continue;
       }
       Node node = snapshot.nodes().get(task.node());
       if (node == null) {
-        continue; // its slot calls it off
+        continue; // the slot reconciler shuts it down
       }
       TaskPolicy policy = policyOf(service, task);
       TaskNetworks networks = TaskNetworks.of(snapshot, task.template(), book);
@@ -187,7 +197,7 @@ public final class Scheduler {
     return node != null && node.carriesOverlaysAsTold();
   }
 
-  /** First the node's own place on the task's networks: no task is without one for a moment. */
+  /** Adds the assignment, after attaching the node itself to the task's networks if necessary. */
   static void assign(
       Task task,
       Node node,
@@ -207,7 +217,10 @@ public final class Scheduler {
             Cause.Plain.FITS));
   }
 
-  /** Tasks of one spec at a time: the next are placed when it is known what these took. */
+  /**
+   * Places the tasks of one template per pass, so that the next pass sees the capacity that they
+   * used.
+   */
   private static void placeAnywhere(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     tasks.sort(Scheduler::inOrder);

@@ -11,8 +11,9 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Candidates by the values of the spread labels: each choice goes down the branch that has the
- * fewest tasks of the service. Without labels it is a plain queue.
+ * Implements spread placement preferences as a tree of candidate nodes, grouped by label value.
+ * Each choice descends into the branch with the fewest tasks of the service. Without labels it is a
+ * plain queue.
  */
 final class SpreadTree {
   private static final String NODE_LABELS = "node.labels.";
@@ -49,7 +50,7 @@ final class SpreadTree {
     return new SpreadTree("", candidates, labels);
   }
 
-  /** Takes the best candidate out; give it back if it can take another. */
+  /** Removes the best candidate. The caller returns it if it can take another task. */
   Optional<Choice> choose() {
     if (branches.isEmpty()) {
       int best = queue.poll();
@@ -69,8 +70,7 @@ final class SpreadTree {
   }
 
   /**
-   * A candidate, and the branches from its own up to the root, all of them taken out of their
-   * queues.
+   * A chosen candidate and its path up to the root, all removed from their queues.
    *
    * @param position of the candidate in its branch's queue
    */
@@ -82,7 +82,7 @@ final class SpreadTree {
     }
 
     /**
-     * Puts the branches back, counting the task just placed, and the candidate if it can take more.
+     * Counts the placed task and requeues the branches, and the candidate too if {@code another}.
      */
     void giveBack(boolean another) {
       if (another) {
@@ -91,7 +91,7 @@ final class SpreadTree {
       putBack(1);
     }
 
-    /** Puts the branches back without the candidate, which took nothing. */
+    /** Requeues the branches without the candidate, which got no task. */
     void passOver() {
       putBack(0);
     }
@@ -133,6 +133,6 @@ final class SpreadTree {
           .getEngine()
           .getLabelsOrDefault(descriptor.substring(ENGINE_LABELS.length()), "");
     }
-    return ""; // what nodes don't have, they all have alike
+    return ""; // an unknown descriptor puts all nodes in one branch
   }
 }

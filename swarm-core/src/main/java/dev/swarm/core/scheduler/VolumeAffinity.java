@@ -23,15 +23,18 @@ import java.util.Optional;
  * node-local volume. The task waits if that node is only temporarily unable to take it.
  */
 final class VolumeAffinity {
-  /** Where a task goes. */
+  /** The placement decision for a task that has a node-local volume. */
   sealed interface Choice {
-    /** To the volume's node; the caller takes the task's resources from {@code room}. */
+    /** Place the task on the volume's node; the caller takes its resources from {@code room}. */
     record Return(Room room) implements Choice {}
 
-    /** Nowhere yet. {@code until} is {@link Instant#MAX} if only a change can end the wait. */
+    /**
+     * Keep the task pending. {@code until} is {@link Instant#MAX} if only a change can end the
+     * wait.
+     */
     record Wait(String reason, Instant until) implements Choice {}
 
-    /** To any node that fits. */
+    /** Place the task on any node that fits. */
     record Anywhere() implements Choice {}
   }
 

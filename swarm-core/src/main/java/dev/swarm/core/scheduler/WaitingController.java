@@ -12,11 +12,9 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * Schedules the tasks that wait for a node, a service at a time; the decision is {@link Scheduler}.
- */
+/** The controller that schedules pending tasks, one service at a time, using {@link Scheduler}. */
 public final class WaitingController implements Controller<WaitingKey> {
-  /** The tasks of a service that wait for a node. */
+  /** The reconcile key for the pending tasks of one service. */
   public record WaitingKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -1,4 +1,4 @@
-/** Finds nodes for tasks, and says why where there is none. */
+/** Assigns pending tasks to nodes, and explains why a task fits on none. */
 @NullMarked
 package dev.swarm.core.scheduler;
 

@@ -11,14 +11,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Certificates of removed nodes, refused until they expire. */
+/** Maintains the blacklist of removed nodes, whose certificates are rejected until they expire. */
 public final class Blacklist {
-  /** How long an entry outlives its certificate, for clocks that are wrong. */
+  /** How long an entry outlives its certificate, to allow for clock skew. */
   private static final Duration GRACE = Duration.ofDays(7);
 
   private Blacklist() {}
 
-  /** The cluster with {@code node} on its blacklist and what is long over off it. */
+  /** Returns the cluster with {@code node} blacklisted and long-expired entries dropped. */
   public static Cluster with(Cluster cluster, Node node, Instant now) {
     BlacklistedCertificate.Builder entry = BlacklistedCertificate.newBuilder();
     expiry(cluster, node, now).ifPresent(at -> entry.setExpiry(Durations.toWire(at)));
@@ -27,7 +27,7 @@ public final class Blacklist {
         .build();
   }
 
-  /** An entry that does not know its certificate's end stays for ever. */
+  /** Drops expired entries. An entry without an expiry stays forever. */
   static Cluster withoutExpired(Cluster cluster, Instant now) {
     List<String> over =
         cluster.getBlacklistedCertificatesMap().entrySet().stream()
@@ -45,12 +45,12 @@ public final class Blacklist {
   }
 
   /**
-   * The end of the last certificate that the node can have. A state that was restored from an older
-   * one does not know of all that were issued, but how long they last.
+   * Returns the latest possible expiry of the node's certificates. A restored state may not know
+   * all of them, so this is at least one full certificate lifetime from now.
    */
   private static Optional<Instant> expiry(Cluster cluster, Node node, Instant now) {
     if (node.issued().until().equals(Instant.EPOCH)) {
-      return Optional.empty(); // then it is refused for ever
+      return Optional.empty(); // blacklisted forever
     }
     Instant unheardOf = now.plus(longest(cluster.getSpec().getCaConfig()));
     return Optional.of(

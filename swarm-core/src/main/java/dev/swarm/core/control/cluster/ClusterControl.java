@@ -36,15 +36,15 @@ public final class ClusterControl {
 
   private ClusterControl() {}
 
-  /** What speaks against founding a cluster with that spec. */
+  /** Validates the spec of a new cluster. */
   public static Optional<Rejection> refusalOf(ClusterSpec spec) {
     return ClusterRules.check(true, spec);
   }
 
   /**
-   * Changes the cluster's spec and, where asked to, its join tokens.
+   * Updates the cluster's spec and, on request, rotates its join tokens.
    *
-   * @param secrets makes what is asked to be made anew
+   * @param secrets generates new tokens and keys
    */
   public static Decision<UpdateClusterResponse> update(
       UpdateClusterRequest request, ClusterSecrets secrets) {
@@ -111,7 +111,10 @@ public final class ClusterControl {
                 .build());
   }
 
-  /** They are in the root by now; kept in the spec they would mean a rotation with every update. */
+  /**
+   * Strips the signing CA, which is stored in the root CA. Left in the spec, it would trigger a
+   * rotation on every update.
+   */
   private static ClusterSpec withoutKeys(ClusterSpec spec) {
     ClusterSpec.Builder kept = spec.toBuilder();
     if (spec.hasCaConfig()) {
@@ -138,7 +141,7 @@ public final class ClusterControl {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(KIND, request.getClusterId())));
   }
 
-  /** The one cluster, if it meets every kind of filter given. */
+  /** Lists the cluster if it matches all filters. */
   public static ListClustersResponse list(Snapshot snapshot, ListClustersRequest request) {
     ListClustersRequest.Filters filters = request.getFilters();
     ListClustersResponse.Builder response = ListClustersResponse.newBuilder();
@@ -161,7 +164,7 @@ public final class ClusterControl {
     return snapshot.cluster().filter(cluster -> cluster.id().equals(id));
   }
 
-  /** Only what may be seen, field by field: a new field is hidden until somebody adds it here. */
+  /** Copies only the fields that clients may see, so that new fields are hidden by default. */
   private static docker.swarmkit.v1.Cluster shown(Cluster cluster) {
     docker.swarmkit.v1.Cluster whole = ToWire.cluster(cluster);
     docker.swarmkit.v1.Cluster.Builder shown =
@@ -179,7 +182,7 @@ public final class ClusterControl {
             .setVXLANUDPPort(
                 whole.getVXLANUDPPort() == 0 ? VXLAN_PORT_DEFAULT : whole.getVXLANUDPPort());
     if (whole.getSpec().hasCaConfig()) {
-      // The certificate without its key, sent back in an update, would mean a new root.
+      // If a client sent the certificate back without its key, that would request a new root CA.
       CAConfig.Builder ca = shown.getSpecBuilder().getCaConfigBuilder();
       ca.clearSigningCaKey().clearSigningCaCert();
     }

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Rules for a cluster's spec. */
+/** Validates a cluster spec. */
 final class ClusterRules {
   private static final int SPEC_BYTES_MAX = 256 << 10;
   private static final Duration CERT_EXPIRY_MIN = Duration.ofHours(1);
@@ -98,7 +98,10 @@ final class ClusterRules {
         "hashing algorithm is not supported: " + policy.getSecret().getAlg());
   }
 
-  /** A certificate that is nobody's root has no effect and is taken, as swarmkit takes it. */
+  /**
+   * Validates an external CA. As in SwarmKit, a certificate that matches no root CA is accepted and
+   * has no effect.
+   */
   private static Optional<Rejection> external(ExternalCA authority) {
     return Checks.refuseIf(
             authority.getProtocol() != ExternalCA.CAProtocol.CFSSL,
@@ -119,7 +122,7 @@ final class ClusterRules {
     }
   }
 
-  /** What depends on the cluster as it is. */
+  /** Validates an update against the stored cluster. */
   static Optional<Rejection> checkAgainst(Cluster old, ClusterSpec spec) {
     return Checks.refuseIf(
         !old.name().equals(spec.getAnnotations().getName()),

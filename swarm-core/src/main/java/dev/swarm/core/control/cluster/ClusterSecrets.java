@@ -6,30 +6,29 @@ import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.RootRotation;
 
 /**
- * Source of what is random or depends on the time when a cluster changes: tokens, keys and
- * certificates. It is handed to decisions, which may use neither chance nor clock. Safe for many
- * threads; nothing of it is ever logged.
+ * Generates join tokens, keys and certificates on behalf of decisions, which must not use
+ * randomness or clocks themselves. Thread-safe. The results are never logged.
  */
 public interface ClusterSecrets {
-  /** A token with a fresh secret for clusters with {@code root}. */
+  /** Generates a join token for the given root CA. */
   String joinToken(RootCA root);
 
-  /** A key for managers' disks. */
+  /** Generates an autolock unlock key. */
   ByteString unlockKey();
 
   /**
-   * The way from {@code root} to a root that is made now.
+   * Generates a new root CA and returns the rotation from {@code root} to it.
    *
-   * @throws CredentialException if {@code root} cannot vouch for another, in words for people
+   * @throws CredentialException with a message for users, if {@code root} cannot cross-sign
    */
   RootRotation newRoot(RootCA root) throws CredentialException;
 
   /**
-   * The way from {@code root} to another one.
+   * Returns the rotation from {@code root} to a user-supplied root CA.
    *
    * @param cert one certificate in PEM, kept byte for byte
-   * @param key its key in PEM; empty where an external authority keeps it
-   * @throws CredentialException if they do not make an authority, in words for people
+   * @param key its key in PEM; empty if an external CA holds it
+   * @throws CredentialException with a message for users, if they do not form a valid CA
    */
   RootRotation givenRoot(RootCA root, ByteString cert, ByteString key) throws CredentialException;
 }

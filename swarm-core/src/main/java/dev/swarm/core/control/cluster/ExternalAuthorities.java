@@ -7,11 +7,13 @@ import docker.swarmkit.v1.RootCA;
 import java.net.URI;
 import java.util.List;
 
-/** The external authorities that may sign certificates, as a cluster's spec lists them. */
+/** Selects the external CAs in the cluster's spec that may sign node certificates. */
 public final class ExternalAuthorities {
   private ExternalAuthorities() {}
 
-  /** Where to have certificates signed; nowhere if the cluster signs for itself. */
+  /**
+   * Returns the external CA URLs for the current signing root; empty if the cluster signs locally.
+   */
   public static List<URI> of(CAConfig config, RootCA root) {
     ByteString signing = RootRotations.signing(root);
     return config.getExternalCasList().stream()
@@ -25,7 +27,9 @@ public final class ExternalAuthorities {
         .anyMatch(authority -> signsFor(authority, cert, usual));
   }
 
-  /** One that does not say for which root signs for the one that was there when it came. */
+  /**
+   * Whether the CA signs for {@code cert}. A CA that names no certificate signs for {@code usual}.
+   */
   private static boolean signsFor(ExternalCA authority, ByteString cert, ByteString usual) {
     return authority.getCaCert().isEmpty()
         ? cert.equals(usual)

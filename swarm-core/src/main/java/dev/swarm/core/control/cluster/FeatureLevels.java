@@ -14,24 +14,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides at which {@link FeatureLevel} the managers write: the highest that all of them know,
- * unless the cluster's operator holds it lower. It is never lowered, for what is written cannot be
- * taken back.
+ * Chooses the data format version ({@link FeatureLevel}) that managers write: the highest that all
+ * of them support, unless the operator caps it. It is never lowered, because written data cannot be
+ * converted back.
  */
 public final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
-   * The level that the cluster could have now.
+   * Returns the highest level that the cluster could use now.
    *
-   * @param known what each manager that votes knows
+   * @param known the level that each voting manager supports
    */
   public static int highest(Snapshot snapshot, Collection<Integer> known) {
     int all = known.stream().mapToInt(Integer::intValue).min().orElse(0);
     return Math.max(snapshot.featureLevel(), Math.min(all, limit(snapshot)));
   }
 
-  /** Whether a leader that knows {@code known} should ask the others what they know. */
+  /**
+   * Whether a leader that supports {@code known} should poll the other managers for their levels.
+   */
   public static boolean couldRise(Snapshot snapshot, int known) {
     return snapshot.cluster().isPresent()
         && highest(snapshot, List.of(known)) > snapshot.featureLevel();
@@ -43,9 +45,9 @@ public final class FeatureLevels {
   }
 
   /**
-   * Raises the cluster's level as far as it can be; says to which it comes.
+   * Raises the cluster's level as far as possible and replies with the resulting level.
    *
-   * @param known what each manager that votes knows
+   * @param known the level that each voting manager supports
    */
   public static Decision<Integer> raise(Collection<Integer> known) {
     List<Integer> all = List.copyOf(known);
@@ -61,7 +63,7 @@ public final class FeatureLevels {
     };
   }
 
-  /** Why a node whose program knows {@code known} cannot be a manager, if it cannot. */
+  /** Rejects a would-be manager whose supported level, {@code known}, is below the cluster's. */
   public static Optional<Rejection> refusalOfManager(Snapshot snapshot, int known) {
     return FeatureLevel.said(known) >= snapshot.featureLevel()
         ? Optional.empty()
@@ -73,7 +75,7 @@ public final class FeatureLevels {
                         .formatted(FeatureLevel.said(known))));
   }
 
-  /** What speaks against the limit that an operator asks for. */
+  /** Rejects a requested level cap that is below the current level. */
   static Optional<Rejection> refusalOfLimit(Cluster cluster, UpdateClusterRequest request) {
     int max = request.getFeatureLevelMax();
     return !request.hasFeatureLevelMax() || max == 0 || max >= cluster.featureLevel()

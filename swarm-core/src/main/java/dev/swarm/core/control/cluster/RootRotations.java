@@ -20,17 +20,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Rotates the cluster's root certificate. Nodes first get certificates signed by the new root, with
- * a cross certificate by which the old root vouches for it; once every node reports that it uses
- * one, the new root replaces the old, and the join tokens are replaced too. Nobody is locked out on
- * the way, and a node that is down holds the rotation up until it is back or removed.
+ * Rotates the cluster's root CA. Nodes first get certificates from the new root, which the old root
+ * cross-signs. Once every node reports using one, the new root replaces the old and the join tokens
+ * are regenerated. No node is locked out; a Down node delays the rotation until it returns or is
+ * removed.
  */
 public final class RootRotations {
   private static final int NODES_AN_ENTRY = 200;
 
   private RootRotations() {}
 
-  /** The root as a spec asks for it, or why it cannot be had. */
+  /** The root CA that results from a spec update, or a rejection. */
   sealed interface Outcome {
     record Root(RootCA root) implements Outcome {}
 
@@ -75,12 +75,15 @@ public final class RootRotations {
     return new Outcome.Refused(Rejection.invalid(why));
   }
 
-  /** The root that signs now: while there is a rotation, the one it leads to. */
+  /** Returns the certificate of the signing root CA, which during a rotation is the new one. */
   public static ByteString signing(RootCA root) {
     return root.hasRootRotation() ? root.getRootRotation().getCaCert() : root.getCaCert();
   }
 
-  /** What is next in a rotation, if there is one: nodes to renew, or its end. */
+  /**
+   * Advances a rotation by asking nodes to renew, or by finishing it. Replies whether anything
+   * changed.
+   */
   public static Decision<Boolean> step(ClusterSecrets secrets) {
     return (draft, context) ->
         draft
@@ -119,8 +122,8 @@ public final class RootRotations {
   }
 
   /**
-   * A node that registers. One that was given a certificate of the new root and comes with an old
-   * one never got it, or lost it with its process: nobody else would ask it to renew again.
+   * Asks a registering node to renew again if it was issued a certificate from the new root but
+   * still uses an old one. The node lost the new certificate, and nothing else would ask it.
    */
   public static Node reminded(Node node, Snapshot draft) {
     return draft
@@ -134,7 +137,7 @@ public final class RootRotations {
         .orElse(node);
   }
 
-  /** As the node itself says. */
+  /** Whether the node reports a certificate from this issuer. */
   private static boolean uses(Node node, ByteString issuer) {
     NodeTLSInfo tls = node.description().getTlsInfo();
     return tls.getCertIssuerPublicKey().equals(issuer);

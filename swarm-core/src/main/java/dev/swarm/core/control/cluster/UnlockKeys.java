@@ -6,14 +6,16 @@ import docker.swarmkit.v1.EncryptionKey;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The cluster's unlock key, which seals managers' disks while autolock is on: one or none. */
+/**
+ * Manages the cluster's unlock key, which protects the managers' data at rest while autolock is on.
+ */
 public final class UnlockKeys {
-  /** Whose key it is; the word is swarmkit's. */
+  /** SwarmKit's subsystem name for this key. */
   private static final String SUBSYSTEM = "swarm-manager";
 
   private UnlockKeys() {}
 
-  /** The key of a cluster whose managers are locked. Secret. */
+  /** Returns the unlock key, if autolock is on. The key is secret. */
   public static Optional<ByteString> of(Cluster cluster) {
     return cluster.getUnlockKeysList().stream()
         .filter(key -> key.getSubsystem().equals(SUBSYSTEM))
@@ -22,8 +24,8 @@ public final class UnlockKeys {
   }
 
   /**
-   * {@code cluster} with the key that its spec asks for: none without auto-lock, a new one where
-   * there is none yet or a new one is wanted, otherwise the one it has.
+   * Returns {@code cluster} with the key that its spec requires: none without autolock, a new key
+   * if it has none or {@code rotate} is set, and otherwise the existing key.
    */
   public static Cluster settle(Cluster cluster, boolean rotate, Supplier<ByteString> newKey) {
     boolean locked = cluster.getSpec().getEncryptionConfig().getAutoLockManagers();

@@ -1,4 +1,7 @@
-/** Requests about the cluster itself: its spec, join tokens, unlock key, root and blacklist. */
+/**
+ * Requests about the cluster object: its spec, join tokens, unlock key, root CA and certificate
+ * blacklist.
+ */
 @NullMarked
 package dev.swarm.core.control.cluster;
 

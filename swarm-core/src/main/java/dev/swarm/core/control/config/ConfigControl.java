@@ -24,7 +24,7 @@ import docker.swarmkit.v1.UpdateConfigRequest;
 import docker.swarmkit.v1.UpdateConfigResponse;
 import java.util.Optional;
 
-/** Requests about configs. */
+/** Handles requests to create, read, update and remove Docker configs. */
 public final class ConfigControl {
   static final int DATA_BYTES_LIMIT = 1000 << 10;
 
@@ -69,7 +69,7 @@ public final class ConfigControl {
         found -> GetConfigResponse.newBuilder().setConfig(ToWire.config(found)).build());
   }
 
-  /** Configs with any of the names, prefixes or ids, and all of the labels; by id. */
+  /** Lists the configs that match any name, prefix or ID, and all labels, sorted by ID. */
   public static ListConfigsResponse list(Snapshot snapshot, ListConfigsRequest request) {
     ListConfigsRequest.Filters filters = request.getFilters();
     ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();

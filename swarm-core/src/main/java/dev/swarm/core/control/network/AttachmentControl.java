@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Attaches containers that a node's own user runs to attachable networks. Each attachment is a task
- * without a service, assigned to the node as any other task.
+ * Attaches standalone containers to attachable networks. Each attachment is a task without a
+ * service, assigned to the container's node.
  */
 public final class AttachmentControl {
   private static final int ID_CHARS_MAX = 256;
@@ -38,7 +38,9 @@ public final class AttachmentControl {
   private AttachmentControl() {}
 
   /**
-   * @param node who asks, as its certificate says
+   * Allocates an address and creates the attachment task.
+   *
+   * @param node the caller, as identified by its certificate
    */
   public static Decision<AttachNetworkResponse> attach(NodeId node, AttachNetworkRequest request) {
     String target = request.getConfig().getTarget();
@@ -136,7 +138,9 @@ public final class AttachmentControl {
   }
 
   /**
-   * @param node who asks: a node lets go of its own places only
+   * Removes an attachment task.
+   *
+   * @param node the caller, which may remove only its own attachments
    */
   public static Decision<DetachNetworkResponse> detach(NodeId node, DetachNetworkRequest request) {
     TaskId id = new TaskId(request.getAttachmentId());

@@ -32,10 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Creates, lists and removes networks. A network has its subnets and VXLAN ids from its creation
- * on.
- */
+/** Creates, lists and removes networks. Subnets and VXLAN IDs are allocated at creation. */
 public final class NetworkControl {
   private static final String KIND = "network";
 
@@ -86,7 +83,7 @@ public final class NetworkControl {
                     .formatted(other.name(), other.id())));
   }
 
-  /** By id, or by name where no id is given. */
+  /** Looks up a network by ID, or by name if the request has no ID. */
   public static Verdict<GetNetworkResponse> get(Snapshot snapshot, GetNetworkRequest request) {
     String key = request.getNetworkId().isEmpty() ? request.getName() : request.getNetworkId();
     return Networks.find(key, snapshot)
@@ -108,7 +105,7 @@ public final class NetworkControl {
     return response.build();
   }
 
-  /** Networks that meet every kind of filter given, in order of their ids. */
+  /** Lists the networks that match all filters, sorted by ID. */
   public static ListNetworksResponse list(Snapshot snapshot, ListNetworksRequest request) {
     ListNetworksRequest.Filters filters = request.getFilters();
     ListNetworksResponse.Builder response = ListNetworksResponse.newBuilder();
@@ -127,7 +124,7 @@ public final class NetworkControl {
     return response.build();
   }
 
-  /** By id, or by name where no id is given; refused while a service or a task uses the network. */
+  /** Removes a network by ID or name. Rejected while a service or task uses it. */
   public static Decision<RemoveNetworkResponse> remove(RemoveNetworkRequest request) {
     String key = request.getNetworkId().isEmpty() ? request.getName() : request.getNetworkId();
     return (draft, context) -> {
@@ -171,7 +168,7 @@ public final class NetworkControl {
                                 .formatted(network.name(), task.id(), whereabouts(task, draft))));
   }
 
-  /** A container that was attached by hand is in no service: only its node can let it go. */
+  /** Returns a hint that names a standalone container and its node, the only place to detach it. */
   private static String whereabouts(Task task, Snapshot draft) {
     TaskSpec spec = task.template().spec();
     if (!spec.hasAttachment()) {
@@ -208,7 +205,7 @@ public final class NetworkControl {
         .or(() -> stillOn(network, draft));
   }
 
-  // An engine that must let go of it too early can have no other until it is started anew.
+  // An engine that loses the ingress network too early cannot create another until it restarts.
   private static Optional<String> stillOn(Network network, Snapshot draft) {
     return draft.tasks().stream()
         .filter(Task::holdsAddresses)

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Rules for a network spec. */
+/** Validates a network spec. */
 final class NetworkRules {
   private static final int SPEC_BYTES_MAX = 64 << 10;
 
-  /** Drivers of networks that every node makes for itself from one definition. */
+  /** The drivers of node-local networks, which each node creates from a shared definition. */
   private static final Set<String> NODE_LOCAL = Set.of("bridge", "macvlan", "ipvlan");
 
   private NetworkRules() {}

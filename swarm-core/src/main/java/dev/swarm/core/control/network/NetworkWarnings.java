@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Names the settings of a valid network spec that have no effect with its driver. */
+/** Warns about settings in a valid network spec that have no effect with its driver. */
 public final class NetworkWarnings {
   private static final String PREFIX = "com.docker.network.";
 

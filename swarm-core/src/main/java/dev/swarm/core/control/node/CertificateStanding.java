@@ -7,27 +7,25 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 
 /**
- * Standing of a certificate of the cluster by one state. {@link #REMOVED} and {@link #DEMOTED} stay
- * true whatever comes after, for ids and serials are never given twice: even a manager whose state
- * is behind can rely on them.
+ * The status of a peer's certificate according to one snapshot. {@link #REMOVED} and {@link
+ * #DEMOTED} are permanent, because IDs and serials are never reused, so even a manager with stale
+ * state can rely on them.
  */
 public enum CertificateStanding {
-  /** Of a manager, by certificate and by record. */
+  /** Both the certificate and the node record have the manager role. */
   MANAGER,
-  /** Of a worker by its certificate, whatever its node is by now. */
+  /** The certificate has the worker role, regardless of the node's current role. */
   WORKER,
-  /** Of a node that was removed from the cluster. */
+  /** The node was removed from the cluster. */
   REMOVED,
-  /** Of a manager, but its node was a worker at some time after it was issued. */
+  /** A manager certificate whose node was a worker at some time after it was issued. */
   DEMOTED,
-  /** Of a node of which the state has no record: it was never there, or is not there yet. */
+  /** The snapshot has no record of the node, or none yet. */
   UNKNOWN,
-  /**
-   * Of a manager, of a node that is a worker by its record, and never heard of: newer, or forged.
-   */
+  /** An unknown manager certificate of a recorded worker: newer than the snapshot, or forged. */
   AHEAD;
 
-  /** Where {@code certificate}, which the root has signed for this cluster, stands. */
+  /** Classifies a certificate that the root CA signed for this cluster. */
   public static CertificateStanding of(Snapshot snapshot, PeerCertificate certificate) {
     String id = certificate.holder().nodeId();
     boolean removed =
@@ -40,7 +38,7 @@ public enum CertificateStanding {
     }
     Node node = snapshot.nodes().get(new NodeId(id));
     if (node == null) {
-      // Those who joined after the backup that the cluster was restored from come back, too.
+      // During a restore, workers that joined after the backup may also return.
       boolean returns = snapshot.holdsStill() && certificate.holder().role() != NodeRole.MANAGER;
       return returns ? WORKER : UNKNOWN;
     }

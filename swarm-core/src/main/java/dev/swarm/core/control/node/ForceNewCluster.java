@@ -11,16 +11,16 @@ import docker.swarmkit.v1.NodeSpec;
 import java.util.List;
 
 /**
- * The first decision of a manager that goes on alone after the majority was lost for good: every
- * other manager is recorded as a worker.
+ * The state changes for {@code --force-new-cluster}, with which one manager continues alone after
+ * the quorum is permanently lost. All other managers are demoted.
  */
 public final class ForceNewCluster {
   private ForceNewCluster() {}
 
   /**
-   * The managers that were lost are managers no more, should they come back.
+   * Demotes all other managers, so that they are workers if they return.
    *
-   * @param self the node id of the one that is left
+   * @param self the node ID of the surviving manager
    */
   public static Decision<Snapshot> alone(String self) {
     return (draft, context) -> {
@@ -37,15 +37,13 @@ public final class ForceNewCluster {
     };
   }
 
-  /** A manager that was lost, or is to be one no more, should it come back. */
+  /** Returns the node with both its role and its desired role set to worker. */
   static Node asWorker(Node node) {
     return Roles.with(node, NodeRole.WORKER)
         .withSpec(node.spec().toBuilder().setDesiredRole(NodeRole.WORKER).build());
   }
 
-  /**
-   * @param self the node id of the one that is left
-   */
+  /** Sets the availability of the surviving manager, whose node ID is {@code self}. */
   public static Decision<Snapshot> availability(String self, NodeSpec.Availability availability) {
     return (draft, context) ->
         Verdict.accept(
@@ -60,11 +58,11 @@ public final class ForceNewCluster {
   }
 
   /**
-   * Other addresses for the networks that are made from now on.
+   * Changes the default address pool for future networks, and the VXLAN port.
    *
-   * @param pool networks in CIDR notation; empty to leave them as they are
+   * @param pool networks in CIDR notation; empty to keep the current pool
    * @param subnetBits prefix length of subnets, 0 for the default
-   * @param vxlanPort on which nodes send one another packets, 0 to leave it as it is
+   * @param vxlanPort the data path UDP port, 0 to keep the current one
    */
   public static Decision<Snapshot> networks(List<String> pool, int subnetBits, int vxlanPort) {
     return (draft, context) ->

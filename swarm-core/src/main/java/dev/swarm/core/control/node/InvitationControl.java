@@ -32,11 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Join tokens with limits: making, listing and removing them, and joining by one. */
+/** Creates, lists, revokes and redeems join tokens that have an expiry or a use limit. */
 public final class InvitationControl {
   static final int INVITATIONS_MAX = 1000;
 
-  /** So long is it said of a token why it is not taken any more. */
+  /** How long an unusable token is kept, so that errors can say why it is rejected. */
   static final Duration REMEMBERED = Duration.ofDays(7);
 
   private static final String KIND = "join token";
@@ -46,9 +46,9 @@ public final class InvitationControl {
   private InvitationControl() {}
 
   /**
-   * Makes a token.
+   * Creates a token.
    *
-   * @param secrets makes its secret, which is in the reply and nowhere else
+   * @param secrets generates the secret, which appears only in the reply
    */
   public static Decision<CreateInvitationResponse> create(
       CreateInvitationRequest request, ClusterSecrets secrets) {
@@ -123,7 +123,7 @@ public final class InvitationControl {
     return known.state(now, root) != Invitation.State.OPEN && ended.plus(REMEMBERED).isBefore(now);
   }
 
-  /** All that are remembered, oldest first. */
+  /** Lists all stored tokens, oldest first. */
   public static ListInvitationsResponse list(Snapshot snapshot, Instant now) {
     ListInvitationsResponse.Builder response = ListInvitationsResponse.newBuilder();
     String root = digest(snapshot);
@@ -157,7 +157,7 @@ public final class InvitationControl {
     return shown.build();
   }
 
-  /** Takes a token back: nobody joins by it any more. Nodes that did stay. */
+  /** Revokes a token. Nodes that already joined with it stay. */
   public static Decision<RemoveInvitationResponse> remove(RemoveInvitationRequest request) {
     return (draft, context) -> {
       String id = request.getId();
@@ -177,7 +177,7 @@ public final class InvitationControl {
     };
   }
 
-  /** The token with limits that somebody shows, if it is one. */
+  /** Looks up a presented token among the tokens with limits. */
   public static Optional<Invitation> find(Snapshot snapshot, String token) {
     try {
       return snapshot.invitations().find(JoinToken.parse(token).fingerprint());
@@ -186,7 +186,7 @@ public final class InvitationControl {
     }
   }
 
-  /** Why nobody may join by a token now, if so. */
+  /** Returns the rejection for a token that is used up, expired or outdated. */
   public static Optional<Rejection> refusal(Snapshot snapshot, Invitation known, Instant now) {
     return switch (known.state(now, digest(snapshot))) {
       case OPEN -> Optional.empty();
@@ -212,9 +212,9 @@ public final class InvitationControl {
   }
 
   /**
-   * A node joins by a token with limits, which counts it. What it begins with is the token's word.
+   * Adds a node and counts one use of the token, which supplies the node's initial spec.
    *
-   * @param invitation the token's id
+   * @param invitation the token's ID
    */
   public static Decision<NodeId> join(String invitation, NodeId id, Certificate certificate) {
     return (draft, context) -> {
@@ -234,7 +234,7 @@ public final class InvitationControl {
     };
   }
 
-  /** Of the root that joining nodes are to trust now; the plain tokens name it. */
+  /** Returns the digest of the current root CA, as found in the regular worker token. */
   private static String digest(Snapshot snapshot) {
     return snapshot
         .cluster()

@@ -18,7 +18,7 @@ import java.util.List;
 public final class NodeAdmission {
   private NodeAdmission() {}
 
-  /** A node joins, with its first certificate. */
+  /** Adds a joining node with its first certificate. */
   public static Decision<NodeId> join(
       NodeId id, NodeRole role, Availability availability, Certificate certificate) {
     NodeSpec spec =
@@ -30,23 +30,23 @@ public final class NodeAdmission {
     return put(node(id, spec, certificate));
   }
 
-  /** What whoever shows none, or a wrong one, is told: as of stock managers. */
+  /** Returns the rejection for a missing or invalid token, with Docker Engine's text. */
   public static Rejection noToken() {
     return Rejection.invalid("A valid join token is necessary to join this cluster");
   }
 
-  /** A worker in the manager's own JVM, which needs no certificate. */
+  /** Adds a worker that runs in the manager's own JVM and needs no certificate. */
   public static Decision<NodeId> local(NodeId id) {
     return put(worker(id));
   }
 
-  /** A worker of which no certificate is recorded. */
+  /** Creates a worker without a recorded certificate. */
   static Node worker(NodeId id) {
     NodeSpec spec = NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED).build();
     return node(id, spec, Certificate.getDefaultInstance());
   }
 
-  /** A new node, in the role that its spec wishes. */
+  /** Creates a node in the desired role of its spec. */
   static Node node(NodeId id, NodeSpec spec, Certificate certificate) {
     return new Node(
         id,
@@ -64,10 +64,10 @@ public final class NodeAdmission {
   }
 
   /**
-   * A node has a new certificate.
+   * Records a node's renewed certificate.
    *
-   * @param role what the certificate was signed for; if it is another by now, the certificate would
-   *     make a manager of a demoted node, and is not recorded
+   * @param role the role in the certificate. If the node's role has changed since, the request is
+   *     rejected, so that a demoted node cannot become a manager
    */
   public static Decision<NodeId> renew(NodeId id, NodeRole role, Certificate certificate) {
     return (draft, context) -> {

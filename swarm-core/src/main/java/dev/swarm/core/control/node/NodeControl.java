@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Updating, promoting, demoting and removing nodes. */
+/** Handles requests to update, promote, demote and remove nodes. */
 public final class NodeControl {
   private static final int SPEC_BYTES_MAX = 64 << 10;
   private static final String KIND = "node";
@@ -34,9 +34,9 @@ public final class NodeControl {
   private NodeControl() {}
 
   /**
-   * Changes labels, availability or the desired role of a node. The last manager stays one.
+   * Changes a node's labels, availability or desired role. The last manager cannot be demoted.
    *
-   * @param voters who takes part in this cluster's log
+   * @param voters the Raft group's membership
    */
   public static Decision<UpdateNodeResponse> update(UpdateNodeRequest request, Voters voters) {
     Optional<Rejection> wrong =
@@ -120,7 +120,9 @@ public final class NodeControl {
     return Checks.OK;
   }
 
-  /** Nodes that are only on their way to being managers hold no copy of the log yet. */
+  /**
+   * Whether no other voting manager would remain. Nodes still being promoted have no Raft log yet.
+   */
   private static boolean isLastManager(Node node, Voters voters, Snapshot draft) {
     return draft.nodes().stream()
         .filter(other -> !other.id().equals(node.id()))
@@ -129,8 +131,8 @@ public final class NodeControl {
   }
 
   /**
-   * Forgets a node, its certificate from now on worthless, and gives up its tasks. One that may be
-   * alive is removed only with force.
+   * Removes a node, blacklists its certificate and orphans its tasks. Removing a node that may be
+   * alive requires force.
    */
   public static Decision<RemoveNodeResponse> remove(RemoveNodeRequest request) {
     return (draft, context) -> {
@@ -156,7 +158,7 @@ public final class NodeControl {
               "node %s is a cluster manager: it must be demoted to worker before removal"
                   .formatted(node.name())));
     }
-    // Unknown is every node for a while after the leader changed: most of them live.
+    // After an election all nodes are Unknown for a while, and most of them are alive.
     boolean maybeAlive =
         switch (node.status().state()) {
           case READY -> true;
@@ -174,7 +176,7 @@ public final class NodeControl {
   private static List<Change> removal(Node node, Snapshot draft, Decision.Context context) {
     List<Change> changes = new ArrayList<>();
     draft.cluster().ifPresent(cluster -> changes.add(banned(cluster, node, context)));
-    // Nobody will report of these any more: given up, they free what they hold.
+    // No agent will report on these tasks again. Orphaning them frees their resources.
     TaskStatus givenUp =
         TaskStatus.of(
             TaskState.ORPHANED, context.now(), "task belonged to a node that has been removed");

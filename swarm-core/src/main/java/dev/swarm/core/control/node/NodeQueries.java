@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Answers queries about nodes. A manager's state in the log (leader, reachable) is not part of the
+ * Answers queries about nodes. A manager's Raft status (leader, reachable) is not part of the
  * snapshot; {@code managers} supplies it.
  */
 public final class NodeQueries {
@@ -36,7 +36,7 @@ public final class NodeQueries {
         .orElseGet(() -> Verdict.reject(Refuse.notFound("node", request.getNodeId())));
   }
 
-  /** Nodes that meet every kind of filter given, in order of their ids. Names are hostnames. */
+  /** Lists the nodes that match all filters, sorted by ID. Name filters match hostnames. */
   public static ListNodesResponse list(
       Snapshot snapshot,
       ListNodesRequest request,

@@ -19,17 +19,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node comes back whose certificate expired while it was away: by a token for it alone.
- * Nobody keeps that token. It follows from the managers' join token, the node, its present
- * certificate and the time, and so it ends by itself, and with the certificate that it brings.
+ * Issues and checks readmission tokens, with which a node rejoins after its certificate expired
+ * offline. A token is not stored. It is derived from the manager join token, the node, its current
+ * certificate and the time, so it expires by itself and is invalid after use.
  */
 public final class Readmission {
-  /** A token is taken in the period in which it was made, and in the next. */
+  /** A token is valid in the period in which it was issued, and in the next. */
   public static final Duration PERIOD = Duration.ofMinutes(15);
 
   private Readmission() {}
 
-  /** A token for a node that is away. */
+  /** Issues a token for a native node that is not connected. */
   public static Verdict<JoinToken> token(Snapshot now, NodeId id, Instant at) {
     Optional<Node> found = now.nodes().find(id);
     if (found.isEmpty() || now.cluster().isEmpty()) {
@@ -55,7 +55,7 @@ public final class Readmission {
     }
   }
 
-  /** Whether {@code presented} lets node {@code id} back in. */
+  /** Whether {@code presented} is a valid readmission token for the node. */
   public static boolean takes(Snapshot now, NodeId id, String presented, Instant at) {
     Optional<Node> node = now.nodes().find(id);
     if (node.isEmpty() || now.cluster().isEmpty()) {
@@ -87,7 +87,7 @@ public final class Readmission {
                 HexFormat.of().formatHex(node.certificate().getCertificate().toByteArray())));
   }
 
-  /** A node that is back has its new certificate; the token has done its work. */
+  /** Records the readmitted node's new certificate, which invalidates the token. */
   public static Decision<NodeId> admit(
       NodeId id, String presented, NodeRole role, Certificate certificate) {
     return (draft, context) ->

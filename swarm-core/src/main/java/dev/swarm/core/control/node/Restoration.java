@@ -14,16 +14,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A cluster that goes on from an earlier state of itself. Its versions begin a new generation, so
- * that none is ever given twice, whatever the cluster did after that state was kept. It {@link
- * Snapshot#holdsStill holds still} until its operator says that all nodes that are left have come
- * back: until then nobody knows what runs where.
+ * Restores a cluster from a backup. Object versions start a new generation, so that no version
+ * issued after the backup is reused. Orchestration is {@link Snapshot#holdsStill paused} until the
+ * operator confirms that all surviving nodes have reconnected, because until then it is unknown
+ * which tasks run where.
  */
 public final class Restoration {
-  /** More versions than a cluster comes to: a generation has so many. */
+  /** The version bits within one generation; more than any cluster uses. */
   private static final int GENERATION_BITS = 40;
 
-  /** Of some 200 bytes each; an entry has 2 MiB. */
+  /** A change takes about 200 bytes, and a Raft entry holds 2 MiB. */
   private static final int CHANGES_MAX = 4000;
 
   private static final String AWAITED = "has not reconnected since the swarm was restored";
@@ -31,9 +31,9 @@ public final class Restoration {
   private Restoration() {}
 
   /**
-   * The first state of the new generation.
+   * Returns the first snapshot of the new generation.
    *
-   * @param manager the one it has; the former ones are recorded as workers
+   * @param manager the only manager; the former managers are recorded as workers
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
     long index = ((kept.index() >>> GENERATION_BITS) + 1) << GENERATION_BITS;
@@ -48,7 +48,7 @@ public final class Restoration {
     return kept.apply(index, at, changes).snapshot();
   }
 
-  /** How often the cluster was restored. */
+  /** Returns how many times the cluster was restored. */
   public static int generation(Snapshot snapshot) {
     return Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
   }
@@ -58,10 +58,10 @@ public final class Restoration {
         .withStatus(new Node.Status(Node.State.UNKNOWN, AWAITED, node.status().addr(), at));
   }
 
-  /** A task that runs and that cannot be taken over: it is ended when the cluster goes on. */
+  /** A running task that cannot be adopted, and is stopped when orchestration resumes. */
   public record Unknown(NodeId node, Returned.Told task, String reason) {}
 
-  /** What {@link #finish} will end. */
+  /** Returns the tasks that will be stopped after {@link #finish}. */
   public static List<Unknown> unknown(Snapshot snapshot, List<Returned> nodes) {
     Snapshot later = after(snapshot, gone(snapshot, nodes, snapshot.at()), snapshot.at());
     List<Unknown> unknown = new ArrayList<>();
@@ -79,10 +79,10 @@ public final class Restoration {
   }
 
   /**
-   * All that is left has come back: the cluster takes over what runs, goes on, and does without the
-   * rest. To be asked again until it says that it has done all; an entry has room for so much.
+   * Finishes the restore: orphans missing tasks, adopts running ones and resumes orchestration. A
+   * Raft entry has limited space, so repeat the decision until it replies true.
    *
-   * @param nodes what those that came back have
+   * @param nodes the reconnected nodes and their tasks
    */
   public static Decision<Boolean> finish(List<Returned> nodes) {
     return (draft, context) -> {

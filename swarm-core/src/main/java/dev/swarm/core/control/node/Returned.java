@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A node that came back to a cluster that was restored from a backup, with all tasks that it has.
- * The backup knows tasks that are no more, and does not know those that were made after it.
+ * A node that reconnected after a restore from backup, with the tasks that it reports. The backup
+ * may list tasks that are gone, and lacks those created later.
  */
 public record Returned(NodeId node, List<Told> tasks) {
   private static final String GONE = "no longer on its node when the swarm was restored";
@@ -35,10 +35,10 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * A task as its node tells it.
+   * A task as reported by its node.
    *
    * @param slot 0 for the task of a global service
-   * @param runs whether it runs, or is about to, and was wanted to
+   * @param runs whether the task is running or starting, and is not marked for shutdown
    */
   public record Told(
       TaskId id,
@@ -53,7 +53,9 @@ public record Returned(NodeId node, List<Told> tasks) {
     }
   }
 
-  /** What is recorded on this node and is not there; other tasks may take its place at once. */
+  /**
+   * Orphans the recorded tasks that the node no longer has, so that they are replaced immediately.
+   */
   List<Change> gone(Snapshot snapshot, Instant now) {
     Set<TaskId> there = new HashSet<>();
     tasks.forEach(task -> there.add(task.id()));
@@ -67,7 +69,7 @@ public record Returned(NodeId node, List<Told> tasks) {
         .toList();
   }
 
-  /** The tasks that run here and that the state does not know. */
+  /** Returns the node's running tasks that are not in the snapshot. */
   List<Told> unknown(Snapshot snapshot) {
     return tasks.stream()
         .filter(Told::runs)
@@ -76,9 +78,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Why a task that the state does not know cannot be taken over, for people; empty if it can. What
-   * it runs is not asked of the node, which could say anything: the version of its service stands
-   * for it.
+   * Returns why an unknown task cannot be adopted; empty if it can. The node is untrusted, so the
+   * task's spec comes from its service's version rather than from the node.
    */
   Optional<String> objection(Snapshot snapshot, Told task) {
     Service service = snapshot.services().get(task.service());
@@ -123,7 +124,9 @@ public record Returned(NodeId node, List<Told> tasks) {
         .map(address -> "the backup assigns the task's IP address " + address + " to another task");
   }
 
-  /** Makes {@code task} what the state has in its slot. */
+  /**
+   * Returns the changes that adopt {@code task} into its slot and shut down the slot's other tasks.
+   */
   List<Change> takeOver(Snapshot snapshot, Told task) {
     Slot slot = task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());
     List<Change> changes = new ArrayList<>();

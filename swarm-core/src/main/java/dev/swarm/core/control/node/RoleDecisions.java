@@ -12,35 +12,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the role of a node to the desired one, one step at a time. A manager to be demoted first
- * leaves the log and then loses the role, so that no voter is ever without the rights of one.
+ * Moves a node to its desired role, one step at a time. A demoted manager leaves the Raft group
+ * before it loses the role, so that every voter has manager permissions.
  */
 public final class RoleDecisions {
   private RoleDecisions() {}
 
-  /** What is to be done next about a node. */
+  /** The next action in a node's role change. */
   public enum Step {
-    /** It is what it should be. */
+    /** No action is needed. */
     NOTHING,
     RECORD_MANAGER,
     RECORD_WORKER,
-    /** It is to be a worker and leads: another is to lead first, and to see to that. */
+    /** The leader is being demoted: it transfers leadership, and the new leader continues. */
     HAND_OVER,
     LEAVE_LOG_THEN_RECORD_WORKER,
-    /** It votes, and is no manager: whoever let it in could not look after that any more. */
+    /** The node votes but is not a manager, for example after an interrupted join. */
     LEAVE_LOG
   }
 
-  /** Whether a node's role is another than is wished. */
+  /** Whether the node's role differs from its desired role. */
   public static boolean differs(Node node) {
     return node.role() != node.spec().getDesiredRole();
   }
 
   /**
-   * The next step for a node, which may be gone.
+   * Returns the next step for a node, which may have been removed.
    *
-   * @param votes whether it takes part in the log
-   * @param leads whether it is the one that decides this
+   * @param votes whether the node is a voting Raft member
+   * @param leads whether the node is the leader
    */
   public static Step next(Optional<Node> node, boolean votes, boolean leads) {
     if (node.filter(RoleDecisions::differs).isPresent()) {
@@ -56,7 +56,7 @@ public final class RoleDecisions {
     return votes && !isManager && !leads ? Step.LEAVE_LOG : Step.NOTHING;
   }
 
-  /** Why a node may not become a voter now, if it may not. */
+  /** Rejects a node that may not become a voter now. */
   public static Optional<Rejection> refusalToEnter(Snapshot snapshot, NodeId id) {
     boolean isToBeManager =
         snapshot
@@ -72,7 +72,9 @@ public final class RoleDecisions {
                 "node " + id + " does not have the manager role in this swarm"));
   }
 
-  /** Records that a node is in a role, if that is still what is wished; says whether. */
+  /**
+   * Records the node's new role if it is still the desired one. Replies whether the role changed.
+   */
   public static Decision<Boolean> record(NodeId id, NodeRole role) {
     return (draft, context) -> {
       Node node = draft.nodes().get(id);

@@ -3,14 +3,14 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.model.Node;
 import docker.swarmkit.v1.NodeRole;
 
-/** Records the role of a node. */
+/** Changes the recorded role of a node, and requests certificate renewal if necessary. */
 public final class Roles {
   private Roles() {}
 
   /**
-   * {@code node} in {@code role}. A certificate from before a demotion counts no more; a node that
-   * is a manager again before it has had another one would never ask for it by itself, for the role
-   * that it is told is the one it reads there.
+   * Returns {@code node} in {@code role}. A re-promoted node that still has its old manager
+   * certificate is told to renew: the demotion invalidated that certificate, but the node sees no
+   * role mismatch.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

@@ -3,9 +3,9 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 
-/** Membership of the managers' log, as requests about roles need it. Must not block. */
+/** A view of the Raft group's voting members, for validating role changes. Must not block. */
 public interface Voters {
-  /** Of a log that one manager keeps for itself: no other can take part. */
+  /** The membership of a single-manager log that no other node can join. */
   Voters ALONE =
       new Voters() {
         @Override
@@ -24,12 +24,12 @@ public interface Voters {
         }
       };
 
-  /** Whether the program on {@code node} could take part. */
+  /** Whether the software on {@code node} can join the Raft group. */
   boolean couldVote(Node node);
 
-  /** Whether {@code node} takes part. */
+  /** Whether {@code node} is a voting member. */
   boolean votes(NodeId node);
 
-  /** Whether the managers that are left and answer could still decide without {@code node}. */
+  /** Whether the remaining reachable managers would have a quorum without {@code node}. */
   boolean canDoWithout(NodeId node);
 }

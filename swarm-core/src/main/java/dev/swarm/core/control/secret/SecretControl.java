@@ -26,7 +26,9 @@ import docker.swarmkit.v1.UpdateSecretRequest;
 import docker.swarmkit.v1.UpdateSecretResponse;
 import java.util.Optional;
 
-/** Requests about secrets; their data is never given out. */
+/**
+ * Handles requests to create, read, update and remove secrets. Responses never contain secret data.
+ */
 public final class SecretControl {
   static final int DATA_BYTES_LIMIT = 500 << 10;
 
@@ -71,7 +73,9 @@ public final class SecretControl {
         found -> GetSecretResponse.newBuilder().setSecret(shown(found)).build());
   }
 
-  /** Secrets of users with any of the names, prefixes or ids, and all of the labels; by id. */
+  /**
+   * Lists the non-internal secrets that match any name, prefix or ID, and all labels, sorted by ID.
+   */
   public static ListSecretsResponse list(Snapshot snapshot, ListSecretsRequest request) {
     ListSecretsRequest.Filters filters = request.getFilters();
     ListSecretsResponse.Builder response = ListSecretsResponse.newBuilder();
@@ -99,7 +103,7 @@ public final class SecretControl {
         : PayloadRules.data("secret", asked.data().size(), DATA_BYTES_LIMIT);
   }
 
-  /** The secret without what is secret about it. */
+  /** Converts the secret for clients, without its data. */
   private static docker.swarmkit.v1.Secret shown(Secret secret) {
     docker.swarmkit.v1.Secret.Builder wire = ToWire.secret(secret).toBuilder();
     wire.getSpecBuilder().clearData();

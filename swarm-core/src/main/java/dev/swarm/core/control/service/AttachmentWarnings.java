@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Names the values of {@code --network} and {@code --publish} that have no effect on a service. */
+/** Warns about {@code --network} and {@code --publish} values that have no effect on a service. */
 public final class AttachmentWarnings {
   private static final String HOST = "host";
   private static final String OVERLAY = "overlay";
@@ -20,6 +20,8 @@ public final class AttachmentWarnings {
   private AttachmentWarnings() {}
 
   /**
+   * Returns the warnings for a spec.
+   *
    * @param networks the service's networks, by the targets in its spec
    */
   public static List<String> of(ServiceSpec spec, Map<String, Network> networks) {
@@ -51,7 +53,7 @@ public final class AttachmentWarnings {
     return warnings;
   }
 
-  /** A stack adds the service's short name as an alias on every network. */
+  /** Whether the alias is the service's short name, which a stack adds on every network. */
   private static boolean isOwnName(String alias, ServiceSpec spec) {
     String stack = spec.getAnnotations().getLabelsOrDefault(STACK_LABEL, "");
     return spec.getAnnotations().getName().equals(stack + "_" + alias);
@@ -73,7 +75,10 @@ public final class AttachmentWarnings {
     }
   }
 
-  /** The engine forwards host-mode ports only through the network that has the default route. */
+  /**
+   * Warns about unreachable ports. The engine forwards host-mode ports only through the network
+   * that has the default route.
+   */
   private static void hostPorts(
       List<PortConfig> ports, List<Network> networks, List<String> warnings) {
     if (driver(networks.getFirst()).equals(HOST)) {

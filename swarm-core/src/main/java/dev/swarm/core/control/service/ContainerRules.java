@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Rules for a container spec. */
+/** Validates a container spec. */
 final class ContainerRules {
   private static final Duration HEALTH_DURATION_MIN = Duration.ofMillis(1);
   private static final Pattern ABSOLUTE = Pattern.compile("(?s)/.*|[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
@@ -41,7 +41,7 @@ final class ContainerRules {
         .or(() -> credentialSpec(container.requested()));
   }
 
-  /** Whether the spec's templates can be rendered for a task of {@code service}. */
+  /** Checks that the spec's templates can be rendered for a task of {@code service}. */
   static Optional<Rejection> templates(ContainerSpec container, Annotations service) {
     try {
       TaskContext.sample(service).expand(container);
@@ -61,7 +61,7 @@ final class ContainerRules {
     String target = mount.getTarget();
     return Checks.refuseIf(target.isEmpty(), "a mount needs a target")
         .or(
-            () -> // a template shows what it is only on the node
+            () -> // a template is only expanded on the node
             Checks.refuseIf(
                     !target.contains("{{") && !ABSOLUTE.matcher(target).matches(),
                     "mount target '" + target + "' must be an absolute path"))

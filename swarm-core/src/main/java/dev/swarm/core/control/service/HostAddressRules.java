@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** Rules for ports that are published on one host address. */
+/** Validates ports that are published on one host address. */
 final class HostAddressRules {
-  /** Limits the number of ports that the label can make of one port. */
+  /** Limits how many bindings the label can expand one port into. */
   private static final int LABEL_ENTRIES_MAX = 64;
 
   private HostAddressRules() {}
@@ -49,7 +49,10 @@ final class HostAddressRules {
                 .or(() -> distinct(HostAddresses.ports(spec))));
   }
 
-  /** An entry that names no port is refused: a mistyped port would be open on every address. */
+  /**
+   * Validates the label. An entry that matches no port is rejected, because a typo would leave the
+   * port open on every address.
+   */
   private static Optional<Rejection> label(ServiceSpec spec) {
     Optional<List<HostAddresses.Entry>> entries =
         HostAddresses.entries(spec.getAnnotations()).filter(all -> all.size() <= LABEL_ENTRIES_MAX);
@@ -94,7 +97,10 @@ final class HostAddressRules {
                         .formatted(text)));
   }
 
-  /** A port may be listed once for each of several addresses, if it always has the same target. */
+  /**
+   * Rejects duplicate ports. A port may be listed once per address, if it always has the same
+   * target.
+   */
   private static Optional<Rejection> distinct(List<PortConfig> ports) {
     Map<NodePort, PortConfig> first = new HashMap<>();
     Set<NodePort> bound = new HashSet<>();
@@ -115,7 +121,7 @@ final class HostAddressRules {
         });
   }
 
-  /** An older manager would drop the address and open the port on every address. */
+  /** Requires the feature level, because an older manager would open the port on every address. */
   static Optional<Rejection> supported(List<PortConfig> ports, Snapshot snapshot) {
     return snapshot.featureLevel() < FeatureLevel.HOST_ADDRESSES && HostAddresses.anyIn(ports)
         ? Optional.of(
@@ -126,7 +132,7 @@ final class HostAddressRules {
         : Checks.OK;
   }
 
-  /** A task on the host network binds its ports itself, so nothing could restrict them. */
+  /** Rejects host addresses on the host network, where the task binds its ports itself. */
   static Optional<Rejection> notOnHostNetwork(ServiceSpec spec, Snapshot snapshot) {
     return Checks.refuseIf(
         HostAddresses.anyIn(HostAddresses.ports(spec))

@@ -15,6 +15,8 @@ public final class HostAddressWarning {
   private HostAddressWarning() {}
 
   /**
+   * Returns the warning, if one is needed.
+   *
    * @param nodes the cluster's nodes; only called if the service has a host address
    */
   public static Optional<String> of(Service service, Supplier<List<Node>> nodes) {

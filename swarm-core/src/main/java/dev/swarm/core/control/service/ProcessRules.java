@@ -12,8 +12,8 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.Optional;
 
 /**
- * Rules for services of plain processes: refuses what takes a container, since nothing stands
- * between a process and its node that could forward ports, make networks or keep limits.
+ * Validates services of the process runtime. It rejects features that need a container: port
+ * forwarding, networks, log drivers and resource limits.
  */
 final class ProcessRules {
   private static final String KIND = "process";
@@ -66,7 +66,10 @@ final class ProcessRules {
             + " container");
   }
 
-  /** The program itself listens; what is published says where, so that a node has one such task. */
+  /**
+   * Validates a port. The process listens directly, so publishing only reserves the port on its
+   * node.
+   */
   private static Optional<Rejection> port(PortConfig port) {
     return Checks.refuseIf(
             port.getPublishMode() != PortConfig.PublishMode.HOST

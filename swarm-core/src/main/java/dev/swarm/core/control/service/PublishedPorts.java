@@ -23,11 +23,11 @@ import java.util.Set;
 
 /**
  * The ports that all other services have published, for finding conflicts and free ports. An
- * ingress port belongs to one service in the whole cluster, whatever its host address; a host port
- * only on each node, which the scheduler sees to.
+ * ingress port belongs to one service in the whole cluster, whatever its host address. A host-mode
+ * port is exclusive only per node, which the scheduler enforces.
  */
 final class PublishedPorts {
-  /** Where ports are taken from when a spec leaves the choice; swarmkit's port allocator. */
+  /** The start of the dynamic port range, as in SwarmKit's port allocator. */
   static final int DYNAMIC_MIN = 30_000;
 
   static final int DYNAMIC_MAX = 32_767;
@@ -35,7 +35,7 @@ final class PublishedPorts {
   private final Map<NodePort, Service> ingress = new HashMap<>();
   private final Map<NodePort, Service> host = new HashMap<>();
 
-  // Those of services that are no more, while tasks of theirs are.
+  // Ports of removed services that still have tasks.
   private final Set<NodePort> held = new HashSet<>();
   private final int last;
 
@@ -71,7 +71,7 @@ final class PublishedPorts {
     for (PortConfig port : service.endpoint().getPortsList()) {
       if (port.getPublishedPort() != 0) {
         Map<NodePort, Service> kind = port.getPublishMode() == PublishMode.HOST ? host : ingress;
-        // services come in no order: of several the first by id is named
+        // Services are unordered, so report the lowest ID to stay deterministic.
         kind.merge(hostPort(port), service, (a, b) -> a.id().compareTo(b.id()) < 0 ? a : b);
       }
     }
@@ -101,8 +101,8 @@ final class PublishedPorts {
   }
 
   /**
-   * The {@code wanted} ports with a number for each ingress port that has none: the one it had
-   * before where possible, otherwise the next free one. Empty when there are none left.
+   * Allocates a number for each ingress port that has none: its previous number if possible,
+   * otherwise the next free one. Returns empty if the range is exhausted.
    *
    * @param before the ports as allocated for the service's last spec
    */
@@ -145,7 +145,9 @@ final class PublishedPorts {
     return port.getPublishedPort() >= DYNAMIC_MIN && port.getPublishedPort() <= DYNAMIC_MAX;
   }
 
-  /** Behind the port given last: an old one may still be bound somewhere. */
+  /**
+   * Searches from after the last allocated port, because a freed port may still be bound somewhere.
+   */
   private Optional<Integer> nextFree(PortConfig port, Set<NodePort> own) {
     int count = DYNAMIC_MAX - DYNAMIC_MIN + 1;
     int begin = last >= DYNAMIC_MIN && last < DYNAMIC_MAX ? last + 1 : DYNAMIC_MIN;

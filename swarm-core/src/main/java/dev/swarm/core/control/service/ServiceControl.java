@@ -35,13 +35,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Creating, updating, rolling back and removing services. */
+/** Handles requests to create, update, roll back and remove services. */
 public final class ServiceControl {
   private static final String KIND = "service";
 
   private ServiceControl() {}
 
-  /** Stores a new service with its ports allocated. Its tasks are the orchestrator's to make. */
+  /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
     ServiceSpec spec = HostAddressRules.keeping(List.of(), request.getSpec());
     return Refuse.unless(
@@ -75,8 +75,7 @@ public final class ServiceControl {
   }
 
   /**
-   * Gives a service a new spec, or its previous one back. Refused as stale unless the request names
-   * the version that the service has now.
+   * Updates or rolls back a service. Rejected as stale unless the request has the current version.
    */
   public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
@@ -133,7 +132,7 @@ public final class ServiceControl {
     if (spec.equals(old.spec()) && old.updateStatus().isEmpty() && !old.mode().isJob()) {
       return Verdict.accept(List.of(), snapshot -> updated(old));
     }
-    // The same spec again sets a paused update going; what a rollback returns to stays the same.
+    // Resubmitting the same spec resumes a paused update and keeps the rollback target.
     Optional<ServiceSpec> previous =
         spec.equals(old.spec()) ? old.previous() : Optional.of(old.spec());
     return respecify(old, spec, previous, Optional.empty(), draft, context);
@@ -185,7 +184,7 @@ public final class ServiceControl {
         status.map(made::withUpdateStatus).orElse(made), context, ServiceControl::updated);
   }
 
-  /** What an update cannot change, because tasks could not follow. */
+  /** Rejects changes to the service's name or mode, which existing tasks could not follow. */
   private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {
     if (!old.getAnnotations().getName().equals(spec.getAnnotations().getName())) {
       return Optional.of(
@@ -206,7 +205,7 @@ public final class ServiceControl {
         .build();
   }
 
-  /** Removes a service at once; its tasks are shut down after it. */
+  /** Removes a service immediately; its tasks are shut down afterwards. */
   public static Decision<RemoveServiceResponse> remove(RemoveServiceRequest request) {
     ServiceId id = new ServiceId(request.getServiceId());
     return (draft, context) ->
@@ -217,7 +216,7 @@ public final class ServiceControl {
             : Verdict.reject(Refuse.notFound(KIND, id.value()));
   }
 
-  /** How a spec fits in with everything else: its ports, or why it does not fit. */
+  /** The ports allocated for a spec, or the rejection if it conflicts with the cluster state. */
   private record Placed(List<PortConfig> ports, Optional<Rejection> refused) {}
 
   private static Placed place(

@@ -12,7 +12,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig;
 
-/** Fills the cluster's defaults into a spec that is shown, never into one that is stored. */
+/** Fills default values into a service spec for display. Stored specs never get them. */
 final class ServiceDefaults {
   private ServiceDefaults() {}
 

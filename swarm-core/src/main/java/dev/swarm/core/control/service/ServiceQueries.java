@@ -29,7 +29,7 @@ public final class ServiceQueries {
 
   private ServiceQueries() {}
 
-  /** One service by id; with its spec's defaults filled in if that is asked for. */
+  /** Returns a service by ID, with defaults filled in on request. */
   public static Verdict<GetServiceResponse> get(Snapshot snapshot, GetServiceRequest request) {
     Optional<Service> found = snapshot.services().find(new ServiceId(request.getServiceId()));
     if (found.isEmpty()) {
@@ -43,7 +43,7 @@ public final class ServiceQueries {
     return Verdict.accept(List.of(), same -> response);
   }
 
-  /** Services that meet every kind of filter given, in order of their ids. */
+  /** Lists the services that match all filters, sorted by ID. */
   public static ListServicesResponse list(Snapshot snapshot, ListServicesRequest request) {
     ListServicesRequest.Filters filters = request.getFilters();
     ListServicesResponse.Builder response = ListServicesResponse.newBuilder();
@@ -66,8 +66,8 @@ public final class ServiceQueries {
   }
 
   /**
-   * How many tasks each service asked for wants and has. One that does not exist has none of
-   * either; a global service wants as many as its orchestrator found nodes for.
+   * Returns the desired and running task counts of the requested services. An unknown service has
+   * no desired tasks; a global service desires one per node that it has a task for.
    */
   public static Verdict<ListServiceStatusesResponse> statuses(
       Snapshot snapshot, ListServiceStatusesRequest request) {
@@ -107,7 +107,7 @@ public final class ServiceQueries {
     };
   }
 
-  // A task that is called off may still run, or seem to on a node that is lost: it doesn't count.
+  // Tasks marked for shutdown do not count, even if they still run or seem to on a lost node.
   private static ServiceStatus status(ServiceId id, long desired, List<Task> wanted) {
     long running = wanted.stream().filter(task -> task.state() == TaskState.RUNNING).count();
     return ServiceStatus.newBuilder()
@@ -118,8 +118,8 @@ public final class ServiceQueries {
   }
 
   /**
-   * Of a job only the tasks of its present run count. A global one wants those that have yet to
-   * complete: clients add the others themselves.
+   * Counts the tasks of a job's current run. For a global job, the desired count excludes completed
+   * tasks, because clients add them.
    */
   private static ServiceStatus jobStatus(ServiceId job, long desired, List<Task> now) {
     return ServiceStatus.newBuilder()

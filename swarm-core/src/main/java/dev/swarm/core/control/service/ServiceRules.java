@@ -14,7 +14,7 @@ import docker.swarmkit.v1.UpdateConfig;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Rules for a service spec by itself, whatever else is in the cluster. */
+/** Validates a service spec on its own, without regard to the cluster state. */
 final class ServiceRules {
   /** A stored service holds its spec and the previous one, and must fit into one log entry. */
   static final int SPEC_BYTES_MAX = 500 << 10;

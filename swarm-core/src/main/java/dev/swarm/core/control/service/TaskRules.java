@@ -18,7 +18,7 @@ import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Rules for a task spec. */
+/** Validates a task spec: resources, restart policy, placement and runtime. */
 final class TaskRules {
   private static final long NANO_CPUS_MIN = 1_000_000;
   private static final long NANO_CPUS_MAX = 1_000_000_000_000_000L;
@@ -161,7 +161,7 @@ final class TaskRules {
 
   private static Optional<Rejection> constraint(String text) {
     if (text.length() > CONSTRAINT_CHARS_MAX || text.chars().anyMatch(Character::isISOControl)) {
-      return Checks.refuseIf( // so that reading the rest takes no time to speak of
+      return Checks.refuseIf( // keeps the regex matching below cheap
           true,
           "a constraint must be one line of at most %d characters".formatted(CONSTRAINT_CHARS_MAX));
     }

@@ -3,7 +3,7 @@ package dev.swarm.core.control.task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.Locale;
 
-/** Names of task runtimes, as filters use them. */
+/** Maps a task spec to the runtime name that list filters use. */
 public final class Runtimes {
   private Runtimes() {}
 

@@ -23,7 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reading and removing tasks. */
+/** Handles requests to read, list and remove tasks. */
 public final class TaskControl {
   private static final String KIND = "task";
   private static final RemoveTaskResponse REMOVED = RemoveTaskResponse.getDefaultInstance();
@@ -40,9 +40,9 @@ public final class TaskControl {
   }
 
   /**
-   * Has a task gone; where its slot is still wanted, another one takes it. What its node still has
-   * (its port, its address, its room) is not given away until the node says that it has stopped; a
-   * task that no node has, or whose node is down, is forgotten at once.
+   * Removes a task; it is replaced if its slot is still needed. Its ports, addresses and resources
+   * stay reserved until its node reports it stopped. A task that is on no node, or on a Down node,
+   * is deleted immediately.
    */
   public static Decision<RemoveTaskResponse> remove(RemoveTaskRequest request) {
     TaskId id = new TaskId(request.getTaskId());
@@ -56,7 +56,7 @@ public final class TaskControl {
 
   private static List<Change> removal(Task task, Snapshot draft) {
     Node node = draft.nodes().get(task.node());
-    // Nobody but its node looks after a task of no service: its network does not wait for it.
+    // An attachment task is deleted immediately, so that its network need not wait for its node.
     boolean stops =
         task.occupiesNode() && node != null && !node.isDown() && !task.serviceId().isNone();
     return List.of(
@@ -66,8 +66,8 @@ public final class TaskControl {
   }
 
   /**
-   * Tasks that meet every kind of filter given, in order of their ids. With ids of services or
-   * nodes the cost follows their tasks, otherwise all tasks.
+   * Lists the tasks that match all filters, sorted by ID. Service and node ID filters use an index;
+   * otherwise all tasks are scanned.
    */
   public static ListTasksResponse list(Snapshot snapshot, ListTasksRequest request) {
     ListTasksRequest.Filters filters = request.getFilters();
@@ -106,7 +106,7 @@ public final class TaskControl {
 
   private static boolean namesMatch(Task task, ListTasksRequest.Filters filters) {
     if (filters.getNamesCount() == 0 && filters.getNamePrefixesCount() == 0) {
-      return true; // spares a name for every task of the cluster
+      return true; // avoids building a name for every task
     }
     String name = TaskViews.name(task);
     return ListFilters.in(filters.getNamesList(), name)

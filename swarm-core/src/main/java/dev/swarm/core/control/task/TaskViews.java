@@ -21,11 +21,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds tasks, names them, and converts them to what users see. */
+/** Looks up and names tasks, and converts them to API messages with explanations for users. */
 public final class TaskViews {
   private TaskViews() {}
 
-  /** The tasks of one service, in no order that a decision may rest on. */
+  /** Returns the tasks of one service, in unspecified order. */
   public static Stream<Task> of(Snapshot snapshot, ServiceId service) {
     return snapshot.tasksOf(service).slots().stream()
         .flatMap(slot -> slot.tasks().stream())
@@ -33,9 +33,9 @@ public final class TaskViews {
   }
 
   /**
-   * A task as users see it. One that waits for its turn says when that is. One that was called off
-   * says why: in a field of its own, which changes nothing for whoever parses the others, and as
-   * its error where something is wrong and no node was there to say what.
+   * Converts a task for API clients. Its cause goes into an extension field, which other clients
+   * ignore. If the node reported no error, the error field explains a wait, the next restart, or
+   * the failure that caused a shutdown.
    */
   static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
     docker.swarmkit.v1.Task.Builder told =
@@ -67,7 +67,7 @@ public final class TaskViews {
                 reason, Storage.describeLocal(task.template().spec()), snapshot.nodeName(left));
   }
 
-  /** Why a task on a Down node has not been replaced. */
+  /** Explains why a task on a Down node has not been replaced. */
   private static Optional<String> nodeWait(Task task, Snapshot snapshot) {
     Node node = snapshot.nodes().get(task.node());
     Service service = snapshot.services().get(task.serviceId());
@@ -91,7 +91,7 @@ public final class TaskViews {
             : waiting + " (not rescheduled before " + time(until, snapshot.at()) + ")");
   }
 
-  /** Why a held task cannot start without the operator's help. */
+  /** Explains why a held task cannot start without the operator's help. */
   private static Optional<String> failedStop(Task task, Snapshot snapshot) {
     return task.isHeld()
         ? StoppingTasks.on(snapshot, task, task.node())
@@ -107,7 +107,9 @@ public final class TaskViews {
         .format(due.plusMillis(999).atOffset(ZoneOffset.UTC));
   }
 
-  /** Short before long: clients cut what they list after 30 characters. */
+  /**
+   * Describes the next restart. The time comes first, because clients truncate after 30 characters.
+   */
   private static String nextTry(Task task) {
     String when = time(RestartDelay.dueAt(task), task.meta().createdAt());
     int failures = task.attempt().failures();
@@ -116,7 +118,7 @@ public final class TaskViews {
         + (failures > 1 ? ", after " + failures + " consecutive failures" : "");
   }
 
-  /** What logs, filters and containers call a task: {@code web.1.<id>}. */
+  /** Returns the task's name in logs, filters and containers: {@code web.1.<id>}. */
   static String name(Task task) {
     String place =
         switch (task.slot()) {
