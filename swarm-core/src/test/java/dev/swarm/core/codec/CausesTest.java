@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every cause that the log has a kind for is one here, and comes back as it was. */
+/** Tests that every kind of task cause round-trips through the Raft log encoding. */
 class CausesTest {
   static Stream<Kind> kinds() {
     return Arrays.stream(Kind.values())

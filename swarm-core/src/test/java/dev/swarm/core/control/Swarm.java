@@ -41,13 +41,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A cluster without a log: every accepted decision is committed at once. */
+/**
+ * A test fixture that holds a cluster snapshot and applies accepted requests to it immediately,
+ * without a Raft log.
+ */
 public final class Swarm {
   public Snapshot snapshot = Snapshot.EMPTY;
   public Instant now = Instant.ofEpochSecond(1_700_000_000);
   private int drawn;
 
-  /** Adds the network that every swarm has from its beginning. */
+  /** Adds the default ingress network. */
   public void addIngress() {
     accept(
         NetworkControl.create(
@@ -107,7 +110,7 @@ public final class Swarm {
     return CreateServiceRequest.newBuilder().setSpec(spec).build();
   }
 
-  /** An update of the service as it is now. */
+  /** Builds an update request for the service's current version. */
   public UpdateServiceRequest updateRequest(String name, Consumer<ServiceSpec.Builder> edit) {
     Service service = service(name);
     ServiceSpec.Builder spec = service.spec().toBuilder();
@@ -140,6 +143,8 @@ public final class Swarm {
   }
 
   /**
+   * Adds a node.
+   *
    * @param network the name of its only network plugin
    */
   public NodeId node(String id, Node.State state, NodeRole role, String network) {

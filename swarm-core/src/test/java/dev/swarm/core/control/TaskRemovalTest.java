@@ -23,7 +23,7 @@ import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A task that an operator removes stops first, and what it has is given to nobody until then. */
+/** Tests that a task removed by an operator stops first, and keeps its resources until then. */
 class TaskRemovalTest {
   private final Stage stage = new Stage();
   private final NodeId node = stage.node("n");
@@ -99,7 +99,7 @@ class TaskRemovalTest {
     assertFalse(exists(ended.id()));
   }
 
-  /** It filled its slot while it was there, and whoever leads must find that out at once. */
+  /** The completed task filled its slot, so removing it must trigger a replacement immediately. */
   @Test
   void oneThatHadEndedForGoodIsReplaced() {
     ServiceId once =

@@ -1,4 +1,4 @@
-/** Control requests against snapshots made by commits only. */
+/** Tests of control requests, run against in-memory snapshots without controllers. */
 @NullMarked
 package dev.swarm.core.control;
 

@@ -18,9 +18,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * A sample of a controller: removes a node that was drained, once it has been empty for a while.
- */
+/** An example controller that removes a drained node once it has been empty for a while. */
 final class DrainEmptiedNodes implements Controller<EmptiedKey> {
   static final Duration EMPTY_FOR = Duration.ofMinutes(10);
 

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The line that the log has of a plan. */
+/** Tests the one-line summary of a plan in the daemon log. */
 class PlanSummaryTest {
   private final Stage stage = new Stage();
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A controller more takes a file of its own and a place on the list. */
+/** Shows that adding a controller takes only one class and an entry in the controller list. */
 class SampleControllerTest {
   private static Controllers withSample() {
     List<Controller<?>> list = new ArrayList<>(Controllers.ALL.list());

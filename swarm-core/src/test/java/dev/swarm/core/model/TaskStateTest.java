@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The whole of what states may become: 14 by 14, as a report and as a wish. */
+/** Tests all 14 × 14 task state transitions, for both reported and desired states. */
 class TaskStateTest {
   private static final Instant AT = Instant.parse("2026-01-01T00:00:00Z");
 
   /**
-   * A row is where a task is, a column what is said of it: + is taken, w as a wish only, . is
-   * ignored. How a task ended first is how it ended.
+   * Rows are the current state, columns the new state. "+" is accepted, "w" is accepted only as a
+   * desired state, and "." is ignored. The first terminal state is final.
    */
   private static final String MATRIX =
       """

@@ -1,4 +1,4 @@
-/** Laws of the words everything is said in. */
+/** Tests of the model objects. */
 @NullMarked
 package dev.swarm.core.model;
 

@@ -21,7 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A task remembers why it was called off, and the one in its place why it was made. */
+/** Tests that a task records why it was shut down, and its replacement why it was created. */
 class CausesOfTasksTest {
   private final Stage stage = new Stage();
   private final NodeId a = stage.node("a");
@@ -36,7 +36,7 @@ class CausesOfTasksTest {
     return stage.task(id).attempt().cause();
   }
 
-  /** The only task there is becomes one that is called off, and one in its place. */
+  /** Asserts that both the old task and its only replacement have {@code cause}. */
   private void replaced(ServiceId id, TaskId old, Cause cause) {
     assertEquals(cause, causeOf(old));
     List<Task> wanted = stage.wanted(id);

@@ -13,7 +13,9 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** New registry credentials take effect immediately for a task that could not pull its image. */
+/**
+ * Tests that new registry credentials apply immediately to a task that could not pull its image.
+ */
 class FailedPullTest {
   private final Stage stage = new Stage();
 

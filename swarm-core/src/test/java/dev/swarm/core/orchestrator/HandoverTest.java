@@ -25,7 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two tasks of one slot never overlap on one node, whatever the agent on that node does. */
+/**
+ * Tests that two tasks of one slot never overlap on one node, however slowly the old task stops.
+ */
 class HandoverTest {
   private static final Duration SHUTDOWN = Duration.ofSeconds(90);
   private static final ServiceSpec WEB = Specs.stopGrace(Specs.replicated("web", 1), SHUTDOWN);

@@ -20,7 +20,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** Services whose tasks are to run to their end. */
+/** Tests replicated and global jobs, whose tasks run to completion. */
 class JobTest {
   private final Stage stage = new Stage();
 

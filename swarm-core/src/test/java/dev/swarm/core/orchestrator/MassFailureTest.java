@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The hold when both workers of a three-node cluster are partitioned together. */
+/** Tests the rescheduling hold when two nodes of a three-node cluster are partitioned together. */
 class MassFailureTest {
   private static final Duration APART = Duration.ofMillis(1400);
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of tasks when something becomes of their nodes. */
+/** Tests how tasks react when their node is drained, paused, Down, removed or changed. */
 class NodesTest {
   private final Stage stage = new Stage();
 

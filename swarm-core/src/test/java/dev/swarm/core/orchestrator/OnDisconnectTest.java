@@ -23,9 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A task that is to run alone has a successor beside it, and that starts when it has ended. */
+/**
+ * Tests at-most-one tasks ({@code --on-disconnect}): a replacement starts only after the old task
+ * has stopped.
+ */
 class OnDisconnectTest {
-  /** Limit, time to stop, margin. */
+  /** The timeout, plus the stop grace period, plus the margin. */
   private static final Duration ENDED = Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN);
 
   private final Stage stage = new Stage();

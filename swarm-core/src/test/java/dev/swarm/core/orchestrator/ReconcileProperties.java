@@ -35,7 +35,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Laws of the controllers together, from whatever state they find. */
+/** Property tests of all controllers together, starting from random cluster states. */
 class ReconcileProperties {
 
   private static ServiceSpec wish(Random dice, String name) {
@@ -70,7 +70,7 @@ class ReconcileProperties {
                 .setOrder(startFirst ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST));
   }
 
-  /** Anything may happen between two looks of the controllers. */
+  /** Builds a cluster from random events, with arbitrary gaps between reconciliations. */
   private static Stage troubled(Random dice) {
     Stage stage = new Stage();
     stage.cluster(FeatureLevel.known() - dice.nextInt(2), dice.nextInt(4));
@@ -130,7 +130,7 @@ class ReconcileProperties {
       int looks = 0;
       long specVersion;
       do {
-        specVersion = stage.service(service.id()).specVersion(); // a rollback is a new wish
+        specVersion = stage.service(service.id()).specVersion(); // a rollback changes the spec
         plan = stage.look(key);
         stage.carryOut(plan);
         assertTrue(++looks < 10, "it never has enough");
@@ -140,7 +140,7 @@ class ReconcileProperties {
     }
   }
 
-  // Slots that were filled first are updated next.
+  // Whether the plan only advances an update, which follows once slots are filled.
   private static boolean isUpdateOnly(Plan plan) {
     return plan.commands().stream()
         .allMatch(
@@ -194,7 +194,7 @@ class ReconcileProperties {
     }
   }
 
-  /** It was over before the spec last changed, and another has followed it. */
+  /** Whether the task ended before the last spec change and has a newer task in its slot. */
   private static boolean isHistory(Stage stage, Task task) {
     return task.meta().version() < stage.service(task.serviceId()).specVersion()
         && !stage.snapshot().tasksIn(task.serviceId(), task.slot()).getLast().equals(task);

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What fails again and again is tried ever less often, whatever it fails at. */
+/** Tests the exponential restart backoff of tasks that fail repeatedly. */
 class RestartDelayTest {
   private final Stage stage = new Stage();
 
@@ -48,7 +48,7 @@ class RestartDelayTest {
     return id;
   }
 
-  /** When a node was asked to make something of a task, while each ends in {@code end} at once. */
+  /** Ends every task immediately in state {@code end}, and returns the times of the attempts. */
   private List<Duration> tries(ServiceId id, TaskState end, Duration within) {
     Instant begin = stage.now();
     List<Duration> tries = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a task that ended is replaced, how often, and how long that waits. */
+/** Tests restart policies (condition, delay, maximum attempts) and the task history limit. */
 class RestartTest {
   private final Stage stage = new Stage();
 
@@ -39,7 +39,7 @@ class RestartTest {
     return Specs.restart(Specs.replicated("web", 1), condition, delay);
   }
 
-  /** Ends the one task there is. */
+  /** Ends the service's only runnable task. */
   private void end(ServiceId id, TaskState state) {
     stage.report(stage.only(stage.wanted(id)).id(), state);
     stage.settle();

@@ -13,7 +13,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which tasks go when fewer are asked for. */
+/** Tests which tasks are removed when a service is scaled down. */
 class ShrinkTest {
   private final Stage stage = new Stage();
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A task on a Down node is kept while its replacement fits on no other node. */
+/** Tests that a task on a Down node is kept while its replacement fits on no other node. */
 class StrandedTaskTest {
   private static final ServiceSpec PINNED =
       Specs.constraint(Specs.replicated("web", 1), "node.labels.zone==x");

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rolling updates, as they should go and as they go wrong. */
+/** Tests rolling updates and rollbacks, including their failure handling. */
 class UpdateTest {
   private final Stage stage = new Stage();
   private ServiceSpec spec = Specs.replicated("web", 3);
@@ -259,7 +259,7 @@ class UpdateTest {
     assertEquals(UpdateState.UPDATING, state(id));
   }
 
-  /** Between two slots' turns each ends and comes back: they never all run at the same time. */
+  /** The new tasks keep exiting and restarting, so they never all run at the same time. */
   @ParameterizedTest
   @EnumSource(
       value = TaskState.class,
@@ -285,7 +285,7 @@ class UpdateTest {
     assertEquals(UpdateState.COMPLETED, state(id));
   }
 
-  /** Seed 53835 of the simulator: the update's task was the newest, and the only one kept. */
+  /** Simulator seed 53835: the update's task was the newest, and the only one kept. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
   void whatEndsForGoodAfterARollbackIsNotForgotten(int limit) {

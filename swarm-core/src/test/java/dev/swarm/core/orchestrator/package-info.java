@@ -1,4 +1,4 @@
-/** Laws and stories of keeping services as asked. */
+/** Property and scenario tests of the orchestrator. */
 @NullMarked
 package dev.swarm.core.orchestrator;
 

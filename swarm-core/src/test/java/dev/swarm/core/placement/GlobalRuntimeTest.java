@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A global service has tasks only on nodes that offer its runtime. */
+/** Tests that a global service has tasks only on nodes that offer its runtime. */
 class GlobalRuntimeTest {
   private static final ServiceSpec SPEC = Specs.global("agent");
 

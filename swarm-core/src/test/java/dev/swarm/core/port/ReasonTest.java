@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** What is told of a failure has no names of classes in it. */
+/** Tests that exceptions are formatted for users without class names. */
 class ReasonTest {
   @Test
   void theMessageOfWhatReallyHappened() {
     assertEquals("disk full", Reason.of(new IOException("disk full")));
     assertEquals("disk full", Reason.of(new CompletionException(new IOException("disk full"))));
-    // That wrapper's own message begins with its cause's class.
+    // This wrapper's message begins with its cause's class name.
     assertEquals("disk full", Reason.of(new IOException(new IOException("disk full"))));
     assertEquals(
         "cannot write: disk full",

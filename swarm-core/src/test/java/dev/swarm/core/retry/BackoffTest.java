@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pauses that grow. */
+/** Tests exponential backoff. */
 class BackoffTest {
   @Test
   void eachPauseIsTwiceTheLastUpToItsBound() {

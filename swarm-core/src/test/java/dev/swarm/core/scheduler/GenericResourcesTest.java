@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class GenericResourcesTest {
   private final Stage stage = new Stage();
 
-  /** A node with that many disks without names, and graphics processors with these. */
+  /** Adds a node with a count of discrete SSDs and with named GPUs. */
   private NodeId node(String name, int disks, String... processors) {
     NodeId id = stage.node(name);
     NodeDescription.Builder description = stage.node(id).description().toBuilder();

@@ -33,7 +33,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/** Laws of placing tasks, counted by other code than the scheduler's. */
+/** Property tests that check the scheduler's placements against an independent implementation. */
 class SchedulerProperties {
   private static final Pattern REASON =
       Pattern.compile("on (\\d+) node|(\\d+) nodes? not available");
@@ -130,7 +130,7 @@ class SchedulerProperties {
             .collect(Collectors.groupingBy(Task::serviceId, Collectors.counting()));
     perService.forEach(
         (id, count) -> {
-          // An update may have lowered the limit under tasks that are there.
+          // An update may have lowered the limit below the existing task count.
           boolean updated = stage.service(id).previous().isPresent();
           long max = stage.service(id).spec().getTask().getPlacement().getMaxReplicas();
           assertTrue(max == 0 || updated || count <= max);
@@ -176,7 +176,7 @@ class SchedulerProperties {
                         .anyMatch(p -> p.getPublishedPort() == port.getPublishedPort()));
   }
 
-  /** Every node is counted once among the reasons, whatever they are. */
+  /** Asserts that the node counts in the error add up to the number of nodes checked. */
   private static void checkReasons(Stage stage, Task task) {
     String why = task.status().err();
     assertTrue(why.startsWith("no suitable node ("), why);
@@ -214,13 +214,13 @@ class SchedulerProperties {
     assertTrue(busy.getCount() == 0 || busy.getMax() - busy.getMin() <= 2, all.toString());
   }
 
-  /** Whatever else is said of nodes; what is not, is one value for all of them. */
+  /** Covers descriptors other than labels. An unknown descriptor gives all nodes the same value. */
   @Property(tries = 60)
   void aPreferenceForWhatNodesAreSpreadsOverThat(
       @ForAll("descriptors") String descriptor, @ForAll @IntRange(max = 12) int replicas) {
     Stage stage = new Stage();
     for (int i = 0; i < 4; i++) {
-      // Three of them are alike but for their names; the busiest is one of these.
+      // Three nodes share a platform; the fourth differs and is the busiest.
       stage.platform(stage.node("n" + i), i == 3 ? "windows" : "linux", i == 3 ? "arm64" : "amd64");
     }
     stage.service(Specs.constraint(Specs.replicated("load", 9), "node.id==n3"));

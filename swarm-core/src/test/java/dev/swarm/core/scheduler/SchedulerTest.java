@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Stories of placing tasks. */
+/** Scenario tests of task scheduling. */
 class SchedulerTest {
   private final Stage stage = new Stage();
 
@@ -132,7 +132,7 @@ class SchedulerTest {
         stage.availability(good, Availability.ACTIVE);
       }
       stage.settle();
-      stage.pass(Duration.ofSeconds(10)); // it is not tried again at once
+      stage.pass(Duration.ofSeconds(10)); // wait out the restart backoff
     }
     assertEquals(good, stage.only(stage.wanted(id)).node());
     stage.update(id, Specs.replicas(spec, 3));
@@ -170,7 +170,7 @@ class SchedulerTest {
     ServiceId id = stage.service(large);
     stage.settle();
     Task waiting = stage.only(stage.wanted(id));
-    // The newest spec needs nothing, but the task that waits still does.
+    // The newest spec reserves nothing, but the pending task still does.
     stage.apply(new dev.swarm.core.store.Change.PutService(withSpec(id, Specs.cpus(large, 0))));
     stage.carryOut(stage.look(new WaitingKey(id)));
     assertEquals(TaskState.PENDING, stage.task(waiting.id()).state());
@@ -240,7 +240,7 @@ class SchedulerTest {
     ServiceId id =
         stage.service(Specs.constraint(Specs.cpus(Specs.global("all"), 2), "node.labels.zone!=b"));
     stage.settle();
-    assertEquals(2, stage.wanted(id).size()); // where it is not meant to be it wants nothing
+    assertEquals(2, stage.wanted(id).size()); // no task on the node that the constraint excludes
     Task waits =
         stage.wanted(id).stream().filter(task -> task.node().equals(small)).findAny().orElseThrow();
     assertEquals(TaskState.PENDING, waits.state());

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A replacement returns to the node that last held its slot's node-local volume. */
+/**
+ * Tests that a replacement task returns to the node that last held its slot's node-local volume.
+ */
 class VolumeAffinityTest {
   private static final ServiceSpec DB = Specs.volume(Specs.replicated("db", 1), "pgdata");
 

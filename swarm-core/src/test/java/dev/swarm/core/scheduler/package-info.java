@@ -1,4 +1,4 @@
-/** Laws and stories of placing tasks. */
+/** Property and scenario tests of the scheduler. */
 @NullMarked
 package dev.swarm.core.scheduler;
 

@@ -18,7 +18,7 @@ import docker.swarmkit.v1.UpdateConfig;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Service specs in few words. */
+/** Shorthand builders for service specs in tests. */
 public final class Specs {
   private Specs() {}
 

@@ -62,7 +62,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** A cluster without a world: its state, a time that is set by hand, and all controllers. */
+/**
+ * An in-memory test cluster: a snapshot, a manual clock and all controllers, without threads or
+ * I/O.
+ */
 public final class Stage {
   private static final int ROUNDS_MAX = 200;
   private static final int ENTRY_BYTES = 768 << 10;
@@ -74,7 +77,7 @@ public final class Stage {
   private final Rules rules;
   private final KeyQueue keys;
 
-  /** One with the controllers of a manager. */
+  /** Creates a cluster with the production controllers. */
   public Stage() {
     this(Controllers.ALL);
   }
@@ -84,7 +87,7 @@ public final class Stage {
     keys = new KeyQueue(rules, new Strict());
   }
 
-  /** No controller may fail. */
+  /** Fails the test if a controller throws. */
   private static final class Strict implements KeyEvents {
     @Override
     public void planned(Key key, Plan plan, int count, Snapshot before) {}
@@ -106,9 +109,9 @@ public final class Stage {
     return now;
   }
 
-  // ---- what is there ----
+  // ---- setup ----
 
-  /** A ready node without a label, of 4 processors and 4 GiB. */
+  /** Adds a Ready node with 4 CPUs, 4 GiB and no labels. */
   public NodeId node(String id) {
     return node(id, 4, UnaryOperator.identity());
   }
@@ -146,7 +149,7 @@ public final class Stage {
             node.withSpec(node.spec().toBuilder().setAvailability(availability).build())));
   }
 
-  /** It says of itself that it runs {@code names}, and nothing else. */
+  /** Makes the node advertise only these runtimes. */
   public void runtimes(NodeId id, String... names) {
     Node node = node(id);
     NodeDescription.Builder description = node.description().toBuilder();
@@ -203,7 +206,7 @@ public final class Stage {
     return id;
   }
 
-  /** A job in its first run. */
+  /** Creates a job in its first iteration. */
   public ServiceId job(ServiceSpec spec) {
     ServiceId id = new ServiceId(nextId("s"));
     Service made = Service.create(id, spec, endpoint(spec), snapshot.index() + 1);
@@ -211,7 +214,7 @@ public final class Stage {
     return id;
   }
 
-  /** Runs the job again, under that spec. */
+  /** Starts the job's next iteration with {@code spec}. */
   public void runAgain(ServiceId id, ServiceSpec spec) {
     Service old = service(id);
     JobStatus.Builder next = old.job().orElseThrow().toBuilder();
@@ -252,7 +255,7 @@ public final class Stage {
             .build());
   }
 
-  /** An overlay network, if there is room for one. */
+  /** Creates a network; empty if allocation fails. */
   public Optional<Network> network(NetworkSpec spec) {
     NetworkPlan plan = NetworkPlan.of(spec, snapshot);
     if (plan.refused().isPresent()) {
@@ -270,17 +273,17 @@ public final class Stage {
     apply(new Change.PutNode(node.withDescription(description.build())));
   }
 
-  /** Makes a node one of a stock engine, which carries overlay networks. */
+  /** Makes the node a Docker Engine node with overlay support. */
   public NodeId stock(NodeId id) {
     return withNetworkPlugin(id, "overlay");
   }
 
-  /** Makes a node one of ours that carries overlay networks. */
+  /** Makes the node a native node with overlay support. */
   public NodeId ours(NodeId id) {
     return withNetworkPlugin(id, Node.OVERLAY_AS_TOLD);
   }
 
-  /** Gives a node's engine a driver for networks. */
+  /** Makes the node advertise a network driver. */
   public NodeId withNetworkPlugin(NodeId id, String name) {
     Node node = node(id);
     NodeDescription.Builder description = node.description().toBuilder();
@@ -291,13 +294,13 @@ public final class Stage {
     return id;
   }
 
-  // ---- what agents say ----
+  // ---- agent reports ----
 
   public void report(TaskId task, TaskState state) {
     apply(Change.AdvanceTask.report(task, TaskStatus.of(state, now, "said so")));
   }
 
-  /** Agents do at once what is wanted: tasks run, or stop. */
+  /** Simulates agents that immediately bring every task to its desired state. */
   public void obey() {
     for (Task task : tasks()) {
       if (task.state().isTerminal() || !task.isDispatched()) {
@@ -316,7 +319,7 @@ public final class Stage {
     }
   }
 
-  /** Settles and obeys until nothing changes. */
+  /** Runs the controllers and the simulated agents until nothing changes. */
   public void run() {
     for (int i = 0; i < ROUNDS_MAX; i++) {
       long before = snapshot.index();
@@ -337,12 +340,15 @@ public final class Stage {
     throw new AssertionError("it does not come to rest");
   }
 
-  /** How far an agent brings a task by itself: when a job's task completes, the test says. */
+  /**
+   * Returns the state that a simulated agent reaches on its own. Tests complete job tasks
+   * explicitly.
+   */
   private static TaskState reachable(TaskState desired) {
     return desired == TaskState.COMPLETE ? TaskState.RUNNING : desired;
   }
 
-  // ---- what is decided ----
+  // ---- controllers ----
 
   public Plan look(Key key) {
     return rules.reconcile(snapshot, key, now);
@@ -357,7 +363,7 @@ public final class Stage {
     }
   }
 
-  /** Looks at everything once; returns how many commands that came to. */
+  /** Reconciles every key once and returns the number of commands. */
   public int round() {
     int commands = 0;
     for (Key key : rules.all(snapshot).toList()) {
@@ -369,8 +375,8 @@ public final class Stage {
   }
 
   /**
-   * Looks at what changes and times have woken until nothing is to be done. After that there must
-   * be nothing to do for one who looks at everything, either.
+   * Reconciles queued and due keys until no work remains. Then asserts that a full sweep finds no
+   * work either.
    */
   public void settle() {
     for (int i = 0; i < ROUNDS_MAX; i++) {
@@ -395,7 +401,7 @@ public final class Stage {
     }
   }
 
-  /** Why a task waits is told anew now and then, and not at once: see Scheduler. */
+  /** Whether the command only refreshes a pending task's error, which the scheduler does lazily. */
   private boolean isExplanation(Command command) {
     return command instanceof Command.Make(Change.AdvanceTask advance, Cause _)
         && advance.status().filter(status -> status.state() == TaskState.PENDING).isPresent()
@@ -419,7 +425,7 @@ public final class Stage {
     snapshot = draft.snapshot();
   }
 
-  /** The manager stops, and another goes on from what the first wrote. */
+  /** Simulates a leader change: restores the state from a Raft snapshot and queues all keys. */
   public void failOver() {
     try {
       ByteArrayOutputStream image = new ByteArrayOutputStream();
@@ -432,7 +438,7 @@ public final class Stage {
     }
   }
 
-  /** All managers are lost, and a new one goes on from {@code kept}. */
+  /** Simulates a restore from the backup {@code kept} on a new manager. */
   public void restore(Snapshot kept, NodeId manager) {
     snapshot =
         Restoration.begin(
@@ -450,7 +456,7 @@ public final class Stage {
     keys.wakeAll(snapshot);
   }
 
-  /** Carries a request out that is not refused. */
+  /** Applies a request, failing the test if it is rejected. */
   public <R> R accept(Decision<R> decision) {
     Decision.Context context = new Decision.Context(now, snapshot.index() + 1, ids);
     return switch (decision.decide(snapshot, context)) {
@@ -462,9 +468,9 @@ public final class Stage {
     };
   }
 
-  // ---- what came of it ----
+  // ---- queries ----
 
-  /** All tasks in the order in which they were made. */
+  /** Returns all tasks in creation order. */
   public List<Task> tasks() {
     return snapshot.tasks().stream().sorted(Comparator.comparing(Task::id)).toList();
   }
@@ -473,7 +479,7 @@ public final class Stage {
     return tasks().stream().filter(task -> task.serviceId().equals(service)).toList();
   }
 
-  /** Those wanted to run that have not ended. */
+  /** Returns the service's runnable tasks that have not ended. */
   public List<Task> wanted(ServiceId service) {
     return tasks(service).stream()
         .filter(task -> task.isRunnable() && !task.state().isTerminal())

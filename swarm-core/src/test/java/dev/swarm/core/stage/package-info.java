@@ -1,4 +1,4 @@
-/** A small cluster in hand, for tests of decisions. */
+/** An in-memory cluster and other fixtures for testing controllers and decisions. */
 @NullMarked
 package dev.swarm.core.stage;
 

@@ -23,7 +23,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
 /**
- * Laws of entries and images: what is written is what is read, and equal states make equal bytes.
+ * Property tests of serialization: Raft entries and snapshots round-trip, and equal states give
+ * equal bytes.
  */
 class BytesProperties {
 

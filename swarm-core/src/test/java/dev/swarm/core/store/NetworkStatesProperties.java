@@ -16,7 +16,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** The states of networks follow the records, step by step as well as at once. */
+/**
+ * Property tests: incrementally updated network states equal those computed from a full snapshot.
+ */
 class NetworkStatesProperties {
 
   private static void assertSame(NetworkStates wanted, NetworkStates got) {
@@ -59,7 +61,7 @@ class NetworkStatesProperties {
     }
   }
 
-  /** Whoever has a part in a network, and is known where, is among its nodes; and nobody else. */
+  /** A node's view contains exactly the networks that list the node as a member. */
   @Property(tries = 100)
   void nodesOfANetworkAreThoseWithAPartInIt(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();

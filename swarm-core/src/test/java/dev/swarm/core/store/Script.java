@@ -40,7 +40,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Turns any numbers into changes that more or less fit the state they meet. */
+/** Generates pseudo-random Raft entries from seeds. Most of their changes fit the current state. */
 final class Script {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final int NODES = 4;
@@ -53,14 +53,16 @@ final class Script {
   private final Map<String, Integer> generations = new HashMap<>();
   private int taskIds;
 
-  /** Some changes and when they are made; applying them is one step. */
+  /** A generated Raft entry: its index, time and changes. */
   record Entry(long index, Instant at, List<Change> changes) {}
 
   Snapshot snapshot() {
     return snapshot;
   }
 
-  /** The next entry: one to three changes, each made for the state after the one before it. */
+  /**
+   * Generates an entry of one to three changes, each based on the state after the previous change.
+   */
   Entry next(int number) {
     Random dice = new Random(number);
     List<Change> changes = new ArrayList<>();
@@ -248,7 +250,7 @@ final class Script {
     return network.build();
   }
 
-  /** Any addresses, even some that others have. */
+  /** Generates attachments with random addresses, which may already be in use. */
   private static List<Attachment> places(Random dice) {
     List<Attachment> places = new ArrayList<>();
     for (int network = 0; network < NETWORKS; network++) {

@@ -30,7 +30,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of applying changes: whatever they are, the indexes say what the objects say. */
+/** Property tests of applying changes: the indexes always agree with the objects. */
 class SnapshotProperties {
 
   @Property(tries = 120)
@@ -76,7 +76,8 @@ class SnapshotProperties {
   }
 
   /**
-   * The changes of one object are a chain from what it was to what it is; others did not change.
+   * Asserts that each task's delta records chain from its old to its new version, and that other
+   * tasks are unchanged.
    */
   private static void checkDelta(Snapshot before, Snapshot after, Delta delta) {
     Map<TaskId, Optional<Task>> last = new HashMap<>();

@@ -1,4 +1,4 @@
-/** Laws of the snapshot and of its bytes. */
+/** Property tests of snapshots and their serialization. */
 @NullMarked
 package dev.swarm.core.store;
 

@@ -11,7 +11,7 @@ import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What gets through the door, and what is said of the rest. */
+/** Tests the size limits on messages from nodes, and their error messages. */
 class BoundsTest {
   private static Optional<String> problem(SessionRequest.Builder request) {
     return Bounds.OF_NODES.problem(request.build());

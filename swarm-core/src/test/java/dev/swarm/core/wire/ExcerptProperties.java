@@ -9,7 +9,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.StringLength;
 
-/** What is kept of texts that are too long. */
+/** Property tests of shortening long text. */
 class ExcerptProperties {
   @Property
   void neverLongerThanAllowedAndWholeWhereItFits(
@@ -18,7 +18,7 @@ class ExcerptProperties {
     String kept = Excerpt.of(text, max);
     assertTrue(bytes(kept) <= max, kept);
     if (bytes(text) <= max && kept.length() != text.length()) {
-      // Half a pair may be counted as more than the one byte that replaces it.
+      // An unpaired surrogate may count as more than the one byte that replaces it.
       assertTrue(text.chars().anyMatch(c -> Character.isSurrogate((char) c)), kept);
     }
     assertEquals(kept, Excerpt.of(kept, max), "what was cut once is not cut again");

@@ -16,7 +16,10 @@ import java.time.Instant;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Whatever numbers the wire carries for times, one can reckon with what becomes of them. */
+/**
+ * Property tests: any protobuf timestamp or duration converts to a value that is safe for
+ * arithmetic.
+ */
 class TimesProperties {
   @Property
   void sumsOfTimesFromTheWireDoNotOverflow(
@@ -49,7 +52,7 @@ class TimesProperties {
     assertFalse(kept.isBefore(Instant.EPOCH) || kept.isAfter(now.plus(Reported.SKEW_MAX)));
   }
 
-  /** A spec that an older version took, and that is in the log. */
+  /** Covers specs that an older version accepted and stored in the Raft log. */
   @Property
   void policiesOfAnySpecCanBeReckonedWith(
       @ForAll long seconds, @ForAll int nanos, @ForAll long count) {

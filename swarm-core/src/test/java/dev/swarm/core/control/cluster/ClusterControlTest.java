@@ -161,7 +161,7 @@ class ClusterControlTest {
     return swarm.reject(ClusterControl.update(request, secrets));
   }
 
-  /** As good as the real ones for all that a decision sees of them. */
+  /** Deterministic fake tokens, keys and certificates. */
   private final class Numbered implements ClusterSecrets {
     @Override
     public String joinToken(RootCA root) {
@@ -196,17 +196,17 @@ class ClusterControlTest {
     accept(request(s -> s.getCaConfigBuilder().setForceRotate(1)));
     assertTrue(root().getRootRotation().getCaCert().toStringUtf8().startsWith("new after "));
     RootCA rotating = root();
-    // Nothing new is asked for: it goes on as it is.
+    // Repeating the request leaves the rotation unchanged.
     accept(request(s -> s.getCaConfigBuilder().setForceRotate(1)));
     assertEquals(rotating, root());
-    // Another one takes its place, byte for byte, and what was given is not kept in the spec.
+    // A supplied root CA replaces the rotation verbatim, and is not kept in the spec.
     Cluster shown = accept(request(s -> given(s, "root two", "key two")));
     assertEquals("root two", root().getRootRotation().getCaCert().toStringUtf8());
     assertTrue(shown.getSpec().getCaConfig().getSigningCaCert().isEmpty());
     assertTrue(shown.getRootCa().getRootRotation().getCaKey().isEmpty());
     CAConfig kept = swarm.snapshot.cluster().orElseThrow().object().getSpec().getCaConfig();
     assertTrue(kept.getSigningCaCert().isEmpty() && kept.getSigningCaKey().isEmpty());
-    // Back to what everybody trusts: there is nothing left to do.
+    // Supplying the current root CA cancels the rotation.
     String before = root().getCaCert().toStringUtf8();
     accept(request(s -> given(s, before, "whatever")));
     assertFalse(root().hasRootRotation());
@@ -237,7 +237,7 @@ class ClusterControlTest {
     assertEquals(Optional.empty(), unlockKeyNow());
     accept(request(s -> s.getEncryptionConfigBuilder().setAutoLockManagers(true)));
     assertEquals(Optional.of("key 1"), unlockKeyNow());
-    // It stays while other things change, and is made anew when asked for.
+    // The key survives other updates, and is regenerated on request.
     UpdateClusterRequest again =
         request(s -> s.getEncryptionConfigBuilder().setAutoLockManagers(true));
     accept(again);

@@ -23,7 +23,7 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RemoveNetworkRequest;
 import org.junit.jupiter.api.Test;
 
-/** Containers of a node's own user on the cluster's networks. */
+/** Tests attaching standalone containers to swarm networks. */
 class AttachmentControlTest {
   private final Swarm swarm = new Swarm();
   private final NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);

@@ -39,7 +39,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Stories of one node's certificates, as managers that have got differently far see them. */
+/**
+ * Tests how managers with current or stale state classify a node's certificates across role
+ * changes.
+ */
 class CertificateStandingTest {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final KeyPair KEYS = PrivateKeys.generate(RANDOM);
@@ -130,7 +133,7 @@ class CertificateStandingTest {
     }
   }
 
-  /** The one that cost a cluster its quorum. */
+  /** Treating such a certificate as demoted could cost the cluster its quorum. */
   @Test
   void aStateOlderThanAPromotionHoldsItsCertificateForNewer() {
     PeerCertificate worker = joins(NodeRole.WORKER);
@@ -171,12 +174,12 @@ class CertificateStandingTest {
     PeerCertificate fresh = renews();
     assertStands(CertificateStanding.DEMOTED, between, old);
     assertStands(CertificateStanding.AHEAD, between, fresh);
-    // One that knows of neither holds both for what they were or may be.
+    // A snapshot from before both role changes accepts both certificates.
     assertStands(CertificateStanding.MANAGER, before, old);
     assertStands(CertificateStanding.MANAGER, before, fresh);
   }
 
-  /** It reads the role that it already has, and would go on with what nobody takes any more. */
+  /** The node sees no role mismatch, so it would otherwise keep its invalidated certificate. */
   @Test
   void whoIsPromotedAgainBeforeItHasRenewedIsAskedTo() {
     PeerCertificate old = joins(NodeRole.MANAGER);
@@ -191,7 +194,7 @@ class CertificateStandingTest {
     assertEquals(IssuanceStatus.State.ISSUED, node().certificate().getStatus().getState());
   }
 
-  /** Signed while the node was a manager, recorded when it was none any more. */
+  /** The certificate is signed before the demotion but recorded after it. */
   @Test
   void aCertificateThatComesTooLateIsOfBeforeTheDemotion() {
     joins(NodeRole.MANAGER);
@@ -203,7 +206,7 @@ class CertificateStandingTest {
     assertStands(CertificateStanding.DEMOTED, swarm.snapshot, shown(late));
   }
 
-  /** Reports and specs are made from copies of a node that may be older than its certificate. */
+  /** Updates may be based on a copy of the node that predates its latest certificate. */
   @Test
   void anOldCopyOfTheNodeTakesNothingBack() {
     PeerCertificate first = joins(NodeRole.MANAGER);
@@ -227,7 +230,7 @@ class CertificateStandingTest {
     assertStands(CertificateStanding.REMOVED, swarm.snapshot, never);
   }
 
-  /** What is remembered of a manager that has itself given one certificate after the other. */
+  /** A manager renews its certificate over and over. */
   @Test
   void whatIsRememberedIsBounded() {
     joins(NodeRole.MANAGER);
@@ -242,7 +245,7 @@ class CertificateStandingTest {
     assertEquals(1, node().issued().asManager().size());
   }
 
-  /** After a shorter expiry the newest certificate is not the one that lasts longest. */
+  /** After the lifetime is shortened, the newest certificate is not the last to expire. */
   @Test
   void theLastOfAllCertificatesSaysHowLongARemovedNodeIsRefused() {
     validity = Validity.of(Duration.ofDays(200));
@@ -255,7 +258,10 @@ class CertificateStandingTest {
     assertEquals(last, expiryOfTheRemoved());
   }
 
-  /** A state that was restored knows how long certificates last, not which were issued since. */
+  /**
+   * A restored state knows the certificate lifetime, but not the certificates issued since the
+   * backup.
+   */
   @Test
   void aRemovedNodeIsRefusedForAsLongAsACertificateUnheardOfCouldLast() {
     validity = Validity.of(Duration.ofHours(1));

@@ -36,13 +36,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of join tokens with limits. */
+/** Property tests of join tokens that have an expiry or a use limit. */
 class InvitationProperties {
   private final Tokens secrets = new Tokens();
   private final Swarm swarm = new Swarm();
   private int joined;
 
-  /** Tokens of one root, each with a number for its secret. */
+  /** Generates fake join tokens for one root CA, with a counter as the secret. */
   private static final class Tokens implements ClusterSecrets {
     private char root = '0';
     private int made;
@@ -72,7 +72,7 @@ class InvitationProperties {
     settle();
   }
 
-  /** A cluster whose plain tokens are of the present root. */
+  /** Stores a cluster whose regular worker token belongs to the current root CA. */
   private void settle() {
     var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known());
     object
@@ -103,7 +103,6 @@ class InvitationProperties {
     return true;
   }
 
-  /** However many come, and whenever: as many get in as may, and only in time. */
   @Property(tries = 200)
   void noMoreJoinThanMayAndNoneTooLate(
       @ForAll @IntRange(max = 5) int uses,
@@ -122,7 +121,7 @@ class InvitationProperties {
     assertEquals(expected, swarm.snapshot.invitations().find(id).orElseThrow().uses());
   }
 
-  /** What is stored does not let anybody in, and survives the log and its images. */
+  /** Also checks that the stored token round-trips through Raft entries and snapshots. */
   @Example
   void theSecretIsNotStored() throws IOException {
     String token = create(3, 60).getToken();
@@ -152,7 +151,6 @@ class InvitationProperties {
     assertFalse(join(kept));
   }
 
-  /** It is said for a week what became of a token. */
   @Example
   void endedTokensAreForgottenInTheEnd() {
     String old = create(1, 60).getId();

@@ -34,7 +34,7 @@ class NodeControlTest {
   private final Managers voters = new Managers(true);
   private final Managers strangers = new Managers(false);
 
-  /** Managers by record are voters; some cannot be spared. */
+  /** A fake Raft membership in which all managers vote, and some may be needed for quorum. */
   private final class Managers implements Voters {
     private final boolean any;
     private Set<NodeId> needed = Set.of();

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** A cluster whose managers are lost goes on from a backup, with what its nodes run by then. */
+/** Tests restoring a cluster from a backup while its nodes keep running their tasks. */
 class RestorationTest {
   private static final NodeId MANAGER = new NodeId("manager");
 
@@ -42,7 +42,7 @@ class RestorationTest {
     backup = stage.snapshot();
   }
 
-  /** All tasks of a node, as it tells them after all that has happened. */
+  /** Returns the node with its current tasks, as it would report them after a restore. */
   private Returned returned(NodeId node) {
     return new Returned(
         node, stage.snapshot().tasksOnInOrder(node).map(RestorationTest::told).toList());

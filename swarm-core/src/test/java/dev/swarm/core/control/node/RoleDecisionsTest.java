@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A table of what comes next, and of who may enter the log. */
+/** Table-driven tests of the steps of a role change, and of which nodes may join the Raft group. */
 class RoleDecisionsTest {
   private static Node node(NodeRole role, NodeRole desired) {
     return new Node(

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bad specs: one line that says what to do, and nothing changes. */
+/** Tests that invalid service specs are rejected with a one-line error and change nothing. */
 class BadServiceSpecTest {
   private static final Duration NEGATIVE = Duration.newBuilder().setSeconds(-1).build();
   private static final Duration AGES = Duration.newBuilder().setSeconds(Long.MAX_VALUE).build();
@@ -103,7 +103,7 @@ class BadServiceSpecTest {
             s -> s.setGlobalJob(GlobalJob.getDefaultInstance()).getUpdateBuilder()));
   }
 
-  /** What a process cannot have is refused, not taken and left out. */
+  /** Returns specs with features that the process runtime must reject rather than ignore. */
   private static Stream<Arguments> processes() {
     return Stream.of(
         badProcess(

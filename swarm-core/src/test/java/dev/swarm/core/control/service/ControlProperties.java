@@ -33,7 +33,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 class ControlProperties {
-  /** One step of a story: service {@code web<service>} gets these ports. */
+  /** One scenario step: service {@code web<service>} gets these ports. */
   record Step(int service, List<PortConfig> ports) {}
 
   @Property(tries = 300)

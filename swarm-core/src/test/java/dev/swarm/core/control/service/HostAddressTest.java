@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Publishing a port on one host address. */
+/** Tests publishing a port on one host address. */
 class HostAddressTest {
   private static final String LOOPBACK = "127.0.0.1";
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a service is warned about moving away from its node-local volume. */
+/** Tests the warning that a service could be rescheduled away from its node-local volume. */
 class LocalVolumeWarningTest {
   private static final ServiceSpec DB = Specs.volume(Specs.replicated("db", 1), "pgdata");
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A stored spec that breaks a newer rule can be updated while the offending field is unchanged. */
+/**
+ * Tests that a stored spec that breaks a newer rule can be updated while the offending field is
+ * unchanged.
+ */
 class StoredSpecValidationTest {
   private final Swarm swarm = new Swarm();
 
