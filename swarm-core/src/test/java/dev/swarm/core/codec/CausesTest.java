@@ -23,7 +23,7 @@ class CausesTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void whatTheLogSaysIsACauseWithWords(Kind kind) {
+  void everyStoredKindRoundTripsAndHasDisplayText(Kind kind) {
     dev.swarm.log.v1.Cause wire =
         dev.swarm.log.v1.Cause.newBuilder()
             .setKind(kind)
@@ -40,7 +40,7 @@ class CausesTest {
   }
 
   @Test
-  void everyPlainCauseHasAKindOfItsName() {
+  void everyPlainCauseHasProtobufKindWithSameName() {
     for (Cause.Plain plain : Cause.Plain.values()) {
       assertEquals(plain == Cause.Plain.NONE, Causes.encode(plain).isEmpty());
       assertTrue(Arrays.stream(Kind.values()).anyMatch(kind -> kind.name().equals(plain.name())));
@@ -48,7 +48,7 @@ class CausesTest {
   }
 
   @Test
-  void aKindOfALaterVersionIsForgotten() {
+  void unknownKindDecodesAsNoCause() {
     assertEquals(
         Cause.Plain.NONE,
         Causes.decode(dev.swarm.log.v1.Cause.newBuilder().setKindValue(999).build()));

@@ -31,7 +31,7 @@ class QueriesTest {
   private final Swarm swarm = new Swarm();
 
   @Test
-  void defaultsAreInsertedOnlyWhenAskedFor() {
+  void serviceDefaultsAreInsertedOnlyOnRequest() {
     String id = swarm.create(Swarm.spec("web")).getId();
     GetServiceRequest request = GetServiceRequest.newBuilder().setServiceId(id).build();
 
@@ -53,7 +53,7 @@ class QueriesTest {
   }
 
   @Test
-  void statusesCountTasksThatAreWanted() {
+  void serviceStatusExcludesTasksMarkedForShutdown() {
     NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     String web =
         swarm.create(Swarm.spec("web", s -> s.getReplicatedBuilder().setReplicas(3))).getId();
@@ -93,7 +93,7 @@ class QueriesTest {
   }
 
   @Test
-  void servicesAreFilteredByEveryKindOfCondition() {
+  void servicesAreFilteredByNameIdLabelAndRuntime() {
     swarm.create(Swarm.spec("web", s -> s.getAnnotationsBuilder().putLabels("tier", "front")));
     swarm.create(Swarm.spec("worker", s -> s.getAnnotationsBuilder().putLabels("tier", "back")));
     assertEquals(List.of("web", "worker"), services(filters().addNamePrefixes("w")));
@@ -148,7 +148,7 @@ class QueriesTest {
   }
 
   @Test
-  void aTaskIsReadAndRemoved() {
+  void taskCanBeReadAndRemovedOnce() {
     NodeId n1 = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     swarm.create(Swarm.spec("web"));
     String id = swarm.task("web", 1, n1, TaskState.FAILED).value();
@@ -179,7 +179,7 @@ class QueriesTest {
   }
 
   @Test
-  void aTaskSaysWhyItWasCalledOffAndOnlyTroubleIsAnError() {
+  void shutdownReasonIsShownAsErrorOnlyForFailures() {
     NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     swarm.create(Swarm.spec("web"));
     TaskId drained = swarm.task("web", 1, node, TaskState.RUNNING);

@@ -31,7 +31,7 @@ class SecretsAndConfigsTest {
   private final Swarm swarm = new Swarm();
 
   @Test
-  void aSecretIsStoredAndNeverShown() {
+  void secretDataIsStoredButNeverReturned() {
     Secret made = create("tls", "the data");
     assertTrue(made.getSpec().getData().isEmpty());
     assertEquals(
@@ -60,7 +60,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void onlyLabelsChange() {
+  void secretUpdateMayChangeOnlyLabels() {
     Secret made = create("tls", "the data");
     UpdateSecretRequest.Builder update =
         UpdateSecretRequest.newBuilder()
@@ -83,7 +83,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void whatServicesUseStays() {
+  void secretInUseCannotBeRemoved() {
     Secret secret = create("tls", "x");
     swarm.create(
         Swarm.spec(
@@ -112,7 +112,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void theDataIsBounded() {
+  void emptyOrOversizedDataIsRejected() {
     assertEquals(
         Kind.INVALID, swarm.reject(SecretControl.create(request("a", new byte[0]))).kind());
     assertEquals(
@@ -124,14 +124,14 @@ class SecretsAndConfigsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".hidden", "a b", "a\n", "ends-", "wéb"})
-  void namesAreFileNames(String name) {
+  void invalidSecretOrConfigNameIsRejected(String name) {
     assertEquals(
         Kind.INVALID, swarm.reject(SecretControl.create(request(name, new byte[1]))).kind());
     assertEquals(Kind.INVALID, swarm.reject(ConfigControl.create(config(name, 1))).kind());
   }
 
   @Test
-  void aNameIsTakenOnceWhateverItsCase() {
+  void duplicateNameIsRejectedIgnoringCase() {
     create("tls", "x");
     assertEquals(
         Kind.ALREADY_EXISTS,
@@ -139,7 +139,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void aNameIsFreeForTheOtherKindAndAfterARemoval() {
+  void secretNameCanBeReusedByConfigOrAfterRemoval() {
     String id = create("TLS", "x").getId();
     swarm.accept(ConfigControl.create(config("tls", 1)));
     swarm.accept(SecretControl.remove(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
@@ -148,7 +148,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void driversAreNotThereYet() {
+  void secretDriverAndUnknownTemplateDriverAreRejected() {
     CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
     request.getSpecBuilder().getAnnotationsBuilder().setName("a");
     request.getSpecBuilder().getDriverBuilder().setName("vault");
@@ -158,7 +158,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void anyNameAndAllLabelsSelect() {
+  void secretListMatchesAnyNameFilterAndAllLabels() {
     create("tls", "x");
     create("token", "x");
     create("other", "x");
@@ -171,7 +171,7 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void aConfigShowsItsData() {
+  void configDataIsReturnedAndUpdateRequiresVersion() {
     String id = swarm.accept(ConfigControl.create(config("app", 3))).getConfig().getId();
     assertEquals(
         3,

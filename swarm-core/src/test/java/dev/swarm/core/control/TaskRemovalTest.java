@@ -45,7 +45,7 @@ class TaskRemovalTest {
   }
 
   @Test
-  void aRunningTaskStopsAndItsPortIsFreeOnlyThen() {
+  void removedTaskReleasesItsPortOnlyAfterStopping() {
     ServiceId web = stage.service(Specs.port(Specs.replicated("web", 1), 8080));
     stage.run();
     Task old = stage.only(stage.wanted(web));
@@ -61,7 +61,7 @@ class TaskRemovalTest {
   }
 
   @Test
-  void anotherLeaderSeesToIt() {
+  void removalCompletesAfterLeaderChange() {
     ServiceId web = stage.service(Specs.replicated("web", 2));
     stage.run();
     Task old = stage.wanted(web).getFirst();
@@ -73,7 +73,7 @@ class TaskRemovalTest {
   }
 
   @Test
-  void aJobsTaskIsDoneAgain() {
+  void removedJobTaskIsReplaced() {
     ServiceId job = stage.job(Specs.job("job", 1, 1));
     stage.run();
     Task old = stage.only(stage.wanted(job));
@@ -84,7 +84,7 @@ class TaskRemovalTest {
   }
 
   @Test
-  void whatNoNodeHasIsForgottenAtOnce() {
+  void pendingOrEndedTaskIsDeletedImmediately() {
     ServiceId big = stage.service(Specs.cpus(Specs.replicated("big", 1), 1000));
     stage.settle();
     Task waits = stage.only(stage.wanted(big));
@@ -101,7 +101,7 @@ class TaskRemovalTest {
 
   /** The completed task filled its slot, so removing it must trigger a replacement immediately. */
   @Test
-  void oneThatHadEndedForGoodIsReplaced() {
+  void removingCompletedTaskCreatesReplacement() {
     ServiceId once =
         stage.service(
             Specs.restart(Specs.replicated("once", 2), RestartCondition.NONE, Duration.ZERO));
@@ -116,7 +116,7 @@ class TaskRemovalTest {
   }
 
   @Test
-  void onANodeThatIsDownNobodyWaitsForIt() {
+  void taskOnDownNodeIsDeletedImmediately() {
     ServiceId web = stage.service(Specs.replicated("web", 1));
     stage.run();
     Task old = stage.only(stage.wanted(web));

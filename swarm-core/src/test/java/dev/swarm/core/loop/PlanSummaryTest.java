@@ -29,7 +29,7 @@ class PlanSummaryTest {
   }
 
   @Test
-  void saysWhatIsDoneAndWhy() {
+  void summaryListsActionsAndCauses() {
     ServiceSpec spec = Specs.replicated("web", 2);
     ServiceId id = stage.service(spec);
     assertEquals("service web: 2 created (required by the service)", line(new ServiceKey(id)));
@@ -45,7 +45,7 @@ class PlanSummaryTest {
   }
 
   @Test
-  void aLineIsToBeRead() {
+  void summaryWithManyCausesListsOnlyFour() {
     ServiceId id = stage.service(Specs.replicated("web", 1));
     List<Command> many =
         IntStream.range(0, 9)

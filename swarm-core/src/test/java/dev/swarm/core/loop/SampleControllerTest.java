@@ -25,7 +25,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void itIsWokenAskedAndCarriedOut() {
+  void addedControllerIsWokenAndItsPlanIsApplied() {
     Stage stage = new Stage(withSample());
     NodeId first = stage.node("a");
     NodeId second = stage.node("b");
@@ -42,7 +42,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void aNewLeaderAsksIt() {
+  void addedControllerRunsAfterLeaderChange() {
     Stage stage = new Stage(withSample());
     NodeId node = stage.node("a");
     stage.availability(node, Availability.DRAIN);
@@ -53,7 +53,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void twoControllersCannotShareTheirKeys() {
+  void controllersWithSameKeyTypeAreRejected() {
     assertThrows(
         IllegalArgumentException.class,
         () -> new Controllers(List.of(new DrainEmptiedNodes(), new DrainEmptiedNodes())));

@@ -58,7 +58,7 @@ class RegistryCredentialsTest {
   }
 
   @Test
-  void aRunningTaskIsKeptAndItsReplacementUsesTheNewCredentials() {
+  void runningTaskIsKeptAndItsReplacementUsesNewCredentials() {
     ServiceId id = create(RestartCondition.ANY, Duration.ZERO);
     stage.run();
     List<Task> before = stage.tasks(id);
@@ -81,7 +81,7 @@ class RegistryCredentialsTest {
   }
 
   @Test
-  void aCompletedTaskDoesNotRunAgain() {
+  void newCredentialsDoNotRerunCompletedTask() {
     ServiceId id = create(RestartCondition.NONE, Duration.ZERO);
     stage.run();
     report(id, TaskState.COMPLETE);

@@ -81,7 +81,7 @@ class TaskStateTest {
   }
 
   @Test
-  void aStateIsTakenExactlyWhereTheMatrixSays() {
+  void stateChangesAreAcceptedOnlyAsInTransitionMatrix() {
     List<String> rows = MATRIX.lines().toList();
     assertEquals(TaskState.values().length, rows.size());
     for (TaskState from : TaskState.values()) {
@@ -105,7 +105,7 @@ class TaskStateTest {
   }
 
   @Test
-  void whatIsNotTerminalIsRunnableAndSoIsCompletion() {
+  void nonTerminalStatesAndCompleteAreRunnable() {
     Set<TaskState> terminal =
         EnumSet.of(
             TaskState.COMPLETE,
@@ -122,7 +122,7 @@ class TaskStateTest {
   }
 
   @Test
-  void numbersAreThoseOfTheWire() {
+  void stateNumbersMatchProtobufEnum() {
     for (TaskState state : TaskState.values()) {
       assertEquals(docker.swarmkit.v1.TaskState.valueOf(state.name()).getNumber(), state.number());
       assertEquals(state, TaskState.ofNumber(state.number()));

@@ -51,13 +51,13 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void aTaskThatItsServiceAsksForSaysSo() {
+  void firstTaskHasCauseRequiredByService() {
     ServiceId id = running(Specs.replicated("web", 1));
     assertEquals(Cause.Plain.ASKED_FOR, stage.only(stage.wanted(id)).attempt().cause());
   }
 
   @Test
-  void aNodeThatIsDownSaysSinceWhen() {
+  void downNodeIsRecordedAsCauseWithItsTime() {
     ServiceId id = running(Specs.replicated("web", 1));
     TaskId old = stage.only(stage.wanted(id)).id();
     stage.node("b");
@@ -69,7 +69,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void afterAMassFailureTheBrakeIsTheReason() {
+  void massFailureIsRecordedAsCauseAfterGracePeriod() {
     ServiceId id = running(Specs.replicated("web", 1));
     TaskId old = stage.only(stage.wanted(id)).id();
     NodeId b = stage.node("b");
@@ -84,7 +84,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void aDrainedNodeIsNamed() {
+  void drainedNodeIsRecordedAsCause() {
     ServiceId id = running(Specs.replicated("web", 1));
     TaskId old = stage.only(stage.wanted(id)).id();
     stage.node("b");
@@ -94,7 +94,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void theConstraintThatIsNoLongerMetIsNamed() {
+  void unmetConstraintIsRecordedAsCause() {
     stage.label(a, "zone", "x");
     ServiceId id = running(Specs.constraint(Specs.replicated("web", 1), "node.labels.zone == x"));
     TaskId old = stage.only(stage.wanted(id)).id();
@@ -104,7 +104,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void howATaskEndedIsWhyThereIsAnother() {
+  void exitCodeIsRecordedAsCauseOfRestart() {
     ServiceId id = running(Specs.replicated("web", 1));
     TaskId old = stage.only(stage.wanted(id)).id();
     ends(old, TaskState.FAILED, "task: non-zero exit (3)", 3);
@@ -112,7 +112,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void aFailedHealthCheckIsNotAnExit() {
+  void failedHealthCheckIsRecordedAsUnhealthy() {
     ServiceId id = running(Specs.replicated("web", 1));
     TaskId old = stage.only(stage.wanted(id)).id();
     String stock = "task: non-zero exit (143): dockerexec: unhealthy container";
@@ -121,7 +121,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void anUpdateNamesTheVersion() {
+  void updateRecordsSpecVersionAsCause() {
     ServiceSpec spec = Specs.replicated("web", 1);
     ServiceId id = running(spec);
     TaskId old = stage.only(stage.wanted(id)).id();
@@ -131,7 +131,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void whatIsTooManyWasScaledDown() {
+  void surplusTasksRecordScaleDownAsCause() {
     ServiceSpec spec = Specs.replicated("web", 3);
     ServiceId id = running(spec);
     stage.update(id, Specs.replicas(spec, 1));
@@ -142,7 +142,7 @@ class CausesOfTasksTest {
   }
 
   @Test
-  void whoIsStartedLaterKeepsTheReasonItWasMadeFor() {
+  void delayedReplacementKeepsItsCauseAfterStarting() {
     ServiceId id = running(Specs.replicated("web", 1));
     ends(stage.only(stage.wanted(id)).id(), TaskState.FAILED, "task: non-zero exit (3)", 3);
     stage.run();

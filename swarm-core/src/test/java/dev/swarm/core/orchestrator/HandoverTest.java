@@ -159,7 +159,7 @@ class HandoverTest {
 
   @ParameterizedTest
   @CsvSource({"10,60", "90,120"})
-  void writerOnAnotherNodeWaitsForTheGracePeriodOfADrainedOne(int grace, int seconds) {
+  void sharedStorageReplacementWaitsForStopGraceOfDrainedTask(int grace, int seconds) {
     ServiceId id =
         stage.running(Specs.stopGrace(Specs.bind(WEB, "/nfs"), Duration.ofSeconds(grace)));
     stage.node("b");

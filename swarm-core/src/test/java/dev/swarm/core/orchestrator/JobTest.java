@@ -41,7 +41,7 @@ class JobTest {
   }
 
   @Property(tries = 60)
-  void everyCompletionIsReachedOnceAndNeverMoreRunThanMay(
+  void jobReachesAllCompletionsWithinConcurrencyLimit(
       @ForAll @IntRange(max = 12) int completions, @ForAll @IntRange(min = 1, max = 5) int at) {
     Stage cluster = new Stage();
     cluster.node("n");
@@ -65,7 +65,7 @@ class JobTest {
   }
 
   @Test
-  void aTaskOfAJobIsWantedToComplete() {
+  void jobTaskHasDesiredStateComplete() {
     stage.node("n");
     ServiceId job = stage.job(Specs.job("batch", 1, 1));
     stage.run();
@@ -73,7 +73,7 @@ class JobTest {
   }
 
   @Test
-  void whatFailsIsTriedAgainAndWhatCompletesIsNot() {
+  void failedTaskIsRetriedButCompletedTaskIsNot() {
     stage.node("n");
     ServiceSpec spec = Specs.restart(Specs.job("batch", 1, 1), RestartCondition.ANY, Duration.ZERO);
     ServiceId job = stage.job(spec);
@@ -85,7 +85,7 @@ class JobTest {
   }
 
   @Test
-  void aSlotWhoseAttemptsAreUsedUpIsLeftAlone() {
+  void slotIsNotRetriedAfterMaxAttempts() {
     stage.node("n");
     ServiceSpec spec =
         Specs.attempts(
@@ -123,7 +123,7 @@ class JobTest {
   }
 
   @Test
-  void aSmallerRunForgetsTheSlotsItHasNot() {
+  void rerunWithFewerCompletionsRemovesSurplusSlots() {
     stage.node("n");
     ServiceId job = stage.job(Specs.job("batch", 3, 3));
     stage.run();
@@ -150,7 +150,7 @@ class JobTest {
   }
 
   @Test
-  void aTaskOnALostNodeRunsElsewhere() {
+  void jobTaskOnDownNodeIsRescheduled() {
     NodeId one = stage.node("one");
     ServiceId job = stage.job(Specs.job("batch", 1, 1));
     stage.run();

@@ -108,7 +108,7 @@ class MassFailureTest {
   }
 
   @Test
-  void tasksMoveSoonIfTheSuspectRecovers() {
+  void tasksMoveSoonIfSecondUnresponsiveNodeRecovers() {
     down(a, Map.of(b, APART));
     stage.pass(APART.plusSeconds(1));
     assertEquals(Set.of(b, c), nodesInUse());
@@ -116,14 +116,14 @@ class MassFailureTest {
   }
 
   @Test
-  void suspectsTooFewForAMassFailureDelayNothing() {
+  void tooFewUnresponsiveNodesDoNotDelayRescheduling() {
     Stream.of("d", "e", "f").forEach(stage::node);
     down(a, Map.of(b, APART));
     assertFalse(nodesInUse().contains(a));
   }
 
   @Test
-  void belowItsFeatureLevelTheHoldIsNotStored() {
+  void massFailureHoldIsNotStoredAtOlderFeatureLevel() {
     stage.cluster(FeatureLevel.INVITATIONS, 5);
     stage.accept(NodeDecisions.down(List.of(a), "heartbeat failure", Map.of(b, APART)));
     down(b, Map.of());

@@ -41,7 +41,7 @@ class NodesTest {
   }
 
   @Test
-  void aDrainedNodeIsEmptied() {
+  void drainMovesAllTasksToOtherNodes() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     ServiceId id = running(Specs.replicated("web", 4));
@@ -54,7 +54,7 @@ class NodesTest {
   }
 
   @Test
-  void aPausedNodeKeepsItsTasksAndTakesNoOthers() {
+  void pausedNodeKeepsItsTasksAndGetsNoNewOnes() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     ServiceSpec spec = Specs.replicated("web", 2);
@@ -85,7 +85,7 @@ class NodesTest {
   }
 
   @Test
-  void anUnknownNodeKeepsItsTasks() {
+  void nodeInUnknownStateKeepsItsTasks() {
     NodeId a = stage.node("a");
     stage.node("b");
     ServiceId id = running(Specs.replicated("web", 2));
@@ -96,7 +96,7 @@ class NodesTest {
   }
 
   @Test
-  void tasksOfANodeThatIsGoneAreReplacedAndGivenUp() {
+  void tasksOfRemovedNodeAreReplacedAndOrphaned() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     ServiceId id = running(Specs.replicated("web", 2));
@@ -111,7 +111,7 @@ class NodesTest {
   }
 
   @Test
-  void aTaskGivenUpWithItsNodeIsReplacedAtOnceWhateverTheRestartPolicy() {
+  void orphanedTaskIsReplacedImmediatelyDespiteRestartPolicy() {
     NodeId a = stage.node("a");
     ServiceId id =
         running(
@@ -128,7 +128,7 @@ class NodesTest {
   }
 
   @Test
-  void manyNodesThatVanishAtOnceAreWaitedFor() {
+  void massFailureDelaysReschedulingForGracePeriod() {
     List<NodeId> nodes = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       nodes.add(stage.node("n" + i));
@@ -158,7 +158,7 @@ class NodesTest {
   }
 
   @Test
-  void aThirdOfTheNodesOrFewerAreNotWaitedFor() {
+  void failureOfOneThirdOfNodesDoesNotDelayRescheduling() {
     List<NodeId> nodes = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       nodes.add(stage.node("n" + i));
@@ -170,7 +170,7 @@ class NodesTest {
   }
 
   @Test
-  void oneMoreThatGoesLaterNeitherEndsTheWaitNorProlongsIt() {
+  void laterNodeFailureDoesNotChangeMassFailureGracePeriod() {
     List<NodeId> nodes = Stream.of("a", "b", "c", "d").map(stage::node).toList();
     ServiceId id = running(Specs.replicated("web", 4));
     nodes.subList(0, 2).forEach(node -> stage.state(node, Node.State.DOWN));
@@ -183,7 +183,7 @@ class NodesTest {
   }
 
   @Test
-  void theWaitCountsFromTheLastThatIsStillDown() {
+  void gracePeriodCountsFromLastNodeThatIsStillDown() {
     List<NodeId> nodes = Stream.of("a", "b", "c", "d").map(stage::node).toList();
     ServiceId id = running(Specs.replicated("web", 4));
     nodes.subList(0, 2).forEach(node -> stage.state(node, Node.State.DOWN));
@@ -197,7 +197,7 @@ class NodesTest {
   }
 
   @Test
-  void nodesThatWentOneAfterTheOtherDidNotGoTogether() {
+  void staggeredNodeFailuresAreNotAMassFailure() {
     List<NodeId> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       nodes.add(stage.node("n" + i));
@@ -212,7 +212,7 @@ class NodesTest {
   }
 
   @Test
-  void whatNoLongerMeetsAConstraintLeaves() {
+  void tasksMoveOffNodeThatNoLongerMeetsConstraint() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     stage.label(a, "zone", "x");
@@ -226,7 +226,7 @@ class NodesTest {
   }
 
   @Test
-  void aNodeThatShrankKeepsItsOldestTasks() {
+  void nodeWithReducedCapacityKeepsItsOldestTasks() {
     NodeId a = stage.node("a", 4, spec -> spec);
     ServiceSpec spec = Specs.cpus(Specs.replicated("web", 2), 1);
     ServiceId id = running(spec);
@@ -247,7 +247,7 @@ class NodesTest {
   // ---- global services
 
   @Test
-  void aGlobalServiceIsOnEveryNodeThatTakesTasks() {
+  void globalServiceRunsOnEveryActiveNode() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     NodeId paused = stage.node("paused");
@@ -268,7 +268,7 @@ class NodesTest {
   }
 
   @Test
-  void aGlobalTaskOfANodeThatIsDownComesBackWithIt() {
+  void globalTaskContinuesWhenItsDownNodeReturns() {
     NodeId a = stage.node("a");
     stage.node("b");
     stage.node("c");
@@ -284,7 +284,7 @@ class NodesTest {
   }
 
   @Test
-  void aGlobalTaskThatWaitedInVainIsForgottenWhenItIsCalledOff() {
+  void pendingGlobalTaskIsDeletedWhenUpdateReplacesIt() {
     stage.node("n");
     ServiceSpec spec = Specs.cpus(Specs.global("all"), 100);
     ServiceId id = stage.service(spec);
@@ -311,7 +311,7 @@ class NodesTest {
   }
 
   @Test
-  void aGlobalTaskThatEndedForGoodRunsAgainUnderANewSpec() {
+  void completedGlobalTaskRunsAgainAfterSpecChange() {
     NodeId a = stage.node("a");
     ServiceSpec spec =
         Specs.restart(Specs.global("job"), RestartCondition.ON_FAILURE, Duration.ZERO);

@@ -48,7 +48,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void aLostOneIsGivenTheTimeToEnd() {
+  void replacementWaitsUntilTaskOnDownNodeMustHaveStopped() {
     ServiceId id = alone();
     Task lost = stage.only(stage.wanted(id));
     stage.state(lost.node(), Node.State.DOWN);
@@ -64,7 +64,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void oneThatHasToLeaveIsWaitedForHoweverLongItTakes() {
+  void replacementWaitsIndefinitelyForDrainedTaskToStop() {
     ServiceId id = alone();
     Task old = stage.only(stage.wanted(id));
     stage.availability(old.node(), Availability.DRAIN);
@@ -78,7 +78,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void anUpdateOfASuccessorWithoutANodeDoesNotEndTheWait() {
+  void updatingUnscheduledReplacementDoesNotEndItsWait() {
     ServiceId id = alone();
     Task lost = stage.only(stage.wanted(id));
     NodeId other = new NodeId(lost.node().value().equals("a") ? "b" : "a");
@@ -93,7 +93,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void anUpdateThatStartsTheNewOneFirstDoesSoAfterALoss() {
+  void startFirstUpdateStillStartsFirstAfterNodeLoss() {
     ServiceId id = alone();
     stage.state(stage.only(stage.wanted(id)).node(), Node.State.DOWN);
     stage.settle();
@@ -111,13 +111,13 @@ class OnDisconnectTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"stop=10s", "stop=5m", "stop=24h"})
-  void limitsAreUnderstood(String value) {
+  void validTimeoutLabelIsAccepted(String value) {
     assertTrue(OnDisconnect.isValid(labelled(value)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "stop", "stop=30", "stop=9s", "stop=25h", "stop=-1s", "run=30s"})
-  void otherLabelsAreRefused(String value) {
+  void malformedOrOutOfRangeLabelIsRejected(String value) {
     assertFalse(OnDisconnect.isValid(labelled(value)));
   }
 

@@ -115,14 +115,14 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void theControllersAgreeAndThenAskForNothing(@ForAll int seed) {
+  void controllersConvergeAndThenPlanNoCommands(@ForAll int seed) {
     Stage stage = troubled(new Random(seed));
     stage.settle();
     assertEquals(0, stage.round());
   }
 
   @Property(tries = 300)
-  void oneLookAtAServiceIsEnough(@ForAll int seed) {
+  void reconcilingServiceAgainYieldsOnlyUpdateCommands(@ForAll int seed) {
     Stage stage = troubled(new Random(seed));
     for (Service service : List.copyOf(stage.snapshot().services().values())) {
       Key key = new ServiceKey(service.id());
@@ -155,7 +155,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void aSlotIsWantedOnceOrTwiceWhileTheNewStartsFirst(@ForAll int seed) {
+  void slotHasAtMostTwoTasksWithDesiredStateRunning(@ForAll int seed) {
     Stage stage = troubled(new Random(seed));
     stage.settle();
     Map<List<Object>, Long> wanted =
@@ -169,7 +169,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void whenNothingIsWrongAnyMoreTheServicesAreAsAsked(@ForAll int seed) {
+  void servicesReachDesiredSlotCountAfterNodesRecover(@ForAll int seed) {
     Random dice = new Random(seed);
     Stage stage = troubled(dice);
     List<NodeId> nodes = stage.snapshot().nodes().keys().stream().sorted().toList();
@@ -211,7 +211,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 100)
-  void shrinkingLeavesAsManyAsAsked(
+  void scalingYieldsRequestedReplicasSpreadEvenly(
       @ForAll @IntRange(max = 20) int from, @ForAll @IntRange(max = 20) int to) {
     Stage stage = new Stage();
     stage.node("a");

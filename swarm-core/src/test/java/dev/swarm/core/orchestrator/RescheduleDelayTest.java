@@ -145,7 +145,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void neverLastsUntilTheNodeIsRemoved() {
+  void rescheduleAfterNeverWaitsUntilNodeIsRemoved() {
     Task task = lose(after(DB, "never"));
     stage.pass(Duration.ofDays(30));
     assertWaits(task);
@@ -166,7 +166,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void drainEndsTheWait() {
+  void drainingDownNodeReplacesWaitingTask() {
     Task task = lose(after(DB, "never"));
     stage.availability(task.node(), Availability.DRAIN);
     stage.settle();
@@ -183,7 +183,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void updateWaitsWithTheTaskAndResumesOnItsNode() {
+  void updateWaitsForDownNodeAndResumesWhenItReturns() {
     Task task = lose(DB);
     ServiceId id = task.serviceId();
     stage.update(id, Specs.image(DB, "two"));

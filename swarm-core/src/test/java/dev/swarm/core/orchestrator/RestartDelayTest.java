@@ -74,7 +74,7 @@ class RestartDelayTest {
   }
 
   @Property
-  void aWaitIsNeverShorterThanTheDelayNorLongerThanFiveMinutes(
+  void backoffStaysBetweenPolicyDelayAndCap(
       @ForAll @LongRange(max = 1_000_000) long delayMillis,
       @ForAll @IntRange(max = 1000) int failures,
       @ForAll int id) {
@@ -96,7 +96,7 @@ class RestartDelayTest {
   @EnumSource(
       value = TaskState.class,
       names = {"FAILED", "REJECTED"})
-  void eachTryWaitsTwiceAsLong(TaskState end) {
+  void restartDelayDoublesAfterEachFailure(TaskState end) {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     List<Duration> tries = tries(id, end, Duration.ofMinutes(30));
     assertEquals(5, tries.get(1).minus(tries.get(0)).toSeconds());
@@ -110,7 +110,7 @@ class RestartDelayTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, 5})
-  void attemptsAreNotUsedUpAtOnceWhereNothingCanBePrepared(long delaySeconds) {
+  void rejectedTasksDoNotExhaustMaxAttemptsImmediately(long delaySeconds) {
     ServiceId id =
         service(Specs.attempts(every(Duration.ofSeconds(delaySeconds)), 3, Duration.ZERO));
     List<Duration> tries = tries(id, TaskState.REJECTED, Duration.ofMinutes(5));
@@ -120,7 +120,7 @@ class RestartDelayTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
-  void theCountOutlivesHistoryAndManagers(int limit) {
+  void failureCountSurvivesHistoryPruningAndLeaderChange(int limit) {
     stage.historyLimit(limit);
     ServiceId id = service(every(Duration.ofSeconds(5)));
     for (int i = 0; i < 5; i++) {
@@ -134,7 +134,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void whatCouldNotBePreparedGetsNoNodeBeforeItsTime() {
+  void replacementOfRejectedTaskIsScheduledOnlyAfterDelay() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     stage.report(stage.only(stage.wanted(id)).id(), TaskState.REJECTED);
     stage.settle();
@@ -147,7 +147,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void aHealthyRunBeginsAnew() {
+  void healthyRunResetsFailureCount() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     tries(id, TaskState.REJECTED, Duration.ofSeconds(100));
     assertTrue(stage.only(stage.wanted(id)).attempt().failures() > 3);
@@ -167,7 +167,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void whatCompletesComesBackAfterItsDelayEveryTime() {
+  void completedTaskRestartsAfterConstantDelay() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     List<Duration> tries = tries(id, TaskState.COMPLETE, Duration.ofMinutes(2));
     for (int i = 1; i < tries.size(); i++) {
@@ -179,7 +179,7 @@ class RestartDelayTest {
   @EnumSource(
       value = TaskState.class,
       names = {"FAILED", "REJECTED"})
-  void anUpdateOfABrokenServiceStartsAtOnceAndBeginsAnew(TaskState end) {
+  void updateOfFailingServiceStartsImmediatelyAndResetsBackoff(TaskState end) {
     ServiceSpec spec = every(Duration.ofSeconds(5));
     ServiceId id = service(spec);
     tries(id, end, Duration.ofMinutes(10));
@@ -196,7 +196,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void aForcedUpdateStartsAtOnce() {
+  void forcedUpdateSkipsBackoff() {
     ServiceSpec spec = every(Duration.ofSeconds(5));
     ServiceId id = service(spec);
     tries(id, TaskState.REJECTED, Duration.ofMinutes(10));
@@ -206,7 +206,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void aGlobalServiceWaitsOnEachNodeByItself() {
+  void globalServiceCountsFailuresPerNode() {
     stage.node("m");
     ServiceId id =
         service(Specs.restart(Specs.global("all"), RestartCondition.ANY, Duration.ofSeconds(5)));
@@ -228,7 +228,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void aJobWaitsToo() {
+  void failingJobTaskBacksOff() {
     stage.node("n");
     ServiceId id =
         stage.job(
@@ -241,7 +241,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void whoMovesToAnotherNodeTakesItsCountAlong() {
+  void drainedTaskPassesFailureCountToReplacement() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     stage.node("m");
     tries(id, TaskState.FAILED, Duration.ofMinutes(1));
@@ -254,7 +254,7 @@ class RestartDelayTest {
   }
 
   @Test
-  void whoWaitsSaysUntilWhen() {
+  void delayedTaskReportsTimeOfNextAttempt() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     stage.report(stage.only(stage.wanted(id)).id(), TaskState.REJECTED);
     stage.settle();

@@ -57,7 +57,7 @@ class RestartTest {
     "NONE, FAILED, false",
     "NONE, REJECTED, false",
   })
-  void theConditionSaysWhatIsReplaced(
+  void restartConditionDecidesWhetherEndedTaskIsReplaced(
       RestartCondition condition, TaskState ended, boolean replaced) {
     ServiceId id = running(spec(condition, Duration.ZERO));
     end(id, ended);
@@ -80,7 +80,7 @@ class RestartTest {
   }
 
   @Test
-  void aDelayIsWaitedForWithAnAlarmAndSurvivesTheManager() {
+  void restartDelayTimerSurvivesLeaderChange() {
     ServiceId id = running(spec(RestartCondition.ANY, Duration.ofSeconds(7)));
     end(id, TaskState.FAILED);
     Task next = stage.only(stage.wanted(id));
@@ -94,7 +94,7 @@ class RestartTest {
   }
 
   @Test
-  void attemptsAreCountedAcrossManagers() {
+  void restartAttemptsAreCountedAcrossLeaderChanges() {
     ServiceId id =
         running(Specs.attempts(spec(RestartCondition.ANY, Duration.ZERO), 3, Duration.ZERO));
     for (int restart = 1; restart <= 3; restart++) {
@@ -127,7 +127,7 @@ class RestartTest {
   }
 
   @Test
-  void whatEndedForGoodIsNotBegunAgainWhenTheWindowIsOver() {
+  void exhaustedSlotIsNotRestartedAfterWindowPasses() {
     ServiceSpec spec =
         Specs.attempts(spec(RestartCondition.ON_FAILURE, Duration.ZERO), 1, Duration.ofSeconds(20));
     ServiceId id = running(spec);
@@ -144,7 +144,7 @@ class RestartTest {
   }
 
   @Test
-  void attemptsCountWhenATaskEndsAndNotWhenALeaderLooks() {
+  void restartWindowIsMeasuredAtTaskEndNotAtReconcileTime() {
     ServiceId id =
         running(
             Specs.attempts(spec(RestartCondition.ANY, Duration.ZERO), 1, Duration.ofSeconds(20)));
@@ -156,7 +156,7 @@ class RestartTest {
   }
 
   @Test
-  void aNewSpecHasAllItsAttempts() {
+  void specChangeResetsRestartAttempts() {
     ServiceSpec spec = Specs.attempts(spec(RestartCondition.ANY, Duration.ZERO), 1, Duration.ZERO);
     ServiceId id = running(spec);
     end(id, TaskState.FAILED);
@@ -173,7 +173,7 @@ class RestartTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
-  void historyIsKeptToItsLimit(int limit) {
+  void taskHistoryIsPrunedToLimit(int limit) {
     stage.historyLimit(limit);
     ServiceId id = running(spec(RestartCondition.ANY, Duration.ZERO));
     for (int i = 0; i < 6; i++) {
@@ -184,7 +184,7 @@ class RestartTest {
   }
 
   @Test
-  void aLowerLimitForgetsAtOnce() {
+  void loweringHistoryLimitPrunesImmediately() {
     stage.historyLimit(5);
     ServiceId id = running(spec(RestartCondition.ANY, Duration.ZERO));
     for (int i = 0; i < 6; i++) {
@@ -198,7 +198,7 @@ class RestartTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
-  void whatEndedForGoodIsNotForgotten(int limit) {
+  void completedTaskIsNotRerunWithAnyHistoryLimit(int limit) {
     stage.historyLimit(limit);
     ServiceId id = running(spec(RestartCondition.ON_FAILURE, Duration.ZERO));
     end(id, TaskState.FAILED);
@@ -229,7 +229,7 @@ class RestartTest {
   }
 
   @Test
-  void aServiceThatIsRemovedLeavesNothing() {
+  void removedServiceLeavesNoTasks() {
     ServiceId id = running(Specs.replicated("web", 3));
     Service service = stage.service(id);
     stage.apply(new dev.swarm.core.store.Change.RemoveService(service.id()));

@@ -22,7 +22,7 @@ class ShrinkTest {
   }
 
   @Test
-  void whatDoesNotRunYetGoesFirst() {
+  void scaleDownRemovesNonRunningTasksFirst() {
     stage.node("n");
     ServiceSpec spec = Specs.replicated("web", 4);
     ServiceId id = stage.service(spec);
@@ -38,7 +38,7 @@ class ShrinkTest {
   }
 
   @Test
-  void thenWhatIsOnTheNodeThatHasMost() {
+  void scaleDownRemovesTasksFromMostLoadedNode() {
     NodeId a = stage.node("a");
     NodeId b = stage.node("b");
     stage.availability(b, Availability.PAUSE);
@@ -56,7 +56,7 @@ class ShrinkTest {
   }
 
   @Test
-  void thenTheHighestNumber() {
+  void scaleDownRemovesHighestSlotNumbersOnTie() {
     stage.node("a");
     ServiceSpec spec = Specs.replicated("web", 5);
     ServiceId id = stage.service(spec);
@@ -67,7 +67,7 @@ class ShrinkTest {
   }
 
   @Test
-  void theNumbersOfThoseThatWentAreUsedAgain() {
+  void scaleUpReusesFreedSlotNumbers() {
     stage.node("a");
     ServiceSpec spec = Specs.replicated("web", 5);
     ServiceId id = stage.service(spec);

@@ -60,7 +60,7 @@ class StrandedTaskTest {
   }
 
   @Test
-  void drainStopsTheTask() {
+  void drainStopsStrandedTask() {
     Task task = stranded(PINNED);
     stage.availability(a, Availability.DRAIN);
     stage.settle();
@@ -68,7 +68,7 @@ class StrandedTaskTest {
   }
 
   @Test
-  void constraintChangeStopsTheTask() {
+  void constraintChangeStopsStrandedTask() {
     Task task = stranded(PINNED);
     stage.update(task.serviceId(), Specs.constraint(PINNED, "node.hostname!=a"));
     stage.settle();
@@ -76,13 +76,13 @@ class StrandedTaskTest {
   }
 
   @Test
-  void onDisconnectStopsTheTask() {
+  void onDisconnectPolicyStopsTaskEvenIfNoOtherNodeFits() {
     Task task = stranded(Specs.label(PINNED, OnDisconnect.LABEL, "stop=30s"));
     assertEquals(TaskState.SHUTDOWN, stage.task(task.id()).desired());
   }
 
   @Test
-  void servicesThatCompeteForRoomShutDownOnlyWhatFits() {
+  void onlyTasksWhoseReplacementsFitAreMovedOffDownNode() {
     ServiceId one = stage.running(Specs.cpus(Specs.replicated("one", 2), 1));
     ServiceId two = stage.running(Specs.cpus(Specs.replicated("two", 2), 1));
     NodeId small = stage.node("small", 3, spec -> spec);

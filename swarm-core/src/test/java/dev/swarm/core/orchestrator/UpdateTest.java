@@ -77,7 +77,7 @@ class UpdateTest {
   }
 
   @Test
-  void stopFirstPreparesStopsAndThenStarts() {
+  void stopFirstPreparesNewTaskThenStopsOldThenStartsNew() {
     ServiceId id = running(1, u -> {});
     Task old = stage.only(stage.wanted(id));
     update(id, "two");
@@ -100,7 +100,7 @@ class UpdateTest {
   }
 
   @Test
-  void startFirstRunsTheNewBeforeItStopsTheOld() {
+  void startFirstRunsNewTaskBeforeStoppingOldTask() {
     ServiceId id = running(1, u -> u.setOrder(UpdateOrder.START_FIRST));
     Task old = stage.only(stage.wanted(id));
     update(id, "two");
@@ -116,7 +116,7 @@ class UpdateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 5})
-  void noMoreSlotsAtATimeThanAsked(int parallelism) {
+  void updateRespectsParallelism(int parallelism) {
     ServiceId id = running(5, u -> u.setParallelism(parallelism));
     update(id, "two");
     assertEquals(
@@ -130,7 +130,7 @@ class UpdateTest {
   }
 
   @Test
-  void whatIsReplacedAfterThereAndBackRunsWhatIsWantedNow() {
+  void taskRescheduledAfterRevertedUpdateUsesCurrentImage() {
     ServiceId id = running(4, u -> u.setOrder(UpdateOrder.STOP_FIRST));
     List<String> first = images(id);
     for (String next : List.of("two", first.getFirst())) {
@@ -150,14 +150,14 @@ class UpdateTest {
   }
 
   @Test
-  void allAtOnceIfNoNumberIsSaid() {
+  void zeroParallelismUpdatesAllSlotsConcurrently() {
     ServiceId id = running(5, u -> u.setParallelism(0));
     update(id, "two");
     assertEquals(5, stage.wanted(id).stream().filter(t -> image(t).equals("two")).count());
   }
 
   @Test
-  void aDelayIsKeptBetweenSlots() {
+  void updateWaitsForDelayBetweenSlots() {
     ServiceId id =
         running(
             2,
@@ -177,7 +177,7 @@ class UpdateTest {
   }
 
   @Test
-  void aFailurePauses() {
+  void taskFailurePausesUpdate() {
     ServiceId id = running(3, u -> u.setFailureAction(FailureAction.PAUSE));
     update(id, "two");
     Task made = made(id, "two");
@@ -194,7 +194,7 @@ class UpdateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
-  void aFailureRollsBackHoweverShortTheHistory(int limit) {
+  void taskFailureTriggersRollbackWithAnyHistoryLimit(int limit) {
     stage.historyLimit(limit);
     ServiceId id = running(3, u -> u.setFailureAction(FailureAction.ROLLBACK));
     update(id, "two");
@@ -218,8 +218,7 @@ class UpdateTest {
     "ROLLBACK, STOP_FIRST",
     "CONTINUE, STOP_FIRST"
   })
-  void whatEndsUnderTheWatchHasFailedThoughItSaysAllWasWell(
-      FailureAction action, UpdateOrder order) {
+  void cleanExitDuringMonitorPeriodCountsAsFailure(FailureAction action, UpdateOrder order) {
     ServiceId id = running(3, u -> u.setFailureAction(action).setOrder(order));
     update(id, "two");
     Task made = made(id, "two");
@@ -235,7 +234,7 @@ class UpdateTest {
   }
 
   @Test
-  void theWatchBeginsWithTheRunHoweverLongItTakesToStart() {
+  void monitorPeriodStartsWhenTaskIsRunning() {
     ServiceId id = running(1, u -> {});
     update(id, "two");
     Task made = made(id, "two");
@@ -248,7 +247,7 @@ class UpdateTest {
   }
 
   @Test
-  void whatEndsAfterTheWatchIsNotTheUpdatesConcern() {
+  void failureAfterMonitorPeriodDoesNotPauseUpdate() {
     ServiceId id = running(2, u -> u.setDelay(Durations.toWire(Duration.ofSeconds(20))));
     update(id, "two");
     Task made = made(id, "two");
@@ -264,7 +263,7 @@ class UpdateTest {
   @EnumSource(
       value = TaskState.class,
       names = {"COMPLETE", "FAILED"})
-  void anUpdateToWhatKeepsEndingComesToItsEnd(TaskState end) {
+  void updateWithContinueCompletesDespiteCrashLoopingTasks(TaskState end) {
     ServiceId id =
         running(
             3,
@@ -288,7 +287,7 @@ class UpdateTest {
   /** Simulator seed 53835: the update's task was the newest, and the only one kept. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
-  void whatEndsForGoodAfterARollbackIsNotForgotten(int limit) {
+  void taskEndedAfterRollbackIsKeptAndNotRestarted(int limit) {
     stage.historyLimit(limit);
     spec =
         Specs.update(
@@ -312,7 +311,7 @@ class UpdateTest {
 
   /** Seed 51351 of the simulator. */
   @Test
-  void anOldTaskThatEndsWhileTheUpdateIsPausedIsReplacedWhateverTheNewPolicy() {
+  void oldTaskFailingDuringPausedUpdateIsReplacedDespiteNewPolicy() {
     ServiceId id = running(3, u -> u.setFailureAction(FailureAction.PAUSE));
     spec = Specs.restart(spec, RestartCondition.NONE, Duration.ZERO);
     update(id, "two");
@@ -326,7 +325,7 @@ class UpdateTest {
   }
 
   @Test
-  void goingBackToASpecRunsItAgain() {
+  void revertingToEarlierSpecRerunsCompletedTask() {
     spec = Specs.restart(Specs.replicated("once", 1), RestartCondition.NONE, Duration.ZERO);
     ServiceId id = stage.service(spec);
     stage.run();
@@ -341,7 +340,7 @@ class UpdateTest {
 
   /** Seed 3615 of the simulator. */
   @Test
-  void whatWasFinishedUnderAnOldSpecIsNoneOfTheReplicasAskedFor() {
+  void taskCompletedUnderOldSpecDoesNotCountAsReplica() {
     spec = Specs.restart(Specs.replicated("once", 3), RestartCondition.ON_FAILURE, Duration.ZERO);
     ServiceId id = stage.service(spec);
     stage.run();
@@ -365,7 +364,7 @@ class UpdateTest {
   @EnumSource(
       value = RestartCondition.class,
       names = {"NONE", "ON_FAILURE"})
-  void whatIsMeantToEndMayCompleteUnderTheWatch(RestartCondition condition) {
+  void oneShotTaskCompletingDuringMonitorPeriodIsNotAFailure(RestartCondition condition) {
     spec = Specs.restart(Specs.replicated("once", 2), condition, Duration.ZERO);
     ServiceId id = stage.service(spec);
     stage.run();
@@ -383,7 +382,7 @@ class UpdateTest {
   }
 
   @Test
-  void aRollbackThatFailsPauses() {
+  void taskFailureDuringRollbackPausesRollback() {
     ServiceId id =
         running(
             2, u -> u.setFailureAction(FailureAction.ROLLBACK).setOrder(UpdateOrder.STOP_FIRST));
@@ -405,7 +404,7 @@ class UpdateTest {
   }
 
   @Test
-  void everySlotHasItsTurnBeforeOneThatFailedIsTriedAgain() {
+  void untriedSlotsAreUpdatedBeforeFailedSlotIsRetried() {
     ServiceId id =
         running(
             5,
@@ -432,7 +431,7 @@ class UpdateTest {
   }
 
   @Test
-  void someFailuresMayBeTolerated() {
+  void failuresBelowMaxFailureRatioDoNotPauseUpdate() {
     ServiceId id =
         running(4, u -> u.setMaxFailureRatio(0.3f).setFailureAction(FailureAction.PAUSE));
     update(id, "two");
@@ -447,7 +446,7 @@ class UpdateTest {
   }
 
   @Test
-  void continueGoesOnWhateverFails() {
+  void failureActionContinueKeepsUpdatingAfterFailure() {
     ServiceId id = running(2, u -> u.setFailureAction(FailureAction.CONTINUE));
     update(id, "two");
     stage.report(made(id, "two").id(), TaskState.FAILED);
@@ -459,7 +458,7 @@ class UpdateTest {
   @EnumSource(
       value = UpdateOrder.class,
       names = {"STOP_FIRST", "START_FIRST"})
-  void anUpdateInTheMiddleOfAnotherLeavesOneTaskASlot(UpdateOrder order) {
+  void updateDuringUpdateEndsWithOneTaskPerSlot(UpdateOrder order) {
     ServiceId id = running(2, u -> u.setOrder(order).setParallelism(0));
     update(id, "two");
     update(id, "three");
@@ -476,7 +475,7 @@ class UpdateTest {
   }
 
   @Test
-  void whatNoNodeHoldsEndsWhenItIsCalledOff() {
+  void supersededUnscheduledTaskIsShutDownImmediately() {
     spec = Specs.update(Specs.replicated("web", 1), u -> u.setOrder(UpdateOrder.START_FIRST));
     ServiceId id = stage.service(spec);
     stage.run();
@@ -492,7 +491,7 @@ class UpdateTest {
   }
 
   @Test
-  void goingBackInTheMiddleKeepsTheOldTasks() {
+  void revertingSpecDuringUpdateKeepsOldTasks() {
     ServiceId id = running(2, u -> u.setParallelism(0));
     List<Task> old = stage.wanted(id);
     update(id, "two");
@@ -505,7 +504,7 @@ class UpdateTest {
   }
 
   @Test
-  void theOrderMayChangeWhileASlotIsHalfReplaced() {
+  void updateCompletesIfOrderChangesMidway() {
     ServiceId id = running(1, u -> {});
     update(id, "two");
     spec = Specs.update(spec, u -> u.setOrder(UpdateOrder.START_FIRST));
@@ -519,7 +518,7 @@ class UpdateTest {
   }
 
   @Test
-  void anUpdateThatAlsoGrowsTheServiceBegins() {
+  void updateCombinedWithScaleUpCompletes() {
     ServiceId id = running(2, u -> {});
     spec = Specs.replicas(spec, 4);
     update(id, "two");
@@ -532,7 +531,7 @@ class UpdateTest {
   }
 
   @Test
-  void whereThereIsNoRoomForBothTheOldOneGoesFirst() {
+  void oldTaskStopsFirstIfNodeLacksCapacityForBoth() {
     Stage small = new Stage();
     small.node("n", 2, s -> s);
     ServiceSpec wide = Specs.cpus(Specs.replicated("web", 1), 2);
@@ -545,7 +544,7 @@ class UpdateTest {
   }
 
   @Test
-  void aChangeOfPlacementAloneRestartsNothing() {
+  void placementChangeAloneRestartsNoTasks() {
     ServiceId id = running(2, u -> {});
     List<Task> before = stage.wanted(id);
     spec = Specs.constraint(spec, "node.hostname!=nowhere");
@@ -556,7 +555,7 @@ class UpdateTest {
   }
 
   @Test
-  void theFailureThatAnUpdateCountedIsForgottenWhenItIsOver() {
+  void failedTaskIsPrunedFromHistoryAfterUpdateCompletes() {
     stage.historyLimit(1);
     ServiceId id = running(2, u -> u.setFailureAction(FailureAction.CONTINUE));
     update(id, "two");

@@ -66,7 +66,7 @@ class GlobalRuntimeTest {
   }
 
   @Test
-  void aNodeWhoseEngineIsUnavailableKeepsItsTaskAndHoldsNewOnes() {
+  void unavailableEngineKeepsOldTaskAndLeavesNewTaskPending() {
     ServiceId id = running(SPEC);
     List<TaskId> before = stage.wanted(id).stream().map(Task::id).toList();
     stage.runtimes(first, Node.ENGINE_AWAY);

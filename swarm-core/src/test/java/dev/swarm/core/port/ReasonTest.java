@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that exceptions are formatted for users without class names. */
 class ReasonTest {
   @Test
-  void theMessageOfWhatReallyHappened() {
+  void wrappedExceptionYieldsCauseMessageWithoutClassName() {
     assertEquals("disk full", Reason.of(new IOException("disk full")));
     assertEquals("disk full", Reason.of(new CompletionException(new IOException("disk full"))));
     // This wrapper's message begins with its cause's class name.
@@ -23,7 +23,7 @@ class ReasonTest {
   }
 
   @Test
-  void theKindInWordsWhereThereIsNoMessage() {
+  void exceptionWithoutUsefulMessageIsDescribedByItsType() {
     assertEquals("closed channel", Reason.of(new ClosedChannelException()));
     assertEquals("timeout", Reason.of(new CompletionException(new TimeoutException())));
     assertEquals("no such file: /etc/x", Reason.of(new NoSuchFileException("/etc/x")));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests exponential backoff. */
 class BackoffTest {
   @Test
-  void eachPauseIsTwiceTheLastUpToItsBound() {
+  void delayDoublesUpToMaximum() {
     Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
     assertEquals(
         List.of(1L, 2L, 4L, 5L, 5L),
@@ -19,13 +19,13 @@ class BackoffTest {
   }
 
   @Test
-  void noPauseOverflows() {
+  void largestDelayDoesNotOverflow() {
     Duration longest = Duration.ofSeconds(Long.MAX_VALUE);
     assertEquals(longest, new Backoff(Duration.ofSeconds(1), longest).after(longest));
   }
 
   @Test
-  void pausesThatCannotGrowAreRefused() {
+  void zeroFirstDelayOrSmallerMaximumIsRejected() {
     Duration second = Duration.ofSeconds(1);
     assertThrows(IllegalArgumentException.class, () -> new Backoff(Duration.ZERO, second));
     assertThrows(IllegalArgumentException.class, () -> new Backoff(second, Duration.ofMillis(1)));

@@ -61,7 +61,7 @@ class GenericResourcesTest {
   }
 
   @Test
-  void whatHasANameIsHeldByOneTaskAtATime() {
+  void namedResourceIsAssignedToOnlyOneTask() {
     node("a", 0, "g1", "g2", "g3");
     ServiceId id = stage.service(reserving(Specs.replicated("train", 5), 1, 0));
     stage.settle();
@@ -75,7 +75,7 @@ class GenericResourcesTest {
   }
 
   @Test
-  void whatHasNoNamesIsCounted() {
+  void discreteResourceCountLimitsTasksPerNode() {
     node("a", 5);
     node("b", 3);
     ServiceId id = stage.service(reserving(Specs.replicated("db", 4), 0, 2));
@@ -87,7 +87,7 @@ class GenericResourcesTest {
   }
 
   @Test
-  void aTaskThatEndsGivesBackWhatItHeld() {
+  void endedTaskReleasesItsGenericResources() {
     node("a", 0, "g1");
     ServiceId first = stage.service(reserving(Specs.replicated("first", 1), 1, 0));
     stage.settle();
@@ -103,7 +103,7 @@ class GenericResourcesTest {
   }
 
   @Test
-  void aGlobalServiceReservesOnEveryNodeThatHasSome() {
+  void globalTaskIsAssignedOnlyOnNodesWithTheResource() {
     node("a", 0, "g1", "g2");
     node("b", 1);
     ServiceId id = stage.service(reserving(Specs.global("watch"), 2, 0));

@@ -85,7 +85,7 @@ class SchedulerProperties {
   }
 
   @Property(tries = 400)
-  void whatIsPlacedFitsAndWhatWaitsFitsNowhere(@ForAll int seed) {
+  void assignedTasksFitAndPendingTasksFitOnNoNode(@ForAll int seed) {
     Random dice = new Random(seed);
     Stage stage = cluster(dice);
     for (int i = 0; i < 3; i++) {
@@ -190,7 +190,7 @@ class SchedulerProperties {
   }
 
   @Property(tries = 200)
-  void tasksOfAServiceSpreadOverNodesThatAreAlike(
+  void tasksSpreadEvenlyOverIdenticalNodes(
       @ForAll @IntRange(min = 1, max = 8) int nodes,
       @ForAll @IntRange(max = 30) int replicas,
       @ForAll @IntRange(max = 10) int others) {
@@ -216,7 +216,7 @@ class SchedulerProperties {
 
   /** Covers descriptors other than labels. An unknown descriptor gives all nodes the same value. */
   @Property(tries = 60)
-  void aPreferenceForWhatNodesAreSpreadsOverThat(
+  void spreadPreferenceOnNodeAttributeBalancesAcrossItsValues(
       @ForAll("descriptors") String descriptor, @ForAll @IntRange(max = 12) int replicas) {
     Stage stage = new Stage();
     for (int i = 0; i < 4; i++) {
@@ -251,7 +251,7 @@ class SchedulerProperties {
   }
 
   @Property(tries = 200)
-  void aPreferenceSpreadsOverItsValuesFirst(
+  void spreadPreferenceBalancesZonesBeforeNodes(
       @ForAll @IntRange(min = 1, max = 5) int inA,
       @ForAll @IntRange(min = 1, max = 5) int inB,
       @ForAll @IntRange(max = 24) int replicas) {

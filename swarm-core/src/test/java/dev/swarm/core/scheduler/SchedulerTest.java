@@ -26,7 +26,7 @@ class SchedulerTest {
   private final Stage stage = new Stage();
 
   @Test
-  void everyReasonIsToldWithItsCount() {
+  void pendingErrorListsEachReasonWithNodeCount() {
     stage.node("small", 1, spec -> spec);
     stage.node("small2", 1, spec -> spec);
     stage.availability(stage.node("drained"), Availability.DRAIN);
@@ -43,7 +43,7 @@ class SchedulerTest {
   }
 
   @Test
-  void theConstraintsThatAreNotMetAreNamed() {
+  void pendingErrorNamesUnmetConstraints() {
     stage.label(stage.node("a"), "zone", "a");
     stage.node("b");
     stage.node("c");
@@ -63,7 +63,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aMountedImageNeedsAnEngineThatMountsOne() {
+  void imageMountStaysPendingWithoutEngineSupport() {
     stage.node("old");
     ServiceSpec.Builder spec = Specs.replicated("web", 1).toBuilder();
     spec.getTaskBuilder()
@@ -80,7 +80,7 @@ class SchedulerTest {
   }
 
   @Test
-  void withoutNodesThatIsWhatIsTold() {
+  void pendingErrorReportsClusterWithoutNodes() {
     ServiceId id = stage.service(Specs.replicated("web", 1));
     stage.settle();
     assertEquals(
@@ -88,7 +88,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aNodeWhoseEngineIsAwayKeepsWhatItHasAndGetsNothingNew() {
+  void nodeWithUnresponsiveEngineKeepsTasksAndGetsNoNewOnes() {
     NodeId node = stage.node("n");
     ServiceId old = stage.service(Specs.replicated("old", 1));
     stage.settle();
@@ -107,7 +107,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aNodeThatComesTakesWhatWaited() {
+  void newNodeReceivesPendingTasks() {
     ServiceId id = stage.service(Specs.replicated("web", 2));
     stage.settle();
     NodeId node = stage.node("n");
@@ -146,7 +146,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aFailingNodeIsStillBetterThanNone() {
+  void failingNodeIsUsedIfItIsTheOnlyNode() {
     NodeId bad = stage.node("bad");
     ServiceId id =
         stage.service(
@@ -162,7 +162,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aWaitingTaskTakesWhatItsOwnSpecSays() {
+  void pendingTaskReservesResourcesFromItsOwnSpec() {
     stage.node("n", 2, spec -> spec);
     ServiceId full = stage.service(Specs.cpus(Specs.replicated("full", 1), 2));
     stage.settle();
@@ -187,7 +187,7 @@ class SchedulerTest {
   }
 
   @Test
-  void twoTasksThatWaitForOneNodeDoNotShareTheSameFreeRoom() {
+  void twoPendingTasksDoNotOvercommitOneNode() {
     NodeId node = stage.node("n", 3, spec -> spec);
     stage.availability(node, Availability.ACTIVE);
     ServiceSpec spec =
@@ -213,7 +213,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aPortIsGivenOncePerNode() {
+  void hostPortIsAssignedOncePerNode() {
     stage.node("a");
     stage.node("b");
     ServiceId first = stage.service(Specs.port(Specs.replicated("first", 3), 8080));
@@ -233,7 +233,7 @@ class SchedulerTest {
   }
 
   @Test
-  void aGlobalServiceAsksTheSameFilters() {
+  void globalServiceObeysConstraintAndResourceFilters() {
     NodeId small = stage.node("small", 1, spec -> spec);
     stage.node("big", 2, spec -> spec);
     stage.label(stage.node("other", 2, spec -> spec), "zone", "b");

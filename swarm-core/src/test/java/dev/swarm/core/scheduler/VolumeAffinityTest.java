@@ -51,7 +51,7 @@ class VolumeAffinityTest {
 
   @ParameterizedTest
   @CsvSource({"6,0", "6,1", "6,5", "5,0", "5,1", "5,5"})
-  void crashLoopStaysOnTheVolumeAtEveryLevelAndHistoryLimit(int level, int limit) {
+  void crashLoopingTaskStaysOnVolumeNodeWithAnyHistoryLimit(int level, int limit) {
     stage.cluster(level, limit);
     ServiceId id = start(DB);
     for (int i = 0; i < 8; i++) {
@@ -69,7 +69,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void recordSurvivesScalingToZeroAndEndsWithTheService() {
+  void volumeLocationSurvivesScaleToZeroUntilServiceIsRemoved() {
     ServiceId id = start(DB);
     stage.update(id, Specs.replicas(DB, 0));
     stage.run();
@@ -83,7 +83,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void taskThatStartedBeforeTheLevelRoseIsRecordedWhenItStops() {
+  void volumeOfTaskFromOlderFeatureLevelIsRecordedOnStop() {
     stage.cluster(FeatureLevel.INVITATIONS, 0);
     ServiceId id = start(DB);
     stage.cluster(FeatureLevel.SAFE_FAILOVER, 0);
@@ -135,7 +135,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void taskThatMustMoveSaysThatTheVolumeStayedBehindAndKeepsItsNewNode() {
+  void drainedTaskReportsAbandonedVolumeAndStaysOnNewNode() {
     ServiceId id = start(DB);
     stage.availability(home, Availability.DRAIN);
     stage.run();

@@ -39,7 +39,7 @@ class BytesProperties {
   }
 
   @Property(tries = 100)
-  void anImageReadsBackAsTheState(@ForAll @Size(max = 60) List<Integer> numbers)
+  void snapshotRoundTripsThroughSerialization(@ForAll @Size(max = 60) List<Integer> numbers)
       throws IOException {
     Snapshot written = new Script().playAll(numbers);
     byte[] image = image(written);
@@ -52,7 +52,7 @@ class BytesProperties {
   }
 
   @Property(tries = 100)
-  void aFollowerFedTheEntriesHasTheLeadersState(
+  void followerApplyingEntriesReachesLeaderState(
       @ForAll @Size(max = 60) List<Integer> numbers, @ForAll @Size(max = 10) List<Integer> restarts)
       throws IOException {
     Script leader = new Script();
@@ -78,7 +78,7 @@ class BytesProperties {
   }
 
   @Property(tries = 100)
-  void anEntryEncodedAgainHasTheSameBytes(@ForAll @Size(min = 1, max = 30) List<Integer> numbers) {
+  void reencodedEntryHasSameBytes(@ForAll @Size(min = 1, max = 30) List<Integer> numbers) {
     Script script = new Script();
     for (int number : numbers) {
       Script.Entry entry = script.next(number);
@@ -94,20 +94,20 @@ class BytesProperties {
   }
 
   @Property(tries = 100)
-  void aTornImageIsRefused(@ForAll @Size(min = 5, max = 30) List<Integer> numbers, @ForAll int at)
-      throws IOException {
+  void truncatedSnapshotIsRejected(
+      @ForAll @Size(min = 5, max = 30) List<Integer> numbers, @ForAll int at) throws IOException {
     byte[] image = image(new Script().playAll(numbers));
     int length = Math.floorMod(at, image.length);
     assertThrows(IOException.class, () -> read(Arrays.copyOf(image, length)));
   }
 
   @Example
-  void nothingIsNoImage() {
+  void emptyInputIsRejectedAsSnapshot() {
     assertThrows(EOFException.class, () -> read(new byte[0]));
   }
 
   @Example
-  void whatALaterVersionWroteIsNotGuessed() {
+  void newerUnknownOrCorruptEntryIsRejected() {
     byte[] later = Entry.newBuilder().setFormat(FeatureLevel.known() + 1).build().toByteArray();
     assertThrows(EntryCodec.UnreadableEntryException.class, () -> EntryCodec.decode(later));
     byte[] unknown =

@@ -32,7 +32,7 @@ class NetworkStatesProperties {
   }
 
   @Property(tries = 150)
-  void followingChangesIsAsGoodAsLookingAtAll(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void incrementalUpdateEqualsFullRecomputation(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     NetworkStates states = NetworkStates.EMPTY;
     for (int number : numbers) {
@@ -43,7 +43,7 @@ class NetworkStatesProperties {
   }
 
   @Property(tries = 100)
-  void theChangesOfAStepAreItsDifference(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void reportedChangesEqualDiffOfNetworkStates(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     NetworkStates states = NetworkStates.EMPTY;
     for (int number : numbers) {
@@ -63,7 +63,7 @@ class NetworkStatesProperties {
 
   /** A node's view contains exactly the networks that list the node as a member. */
   @Property(tries = 100)
-  void nodesOfANetworkAreThoseWithAPartInIt(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void nodeSeesExactlyTheNetworksItIsMemberOf(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     for (int number : numbers) {
       script.play(script.next(number));

@@ -34,7 +34,7 @@ import net.jqwik.api.constraints.Size;
 class SnapshotProperties {
 
   @Property(tries = 120)
-  void indexesAreWhatCountingTheObjectsGives(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void indexesMatchRecomputationFromObjects(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     for (int number : numbers) {
       script.play(script.next(number));
@@ -43,7 +43,7 @@ class SnapshotProperties {
   }
 
   @Property(tries = 120)
-  void aStepAtOnceIsTheSameStepChangeByChange(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void applyingBatchEqualsApplyingChangesOneByOne(@ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     for (int number : numbers) {
       Script.Entry entry = script.next(number);
@@ -57,7 +57,8 @@ class SnapshotProperties {
   }
 
   @Property(tries = 100)
-  void tasksOnlyGoForwardAndStayWhereTheyAre(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void taskStateNeverRegressesAndNodeAndSlotNeverChange(
+      @ForAll @Size(max = 60) List<Integer> numbers) {
     Script script = new Script();
     for (int number : numbers) {
       Snapshot before = script.snapshot();

@@ -18,7 +18,7 @@ class BoundsTest {
   }
 
   @Test
-  void whatAnEngineSaysOfItself() {
+  void largeDescriptionPassesButOverlongHostnameIsRejected() {
     SessionRequest.Builder request = SessionRequest.newBuilder();
     var description = request.getDescriptionBuilder().setHostname("h".repeat(255));
     for (int i = 0; i < 500; i++) {
@@ -36,7 +36,7 @@ class BoundsTest {
   }
 
   @Test
-  void tooManyAndTooMuchTogether() {
+  void tooManyLabelsOrOversizedDescriptionIsRejected() {
     SessionRequest.Builder request = SessionRequest.newBuilder();
     for (int i = 0; i <= 1000; i++) {
       request.getDescriptionBuilder().getEngineBuilder().putLabels("l" + i, "");
@@ -52,7 +52,7 @@ class BoundsTest {
   }
 
   @Test
-  void outputSaysWhatItsContainerWasGiven() {
+  void logAttributeIsLimitedTo128KiB() {
     PublishLogsMessage.Builder output = PublishLogsMessage.newBuilder();
     output.addMessagesBuilder().addAttrsBuilder().setKey("TRUST").setValue("v".repeat(100_000));
     assertEquals(Optional.empty(), Bounds.OF_NODES.problem(output.build()));
@@ -63,7 +63,7 @@ class BoundsTest {
   }
 
   @Test
-  void timesThatAreNone() {
+  void outOfRangeTimestampIsRejected() {
     UpdateTaskStatusRequest.Builder request = UpdateTaskStatusRequest.newBuilder();
     request
         .addUpdatesBuilder()
@@ -75,7 +75,7 @@ class BoundsTest {
   }
 
   @Test
-  void whatIsNotKnownHereIsFewAndFlat() {
+  void unknownFieldsAreLimitedInSizeAndGroupsAreRejected() {
     UnknownFieldSet.Field few =
         UnknownFieldSet.Field.newBuilder()
             .addLengthDelimited(com.google.protobuf.ByteString.copyFrom(new byte[1000]))

@@ -12,7 +12,7 @@ import net.jqwik.api.constraints.StringLength;
 /** Property tests of shortening long text. */
 class ExcerptProperties {
   @Property
-  void neverLongerThanAllowedAndWholeWhereItFits(
+  void excerptRespectsLimitAndKeepsShortTextWhole(
       @ForAll @StringLength(max = 400) String text,
       @ForAll @IntRange(min = 64, max = 500) int max) {
     String kept = Excerpt.of(text, max);
@@ -25,7 +25,7 @@ class ExcerptProperties {
   }
 
   @Property
-  void beginsAndEndsAsTheTextDoes(@ForAll @IntRange(min = 0, max = 3) int width) {
+  void excerptKeepsStartAndEndOfLongText(@ForAll @IntRange(min = 0, max = 3) int width) {
     String letter = new String[] {"a", "é", "€", "😀"}[width];
     String kept = Excerpt.of("first " + letter.repeat(5000) + " last", 300);
     assertTrue(kept.startsWith("first " + letter) && kept.endsWith(letter + " last"), kept);

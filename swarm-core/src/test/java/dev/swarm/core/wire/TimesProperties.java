@@ -22,7 +22,7 @@ import net.jqwik.api.Property;
  */
 class TimesProperties {
   @Property
-  void sumsOfTimesFromTheWireDoNotOverflow(
+  void arithmeticOnConvertedTimesDoesNotOverflow(
       @ForAll long seconds, @ForAll int nanos, @ForAll long more, @ForAll int moreNanos) {
     Instant at =
         Durations.toJava(Timestamp.newBuilder().setSeconds(seconds).setNanos(nanos).build());
@@ -33,13 +33,13 @@ class TimesProperties {
   }
 
   @Property
-  void aValidTimeIsKept(@ForAll long seconds, @ForAll int nanos) {
+  void onlyValidTimestampsRoundTrip(@ForAll long seconds, @ForAll int nanos) {
     Timestamp wire = Timestamp.newBuilder().setSeconds(seconds).setNanos(nanos).build();
     assertEquals(Durations.isValid(wire), Durations.toWire(Durations.toJava(wire)).equals(wire));
   }
 
   @Property
-  void whatANodeSaysOfTimeIsNeitherOfTheFutureNorBeforeAllTime(
+  void reportedTimestampIsClampedBetweenEpochAndAllowedSkew(
       @ForAll long seconds, @ForAll int nanos) {
     Instant now = Instant.parse("2026-11-28T09:00:00Z");
     Instant kept =
@@ -54,7 +54,7 @@ class TimesProperties {
 
   /** Covers specs that an older version accepted and stored in the Raft log. */
   @Property
-  void policiesOfAnySpecCanBeReckonedWith(
+  void policiesParsedFromExtremeValuesDoNotOverflow(
       @ForAll long seconds, @ForAll int nanos, @ForAll long count) {
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getRestartBuilder()

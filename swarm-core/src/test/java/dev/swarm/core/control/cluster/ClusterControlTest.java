@@ -39,7 +39,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void changesSettingsAndKeepsKeysToItself() {
+  void updateChangesSettingsAndResponsesOmitKeys() {
     Cluster updated =
         accept(
             request(
@@ -78,7 +78,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void theFeatureLevelCanBeHeldWhereItIsAndNotLowered() {
+  void featureLevelCanBeCappedButNotLowered() {
     int level = FeatureLevel.known();
     assertEquals(level, accept(held(level)).getFeatureLevelMax());
     assertEquals(level, accept(request(spec -> {})).getFeatureLevelMax());
@@ -91,7 +91,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void rotatesTheTokenAskedFor() {
+  void onlyRequestedJoinTokenIsRotated() {
     UpdateClusterRequest.Builder request = request(s -> {}).toBuilder();
     request.getRotationBuilder().setWorkerJoinToken(true);
 
@@ -102,7 +102,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void anUpdateOfAnOlderVersionIsStale() {
+  void updateWithOutdatedVersionIsRejected() {
     UpdateClusterRequest request = request(s -> {});
     accept(request);
     assertEquals(Rejection.stale(), reject(request));
@@ -110,7 +110,7 @@ class ClusterControlTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("badSpecs")
-  void refusesWhatMakesNoSense(String part, Kind kind, Consumer<ClusterSpec.Builder> spoil) {
+  void invalidClusterSpecIsRejected(String part, Kind kind, Consumer<ClusterSpec.Builder> spoil) {
     Rejection why = reject(request(spoil));
     assertEquals(kind, why.kind());
     assertTrue(why.message().contains(part), why.message());
@@ -138,7 +138,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void namesTheClusterThatIsMissing() {
+  void updateWithUnknownIdOrMissingSpecOrVersionIsRejected() {
     UpdateClusterRequest request = request(s -> {});
     assertEquals(Kind.NOT_FOUND, reject(request.toBuilder().setClusterId("other").build()).kind());
     assertEquals(Kind.INVALID, reject(request.toBuilder().clearSpec().build()).kind());
@@ -192,7 +192,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void aRootIsRotatedWhenItIsAskedFor() {
+  void rootCaRotationCanBeStartedReplacedAndCancelled() {
     accept(request(s -> s.getCaConfigBuilder().setForceRotate(1)));
     assertTrue(root().getRootRotation().getCaCert().toStringUtf8().startsWith("new after "));
     RootCA rotating = root();
@@ -213,7 +213,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void aRootThatIsNoneIsRefused() {
+  void incompleteOrInvalidRootCaIsRejected() {
     assertEquals(Kind.INVALID, reject(request(s -> given(s, "", "key"))).kind());
     assertEquals(Kind.INVALID, reject(request(s -> given(s, "root two", ""))).kind());
     assertEquals(
@@ -233,7 +233,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void anUnlockKeyComesWithAutolockAndGoesWithIt() {
+  void unlockKeyExistsOnlyWhileAutolockIsOn() {
     assertEquals(Optional.empty(), unlockKeyNow());
     accept(request(s -> s.getEncryptionConfigBuilder().setAutoLockManagers(true)));
     assertEquals(Optional.of("key 1"), unlockKeyNow());

@@ -34,7 +34,7 @@ class UnlockKeysTest {
   }
 
   @Test
-  void aClusterThatIsNotLockedHasNoKey() {
+  void clusterWithoutAutolockHasNoKey() {
     for (boolean rotate : new boolean[] {false, true}) {
       assertEquals(cluster(false), UnlockKeys.settle(cluster(false), rotate, this::make));
       assertEquals(cluster(false), UnlockKeys.settle(withKey(cluster(false)), rotate, this::make));
@@ -44,7 +44,7 @@ class UnlockKeysTest {
   }
 
   @Test
-  void lockingMakesAKey() {
+  void enablingAutolockGeneratesKey() {
     for (boolean rotate : new boolean[] {false, true}) {
       Cluster settled = UnlockKeys.settle(cluster(true), rotate, this::make);
       assertEquals(Optional.of(NEW), UnlockKeys.of(settled));
@@ -69,7 +69,7 @@ class UnlockKeysTest {
   }
 
   @Test
-  void aKeyOfAnotherSubsystemIsNotTheManagers() {
+  void keyOfAnotherSubsystemIsIgnored() {
     Cluster other =
         cluster(true).toBuilder()
             .addUnlockKeys(EncryptionKey.newBuilder().setSubsystem("other").setKey(OLD))

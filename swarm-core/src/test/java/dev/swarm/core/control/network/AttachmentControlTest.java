@@ -30,7 +30,7 @@ class AttachmentControlTest {
   private final NodeId other = swarm.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
 
   @Test
-  void aContainerGetsAPlaceUntilItIsGone() {
+  void attachedContainerHoldsAddressUntilDetached() {
     Network net = network("open", true);
     TaskId id = attach(request("open"));
     Task task = swarm.snapshot.tasks().find(id).orElseThrow();
@@ -63,7 +63,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void anAddressMayBeAskedFor() {
+  void requestedAddressIsGrantedOnlyIfFreeAndInSubnet() {
     network("open", true);
     AttachNetworkRequest.Builder request = request("open").toBuilder();
     request.getConfigBuilder().addAddresses("10.0.0.77");
@@ -81,7 +81,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void onlyAttachableNetworksTakeContainers() {
+  void attachToNonAttachableOrUnknownNetworkIsRejected() {
     network("closed", false);
     assertEquals(
         "network closed not manually attachable",
@@ -115,7 +115,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void aNodeWithoutOverlaysIsToldSo() {
+  void nodeWithoutOverlaySupportCannotAttach() {
     swarm.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
     network("open", true);
     assertEquals(
@@ -138,7 +138,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void servicesListsDoNotShowThem() {
+  void containerTaskListExcludesAttachmentTasks() {
     network("open", true);
     attach(request("open"));
     Snapshot snapshot = swarm.snapshot;

@@ -82,7 +82,7 @@ class IneffectiveOptionsTest {
   }
 
   @Test
-  void aConfigurationNetworkReplacesTheNetworksOwnSettings() {
+  void optionsCombinedWithConfigFromCauseWarning() {
     assertWarns(network("macvlan").setNetwork("base"));
     assertWarns(network("macvlan", "parent").setNetwork("base"), "--subnet, --ipv6, --opt");
   }
@@ -111,7 +111,7 @@ class IneffectiveOptionsTest {
   }
 
   @Test
-  void hostPortsNeedANetworkThatForwardsThem() {
+  void hostPortsOnInternalOrMacvlanNetworkCauseWarning() {
     publish(PublishMode.HOST);
     attach(network("overlay").setInternal(true));
     assertServiceWarns("host-mode ports have no effect because all networks");
@@ -122,7 +122,7 @@ class IneffectiveOptionsTest {
   }
 
   @Test
-  void theHostNetworkMapsNoPorts() {
+  void publishedPortsOnHostNetworkCauseWarning() {
     attach(network("host"));
     publish(PublishMode.HOST);
     assertServiceWarns("published ports have no effect on the host network");

@@ -39,7 +39,7 @@ class NetworkControlTest {
   private final Swarm swarm = new Swarm();
 
   @Test
-  void isDefinedUsedAndRemovedWhenNoLongerUsed() {
+  void networkCanBeRemovedOnlyWhenUnused() {
     Network net = create("back", s -> s.getIpamBuilder().addConfigs(subnet("10.5.0.0/24")));
     swarm.create(
         Swarm.spec("web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(net.getId())));
@@ -57,14 +57,14 @@ class NetworkControlTest {
   }
 
   @Test
-  void aSubnetIsStoredByItsLowestAddress() {
+  void subnetIsNormalizedToItsNetworkAddress() {
     Network net = create("back", s -> s.getIpamBuilder().addConfigs(subnet("10.6.0.77/24")));
     assertEquals("10.6.0.0/24", net.getIpam().getConfigs(0).getSubnet());
     assertEquals("10.6.0.1", net.getIpam().getConfigs(0).getGateway());
   }
 
   @Test
-  void isFoundByIdOrName() {
+  void networkIsFoundByIdOrName() {
     Network net = create("back", s -> {});
     for (GetNetworkRequest request :
         new GetNetworkRequest[] {
@@ -80,7 +80,7 @@ class NetworkControlTest {
   }
 
   @Test
-  void thereIsOneIngressNetwork() {
+  void ingressIsUniqueNotAttachableAndNotRemovableWhileUsed() {
     Network ingress = create("ingress", s -> s.setIngress(true));
     assertEquals(
         Kind.ALREADY_EXISTS,
@@ -109,7 +109,7 @@ class NetworkControlTest {
   }
 
   @Test
-  void theIngressNetworkStaysUntilTheLastTaskOnItHasStopped() {
+  void ingressCannotBeRemovedUntilItsLastTaskStops() {
     Network ingress = create("ingress", s -> s.setIngress(true));
     NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     swarm.create(Swarm.spec("web", s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 80))));
@@ -136,7 +136,7 @@ class NetworkControlTest {
   }
 
   @Test
-  void predefinedNetworksStay() {
+  void predefinedNetworkCannotBeRemoved() {
     swarm.apply(
         new Change.PutNetwork(
             new dev.swarm.core.model.Network("h", Meta.NONE, NetworkPlan.predefined("host"))));
@@ -150,14 +150,14 @@ class NetworkControlTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"host", "bridge", "none"})
-  void enginesOwnNetworksNeedNoDefinition(String network) {
+  void serviceCanUseBuiltInNetworkWithoutCreatingIt(String network) {
     swarm.create(
         Swarm.spec("web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(network)));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("badSpecs")
-  void refusesWhatMakesNoSense(String part, Kind kind, Consumer<NetworkSpec.Builder> spoil) {
+  void invalidNetworkSpecIsRejected(String part, Kind kind, Consumer<NetworkSpec.Builder> spoil) {
     create("taken", s -> {});
     Rejection why = swarm.reject(NetworkControl.create(request("back", spoil)));
     assertEquals(kind, why.kind(), why.message());

@@ -135,7 +135,7 @@ class CertificateStandingTest {
 
   /** Treating such a certificate as demoted could cost the cluster its quorum. */
   @Test
-  void aStateOlderThanAPromotionHoldsItsCertificateForNewer() {
+  void stateBeforePromotionClassifiesManagerCertificateAsAhead() {
     PeerCertificate worker = joins(NodeRole.WORKER);
     Snapshot before = swarm.snapshot;
     becomes(NodeRole.MANAGER);
@@ -149,7 +149,7 @@ class CertificateStandingTest {
   }
 
   @Test
-  void aCertificateFromBeforeADemotionIsWorthNothingEverAfter() {
+  void certificateFromBeforeDemotionStaysInvalidAfterPromotion() {
     joins(NodeRole.MANAGER);
     PeerCertificate old = renews();
     becomes(NodeRole.WORKER);
@@ -164,7 +164,7 @@ class CertificateStandingTest {
   }
 
   @Test
-  void aStateBetweenDemotionAndPromotionTellsTheOldCertificateFromTheNew() {
+  void stateBeforeRepromotionDistinguishesOldAndNewCertificates() {
     PeerCertificate old = joins(NodeRole.MANAGER);
     Snapshot before = swarm.snapshot;
     becomes(NodeRole.WORKER);
@@ -181,7 +181,7 @@ class CertificateStandingTest {
 
   /** The node sees no role mismatch, so it would otherwise keep its invalidated certificate. */
   @Test
-  void whoIsPromotedAgainBeforeItHasRenewedIsAskedTo() {
+  void nodeRepromotedBeforeRenewalIsAskedToRenew() {
     PeerCertificate old = joins(NodeRole.MANAGER);
     becomes(NodeRole.WORKER);
     becomes(NodeRole.MANAGER);
@@ -196,7 +196,7 @@ class CertificateStandingTest {
 
   /** The certificate is signed before the demotion but recorded after it. */
   @Test
-  void aCertificateThatComesTooLateIsOfBeforeTheDemotion() {
+  void managerCertificateRecordedAfterDemotionCountsAsDemoted() {
     joins(NodeRole.MANAGER);
     byte[] late = signed(NodeRole.MANAGER);
     becomes(NodeRole.WORKER);
@@ -208,7 +208,7 @@ class CertificateStandingTest {
 
   /** Updates may be based on a copy of the node that predates its latest certificate. */
   @Test
-  void anOldCopyOfTheNodeTakesNothingBack() {
+  void storingStaleNodeCopyKeepsCertificateHistory() {
     PeerCertificate first = joins(NodeRole.MANAGER);
     Node copy = node();
     PeerCertificate second = renews();
@@ -219,7 +219,7 @@ class CertificateStandingTest {
   }
 
   @Test
-  void aRemovedNodeIsRemovedWhateverItShows() {
+  void everyCertificateOfRemovedNodeCountsAsRemoved() {
     PeerCertificate manager = joins(NodeRole.MANAGER);
     becomes(NodeRole.WORKER);
     PeerCertificate worker = renews();
@@ -232,7 +232,7 @@ class CertificateStandingTest {
 
   /** A manager renews its certificate over and over. */
   @Test
-  void whatIsRememberedIsBounded() {
+  void certificateHistoryIsLimitedAndPruned() {
     joins(NodeRole.MANAGER);
     PeerCertificate last = renews();
     for (int i = 0; i < 200; i++) {
@@ -247,7 +247,7 @@ class CertificateStandingTest {
 
   /** After the lifetime is shortened, the newest certificate is not the last to expire. */
   @Test
-  void theLastOfAllCertificatesSaysHowLongARemovedNodeIsRefused() {
+  void removedNodeIsBlacklistedUntilLatestCertificateExpiry() {
     validity = Validity.of(Duration.ofDays(200));
     joins(NodeRole.WORKER);
     Instant last = node().issued().until();
@@ -263,7 +263,7 @@ class CertificateStandingTest {
    * backup.
    */
   @Test
-  void aRemovedNodeIsRefusedForAsLongAsACertificateUnheardOfCouldLast() {
+  void removedNodeIsBlacklistedForAtLeastDefaultLifetime() {
     validity = Validity.of(Duration.ofHours(1));
     joins(NodeRole.WORKER);
     assertEquals(swarm.now.plus(Validity.DEFAULT.lifetime()), expiryOfTheRemoved());
@@ -284,7 +284,7 @@ class CertificateStandingTest {
   }
 
   @Test
-  void whatCannotBeReadIsNoCertificate() {
+  void unparsableCertificateIsNotRecorded() {
     IssuedCertificates none =
         IssuedCertificates.NONE.with(
             certificate(NodeRole.MANAGER, new byte[] {1, 2, 3}), Instant.EPOCH);

@@ -104,7 +104,7 @@ class InvitationProperties {
   }
 
   @Property(tries = 200)
-  void noMoreJoinThanMayAndNoneTooLate(
+  void joinSucceedsOnlyWithinUseLimitAndBeforeExpiry(
       @ForAll @IntRange(max = 5) int uses,
       @ForAll @IntRange(max = 20) int seconds,
       @ForAll @Size(max = 12) List<@IntRange(max = 5) Integer> pauses) {
@@ -123,7 +123,7 @@ class InvitationProperties {
 
   /** Also checks that the stored token round-trips through Raft entries and snapshots. */
   @Example
-  void theSecretIsNotStored() throws IOException {
+  void tokenSecretIsNotStored() throws IOException {
     String token = create(3, 60).getToken();
     ByteArrayOutputStream image = new ByteArrayOutputStream();
     ImageWriter.write(swarm.snapshot, image);
@@ -139,7 +139,7 @@ class InvitationProperties {
   }
 
   @Example
-  void whatIsTakenBackOrOfAnotherRootLetsNobodyIn() {
+  void revokedTokenOrTokenOfOldRootCaIsRejected() {
     String kept = create(0, 0).getId();
     String removed = create(0, 0).getId();
     swarm.accept(
@@ -152,7 +152,7 @@ class InvitationProperties {
   }
 
   @Example
-  void endedTokensAreForgottenInTheEnd() {
+  void expiredTokenIsDeletedAfterRetentionPeriod() {
     String old = create(1, 60).getId();
     swarm.now = swarm.now.plus(InvitationControl.REMEMBERED);
     create(1, 60);

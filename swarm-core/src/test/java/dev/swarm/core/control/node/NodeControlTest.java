@@ -60,7 +60,7 @@ class NodeControlTest {
   }
 
   @Test
-  void drainsANode() {
+  void updateDrainsNodeAndStaleRepeatIsRejected() {
     NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     UpdateNodeRequest drain = update(id, s -> s.setAvailability(NodeSpec.Availability.DRAIN));
 
@@ -71,7 +71,7 @@ class NodeControlTest {
   }
 
   @Test
-  void refusesWhatMakesNoSense() {
+  void invalidNodeUpdateIsRejected() {
     NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     List<UpdateNodeRequest> bad =
         List.of(
@@ -95,7 +95,7 @@ class NodeControlTest {
   }
 
   @Test
-  void theLastManagerStaysOne() {
+  void demotionIsRejectedForLastManagerOrQuorumLoss() {
     NodeId first = swarm.node("m1", Node.State.READY, NodeRole.MANAGER);
     UpdateNodeRequest demote = update(first, s -> s.setDesiredRole(NodeRole.WORKER));
     assertEquals(Kind.FAILED_PRECONDITION, swarm.reject(NodeControl.update(demote, voters)).kind());
@@ -112,7 +112,7 @@ class NodeControlTest {
   }
 
   @Test
-  void promotesOnlyWhoCanTakePart() {
+  void nodeThatCannotJoinRaftCannotBePromoted() {
     NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     UpdateNodeRequest promote = update(id, s -> s.setDesiredRole(NodeRole.MANAGER));
     assertEquals(
@@ -121,7 +121,7 @@ class NodeControlTest {
   }
 
   @Test
-  void removesANodeThatIsDownWithItsCertificateAndTasks() {
+  void removingDownNodeBlacklistsItAndOrphansItsTasks() {
     swarm.cluster();
     blacklist("long-gone", Duration.ofDays(-8));
     blacklist("lately-gone", Duration.ofDays(-6));
@@ -154,14 +154,14 @@ class NodeControlTest {
   }
 
   @Test
-  void noForceRemovesAManager() {
+  void managerCannotBeRemovedEvenWithForce() {
     NodeId id = swarm.node("m1", Node.State.DOWN, NodeRole.MANAGER);
     assertEquals(
         Kind.FAILED_PRECONDITION, swarm.reject(NodeControl.remove(remove(id, true))).kind());
   }
 
   @Test
-  void managersComeWithTheirPlaceInTheLog() {
+  void nodeQueriesIncludeRaftStatusOnlyForManagers() {
     NodeId id = swarm.node("m1", Node.State.READY, NodeRole.MANAGER);
     swarm.node("n1", Node.State.READY, NodeRole.WORKER);
     Map<NodeId, ManagerStatus> members =

@@ -70,7 +70,7 @@ class RestorationTest {
   }
 
   @Test
-  void versionsBeginAboveAllThatWereEverGiven() {
+  void restoreStartsVersionsAboveAllEarlierOnes() {
     assertEquals(0, Restoration.generation(backup));
     stage.restore(backup, MANAGER);
     long first = stage.snapshot().index();
@@ -82,7 +82,7 @@ class RestorationTest {
   }
 
   @Test
-  void nothingIsDoneUntilTheOperatorSaysSo() {
+  void orchestrationIsPausedUntilRestoreIsFinished() {
     stage.restore(backup, MANAGER);
     long before = stage.snapshot().index();
     stage.pass(Duration.ofHours(1));
@@ -92,7 +92,7 @@ class RestorationTest {
   }
 
   @Test
-  void whatRunsAsTheBackupKnowsItRunsOn() {
+  void tasksInBackupKeepRunningAfterRestore() {
     Set<TaskId> before = wanted();
     List<Returned> all = List.of(returned(one), returned(two));
     restoreWith(all);
@@ -103,7 +103,7 @@ class RestorationTest {
   }
 
   @Test
-  void tasksMadeAfterTheBackupAreTakenOver() {
+  void tasksCreatedAfterBackupAreAdopted() {
     Task failed = stage.wanted(web).getFirst();
     stage.report(failed.id(), TaskState.FAILED);
     stage.settle();
@@ -119,7 +119,7 @@ class RestorationTest {
   }
 
   @Test
-  void aNewerVersionOfAServiceIsEndedAndNamedBefore() {
+  void tasksOfNewerServiceVersionAreListedAndNotAdopted() {
     stage.update(web, Specs.image(Specs.replicated("web", 4), "two"));
     stage.run();
     stage.pass(Duration.ofMinutes(1));
@@ -140,7 +140,7 @@ class RestorationTest {
   }
 
   @Test
-  void whatANodeSaysOfAServiceThatIsNotForItIsNotBelieved() {
+  void reportedTaskViolatingConstraintIsNotAdopted() {
     stage.label(one, "safe", "yes");
     ServiceId vault =
         stage.service(
@@ -169,7 +169,7 @@ class RestorationTest {
   }
 
   @Test
-  void aNodeThatDoesNotComeBackIsDoneWithout() {
+  void tasksOfNodeMissingAfterRestoreAreReplaced() {
     Set<TaskId> onOne =
         stage.snapshot().tasksOnInOrder(one).map(Task::id).collect(Collectors.toSet());
     assertNotEquals(Set.of(), onOne);

@@ -45,19 +45,21 @@ class RoleDecisionsTest {
     "MANAGER, WORKER,  true,  false, LEAVE_LOG_THEN_RECORD_WORKER",
     "MANAGER, WORKER,  true,  true,  HAND_OVER",
   })
-  void oneStepAtATime(NodeRole role, NodeRole desired, boolean votes, boolean leads, Step step) {
+  void nextStepFollowsFromRolesAndRaftMembership(
+      NodeRole role, NodeRole desired, boolean votes, boolean leads, Step step) {
     assertEquals(step, RoleDecisions.next(Optional.of(node(role, desired)), votes, leads));
   }
 
   @Test
-  void whoIsGoneLeavesTheLog() {
+  void removedVoterLeavesRaftGroup() {
     assertEquals(Step.LEAVE_LOG, RoleDecisions.next(Optional.empty(), true, false));
     assertEquals(Step.NOTHING, RoleDecisions.next(Optional.empty(), false, false));
   }
 
   @ParameterizedTest
   @CsvSource({"MANAGER, MANAGER, true", "MANAGER, WORKER, false", "WORKER, MANAGER, false"})
-  void onlyWhoIsToStayAManagerEntersTheLog(NodeRole role, NodeRole desired, boolean enters) {
+  void onlyNodeWithActualAndDesiredManagerRoleMayJoinRaft(
+      NodeRole role, NodeRole desired, boolean enters) {
     Snapshot snapshot =
         Snapshot.EMPTY
             .apply(1, Instant.EPOCH, List.of(new Change.PutNode(node(role, desired))))

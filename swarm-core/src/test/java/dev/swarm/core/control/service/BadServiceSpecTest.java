@@ -33,7 +33,8 @@ class BadServiceSpecTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("badSpecs")
-  void isRefusedInOneLine(String part, Kind kind, Consumer<ServiceSpec.Builder> spoil) {
+  void invalidSpecIsRejectedWithOneLineError(
+      String part, Kind kind, Consumer<ServiceSpec.Builder> spoil) {
     Swarm swarm = new Swarm();
     swarm.addIngress();
     swarm.create(Swarm.spec("web", s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 80))));
@@ -146,7 +147,7 @@ class BadServiceSpecTest {
   }
 
   @Test
-  void aPortThatAProcessItselfListensOnIsTaken() {
+  void processWithMatchingHostAndTargetPortIsAccepted() {
     Swarm swarm = new Swarm();
     swarm.create(
         Swarm.spec(

@@ -37,7 +37,7 @@ class ControlProperties {
   record Step(int service, List<PortConfig> ports) {}
 
   @Property(tries = 300)
-  void anIngressPortHasOneOwner(@ForAll("steps") @Size(max = 12) List<Step> steps) {
+  void ingressPortBelongsToOnlyOneService(@ForAll("steps") @Size(max = 12) List<Step> steps) {
     Swarm swarm = new Swarm();
     for (Step step : steps) {
       String name = "web" + step.service();
@@ -131,7 +131,7 @@ class ControlProperties {
   }
 
   @Property
-  void aNarrowerFilterNeverFindsMore(
+  void addingListFiltersNeverMatchesMore(
       @ForAll("words") List<String> names,
       @ForAll("words") List<String> prefixes,
       @ForAll("words") List<String> more,
@@ -155,7 +155,7 @@ class ControlProperties {
   }
 
   @Property
-  void aMessageIsOneShortLineWhateverIsInIt(@ForAll String text) {
+  void rejectionMessageIsOneShortLineForAnyInput(@ForAll String text) {
     Rejection rejection = Refuse.invalid(text + "\r\n" + text);
     assertEquals(1, rejection.message().lines().count());
     assertTrue(rejection.message().length() <= 401);
@@ -174,7 +174,7 @@ class ControlProperties {
   }
 
   @Property
-  void subnetsContainWhatSharesTheirPrefix(
+  void subnetContainsAddressesWithItsPrefix(
       @ForAll @IntRange(min = 0, max = 32) int bits,
       @ForAll @IntRange(min = 0, max = 255) int a,
       @ForAll @IntRange(min = 0, max = 255) int b) {

@@ -113,7 +113,7 @@ class HostAddressTest {
   }
 
   @Test
-  void aPortThatTheLabelNamesCannotMoveWithoutTheLabel() {
+  void changingPortWithoutUpdatingAddressLabelIsRejected() {
     swarm.create(Swarm.spec("db", ports(port("", 5432, 5432)).andThen(label("5432=127.0.0.1"))));
     swarm.reject(ServiceControl.update(swarm.updateRequest("db", ports(port("", 5433, 5432)))));
     assertEquals(List.of(port(LOOPBACK, 5432, 5432)), published());
@@ -152,7 +152,7 @@ class HostAddressTest {
   }
 
   @Test
-  void tasksRunOnlyOnNodesThatKnowHostAddresses() {
+  void tasksRunOnlyOnNodesThatSupportHostAddresses() {
     Stage stage = new Stage();
     stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
     stage.stock(stage.node("docker"));

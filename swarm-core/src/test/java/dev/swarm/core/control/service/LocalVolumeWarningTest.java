@@ -43,7 +43,7 @@ class LocalVolumeWarningTest {
   }
 
   @Test
-  void otherServicesGetNoWarning() {
+  void neverRescheduledScaledGlobalOrBindServiceGetsNoWarning() {
     assertEquals(Optional.empty(), warning(Specs.label(DB, RescheduleDelay.LABEL, "never")));
     assertEquals(Optional.empty(), warning(Specs.replicas(DB, 3)));
     assertEquals(Optional.empty(), warning(Specs.volume(Specs.global("agent"), "state")));

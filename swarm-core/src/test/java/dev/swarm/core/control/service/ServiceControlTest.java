@@ -28,7 +28,7 @@ class ServiceControlTest {
   private final Swarm swarm = new Swarm();
 
   @Test
-  void createsUpdatesAndRemoves() {
+  void serviceCanBeCreatedScaledAndRemoved() {
     docker.swarmkit.v1.Service made = swarm.create(Swarm.spec("web"));
     assertEquals("web", made.getSpec().getAnnotations().getName());
     assertEquals(1, made.getMeta().getVersion().getIndex());
@@ -47,7 +47,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void anUpdateOfAnOlderVersionIsStale() {
+  void updateWithOutdatedVersionIsRejected() {
     swarm.create(Swarm.spec("web"));
     UpdateServiceRequest first = replicas(3);
     UpdateServiceRequest second = replicas(5);
@@ -59,7 +59,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void aNewImageIsANewSpecVersionAndForgetsTheUpdateInProgress() {
+  void newImageBumpsSpecVersionAndClearsUpdateStatus() {
     swarm.create(Swarm.spec("web"));
     progress(UpdateState.PAUSED);
 
@@ -72,7 +72,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void theSameSpecAgainChangesNothing() {
+  void updateWithUnchangedSpecIsNoOp() {
     swarm.create(Swarm.spec("web"));
     swarm.accept(ServiceControl.update(image("nginx:1.28")));
     Service before = swarm.service("web");
@@ -83,7 +83,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void theSameSpecAgainResumesAPausedUpdateAndKeepsWhatARollbackReturnsTo() {
+  void unchangedSpecResumesPausedUpdateAndKeepsPreviousSpec() {
     swarm.create(Swarm.spec("web"));
     swarm.accept(ServiceControl.update(image("nginx:1.28")));
     progress(UpdateState.PAUSED);
@@ -96,7 +96,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void rollsBackAndForth() {
+  void rollbackSwapsCurrentAndPreviousSpec() {
     swarm.create(Swarm.spec("web"));
     swarm.accept(ServiceControl.update(image("nginx:1.28")));
 
@@ -112,7 +112,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void cannotRollBackWhatNeverChanged() {
+  void rollbackWithoutPreviousSpecIsRejected() {
     swarm.create(Swarm.spec("web"));
     Rejection why = swarm.reject(ServiceControl.update(rollback()));
     assertEquals(Kind.FAILED_PRECONDITION, why.kind());
@@ -120,7 +120,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void nameAndModeStay() {
+  void changingNameOrModeIsRejected() {
     swarm.create(Swarm.spec("web"));
     assertEquals(
         Kind.UNIMPLEMENTED,
@@ -148,7 +148,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void theReplyStandsWhenALaterRequestOfTheBatchRemovedTheService() {
+  void createRepliesEvenIfServiceIsRemovedInSameBatch() {
     Verdict<CreateServiceResponse> verdict =
         swarm.decide(ServiceControl.create(Swarm.createRequest(Swarm.spec("web"))));
     assertTrue(verdict instanceof Verdict.Accepted<CreateServiceResponse>);
@@ -162,7 +162,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void aPortOfEveryNodeNeedsTheIngressNetwork() {
+  void ingressPortWithoutIngressNetworkIsRejected() {
     Rejection why =
         swarm.reject(
             ServiceControl.create(
@@ -173,7 +173,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void aFreePortIsChosenAndKept() {
+  void dynamicPortIsAllocatedAndKeptAcrossUpdates() {
     swarm.addIngress();
     swarm.create(Swarm.spec("a", s -> s.getEndpointBuilder().addPorts(Swarm.port(0, 80))));
     swarm.create(Swarm.spec("b", s -> s.getEndpointBuilder().addPorts(Swarm.port(30_001, 80))));
@@ -197,7 +197,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void aPortGivenBackRests() {
+  void freedDynamicPortIsNotReusedImmediately() {
     swarm.addIngress();
     swarm.create(Swarm.spec("a", s -> s.getEndpointBuilder().addPorts(Swarm.port(0, 80))));
     assertEquals(List.of(30_000), ports("a"));
@@ -207,7 +207,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void aServiceMayTakeItsOwnDynamicPortByNumber() {
+  void serviceCanRequestItsOwnDynamicPortExplicitly() {
     swarm.addIngress();
     swarm.create(Swarm.spec("a", s -> s.getEndpointBuilder().addPorts(Swarm.port(0, 80))));
     swarm.accept(
@@ -218,7 +218,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void hostPortsMayBeSharedByServicesAndAreNotChosen() {
+  void hostPortsCanBeSharedAndAreNotAllocatedDynamically() {
     swarm.addIngress();
     PortConfig host =
         Swarm.port(0, 80).toBuilder().setPublishMode(PortConfig.PublishMode.HOST).build();
@@ -236,7 +236,7 @@ class ServiceControlTest {
   }
 
   @Test
-  void saysSoWhenPortsRunOut() {
+  void createIsRejectedWhenDynamicPortsAreExhausted() {
     swarm.addIngress();
     swarm.create(
         Swarm.spec(
