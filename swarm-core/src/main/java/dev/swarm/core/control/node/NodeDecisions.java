@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The node state transitions that the dispatcher requests: Ready, Down, Disconnected and Unknown.
- */
+/** The dispatcher's decisions on the state of nodes: registered and ready, down, or unknown. */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
       "the container engine of this node does not respond: the node gets no new tasks until the"
@@ -36,15 +34,15 @@ public final class NodeDecisions {
 
   private NodeDecisions() {}
 
-  /** The size limit for the node records that one decision writes to a Raft entry. */
+  /** What an entry may be asked to hold of nodes that come and go together. */
   private static final int BYTES_A_DECISION = 512 << 10;
 
-  /** Caps CPU and memory above any real machine, so that sums cannot overflow. */
+  /** More processors, or memory, than any machine has; sums of it do not overflow. */
   private static final long NANO_CPUS_MAX = 1L << 53;
 
   private static final long MEMORY_BYTES_MAX = 1L << 60;
 
-  /** Splits the nodes into batches that each fit into a Raft entry. */
+  /** The same nodes, in lots that an entry has room for. */
   public static List<List<NodeId>> lots(Snapshot snapshot, List<NodeId> ids) {
     List<List<NodeId>> lots = new ArrayList<>();
     List<NodeId> lot = new ArrayList<>();
@@ -72,12 +70,12 @@ public final class NodeDecisions {
         + 100 * node.networks().size();
   }
 
-  /** Sanitizes a reported description: clamps resources and drops an invalid data path address. */
+  /** What a node says of itself, as far as it can be true. */
   private static NodeDescription plausible(NodeDescription told) {
     Resources resources = told.getResources();
     long nanoCpus = Math.clamp(resources.getNanoCpus(), 0, NANO_CPUS_MAX);
     long memoryBytes = Math.clamp(resources.getMemoryBytes(), 0, MEMORY_BYTES_MAX);
-    // Without a valid data path address, the connection's source address is used.
+    // Where it is not the address of a machine, the one that the node comes from counts.
     boolean routable =
         IpAddress.parse(told.getDataPathAddr()).filter(IpAddress::isHost).isPresent()
             || told.getDataPathAddr().isEmpty();
@@ -91,7 +89,7 @@ public final class NodeDecisions {
             .build();
   }
 
-  /** Marks a registering node Ready and stores its description. */
+  /** A node came: it is ready, and says what it is. */
   public static Decision<Node> register(NodeId id, NodeDescription told, String addr) {
     NodeDescription description = plausible(told);
     return (draft, context) -> {
@@ -119,7 +117,7 @@ public final class NodeDecisions {
     return node.withStatus(new Node.Status(Node.State.READY, message, addr, since));
   }
 
-  /** Marks nodes Down after a heartbeat timeout. Skips removed nodes and those already Down. */
+  /** Nodes that were not heard of in time. Those that are gone, or down already, are left. */
   public static Decision<Integer> down(List<NodeId> ids, String why) {
     return down(ids, why, Map.of());
   }
@@ -127,7 +125,7 @@ public final class NodeDecisions {
   /**
    * As {@link #down(List, String)}. Nodes that fail together time out at slightly different
    * moments. If this may be the start of a mass failure, the nodes' tasks are therefore held until
-   * the suspects' timeouts expire.
+   * the verdict on the suspects is due.
    *
    * @param suspects other nodes whose heartbeats are overdue, with the time left until they are
    *     Down
@@ -167,10 +165,9 @@ public final class NodeDecisions {
   }
 
   /**
-   * Marks a node Disconnected because its daemon is stopping gracefully. The node keeps its tasks
-   * and gets no new ones.
+   * A node whose program stops in good order. It gets nothing new, and keeps what it has.
    *
-   * @return a decision that replies with the updated node, or empty if the node was not Ready
+   * @return decides on the node as it is then; on none if it was not ready
    */
   public static Decision<Optional<Node>> takeBreak(NodeId id) {
     return (draft, context) -> {
@@ -192,7 +189,7 @@ public final class NodeDecisions {
     };
   }
 
-  /** Marks Ready nodes Unknown until they register with a newly elected leader. */
+  /** Nodes of which a manager that begins to lead knows nothing yet. */
   public static Decision<Integer> unknown(List<NodeId> ids) {
     return (draft, context) -> {
       List<Change> changes = new ArrayList<>();
