@@ -9,7 +9,10 @@ import docker.swarmkit.v1.GetUnlockKeyRequest;
 import docker.swarmkit.v1.GetUnlockKeyResponse;
 import io.grpc.stub.StreamObserver;
 
-/** The CA service: shows the root certificate to anyone, and the unlock key to managers. */
+/**
+ * Implements the CA gRPC service, which returns the root CA certificate to anyone and the unlock
+ * key to managers.
+ */
 public final class CaService extends CAGrpc.CAImplBase {
   private final CertificateIssuer issuer;
 

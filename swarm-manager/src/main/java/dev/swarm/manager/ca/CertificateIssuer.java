@@ -50,8 +50,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues certificates to nodes: to a stranger against a join token, to a member before the old one
- * expires. Everything in a certificate but the public key is decided here. Safe for many threads.
+ * Issues node certificates: to a joining node that presents a token, and to a member that renews.
+ * Only the public key is taken from the CSR. Thread-safe.
  */
 public final class CertificateIssuer {
   private final Requests requests;
@@ -63,12 +63,11 @@ public final class CertificateIssuer {
   private final Executor blocking;
   private volatile @Nullable Loaded loaded;
 
-  /** An authority and the bytes it was made from, so that it is made once a root. */
+  /** Caches the parsed CA together with the root CA object that it was loaded from. */
   private record Loaded(RootCA root, CertificateAuthority authority) {}
 
   /**
-   * @param validity in place of what the cluster's spec says; for clusters whose certificates must
-   *     not last an hour
+   * @param validity overrides the cluster spec, to allow lifetimes under an hour
    */
   public CertificateIssuer(
       Requests requests,
@@ -89,8 +88,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * @param outside asked where the cluster's spec names external authorities
-   * @param blocking where that happens
+   * @param outside signs certificates if the cluster spec lists external CAs
+   * @param blocking runs the calls to the external CA
    */
   public CertificateIssuer(
       Requests requests,
@@ -109,12 +108,12 @@ public final class CertificateIssuer {
     this.blocking = blocking;
   }
 
-  /** The root that nodes check against the digest in their token, byte for byte. */
+  /** Returns the root CA certificate, in the exact bytes that the digest in a join token covers. */
   public ByteString rootCertificate() throws RejectedException {
     return cluster().object().getRootCa().getCaCert();
   }
 
-  /** What managers' disks are sealed with; no key where managers are not locked. */
+  /** Returns the unlock key that protects the managers' data on disk; empty if autolock is off. */
   public GetUnlockKeyResponse unlockKey() throws RejectedException {
     Cluster cluster = cluster();
     return GetUnlockKeyResponse.newBuilder()
@@ -137,8 +136,8 @@ public final class CertificateIssuer {
   /**
    * Issues a certificate.
    *
-   * @param caller the node that asks, or {@link NodeId#NONE} for one that wants to join
-   * @param keepsLog whether the caller's program says that it can take part in the managers' log
+   * @param caller the requesting node, or {@link NodeId#NONE} for a joining node
+   * @param keepsLog whether the caller declares support for this project's Raft protocol
    */
   public CompletionStage<IssueNodeCertificateResponse> issue(
       NodeId caller, boolean keepsLog, IssueNodeCertificateRequest request) {
@@ -214,7 +213,7 @@ public final class CertificateIssuer {
         .thenApply(CertificateIssuer::response);
   }
 
-  /** A member whose certificate has expired gets another one in its present role. */
+  /** Issues a certificate in the node's current role to a member whose certificate has expired. */
   private CompletionStage<IssueNodeCertificateResponse> readmit(
       Cluster cluster, CertificateRequest csr, IssueNodeCertificateRequest request)
       throws CredentialException {
@@ -232,8 +231,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Whether the token that a machine shows is one of the cluster, be it used up, or one by which
-   * this node may come back; also where there is no cluster to ask yet.
+   * Returns whether the token is a join token of this cluster (even a used-up one) or a valid
+   * readmission token. Also true if no cluster exists yet.
    */
   boolean takes(IssueNodeCertificateRequest request) {
     Snapshot now = requests.snapshot();
@@ -247,7 +246,7 @@ public final class CertificateIssuer {
           || InvitationControl.find(now, token).isPresent()
           || roleOf(token, cluster.get().object().getRootCa().getJoinTokens()).isPresent();
     } catch (CredentialException e) {
-      return true; // the cluster's own tokens cannot be read: it is said where they are used
+      return true; // the stored tokens are unparsable; issuing reports that error
     }
   }
 
@@ -267,7 +266,8 @@ public final class CertificateIssuer {
     if (known == null) {
       return failed(NodeAdmission.notRegistered());
     }
-    // What is wished becomes the role in its own time: a voter keeps its rights until it has left.
+    // Use the current role, not the desired one: a demoted manager keeps its role until it leaves
+    // Raft.
     NodeRole role = known.role();
     return sign(cluster, csr, caller, role)
         .thenCompose(certificate -> requests.submit(NodeAdmission.renew(caller, role, certificate)))
@@ -324,14 +324,17 @@ public final class CertificateIssuer {
         .build();
   }
 
-  /** How long certificates last in a cluster that is configured so. */
+  /** Returns the certificate lifetime that the CA configuration specifies, or the default. */
   static Validity validityOf(CAConfig config) {
     return config.hasNodeCertExpiry()
         ? Validity.of(Durations.toJava(config.getNodeCertExpiry()))
         : Validity.DEFAULT;
   }
 
-  /** During a rotation the new root signs, and what it signs carries the old one's word for it. */
+  /**
+   * Returns the cached signing CA. During a rotation the new root CA signs, and chains include its
+   * cross-signed certificate.
+   */
   private CertificateAuthority authority(Cluster cluster) throws CredentialException {
     RootCA root = cluster.object().getRootCa();
     Loaded known = loaded;
@@ -342,7 +345,7 @@ public final class CertificateIssuer {
     return known.authority();
   }
 
-  /** Whoever signs for nodes now. */
+  /** Loads the CA that currently signs node certificates. */
   static CertificateAuthority authority(RootCA root) throws CredentialException {
     boolean elsewhere =
         (root.hasRootRotation() ? root.getRootRotation().getCaKey() : root.getCaKey()).isEmpty();
@@ -360,7 +363,10 @@ public final class CertificateIssuer {
         .withIntermediate(next.getCrossSignedCaCert().toByteArray());
   }
 
-  /** How far a node's certificate is: it is issued as soon as the node exists. */
+  /**
+   * Returns a node's certificate and its status. The certificate is issued before the node is
+   * stored.
+   */
   public NodeCertificateStatusResponse status(NodeId id) throws RejectedException {
     Node node = requests.snapshot().nodes().get(id);
     if (node == null) {

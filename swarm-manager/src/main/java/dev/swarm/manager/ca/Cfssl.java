@@ -27,8 +27,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * External authority that speaks CFSSL's protocol over mutual TLS: this manager shows its own
- * certificate, and takes a server's that the cluster's root signed. Safe for many threads.
+ * A client for an external CA that uses the CFSSL protocol over mutual TLS. It presents this
+ * manager's certificate and trusts servers signed by the cluster's root CA. Thread-safe.
  */
 public final class Cfssl implements OutsideAuthority {
   private static final Duration PATIENCE = Duration.ofSeconds(5);

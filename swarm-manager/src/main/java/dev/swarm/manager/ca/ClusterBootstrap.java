@@ -44,15 +44,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Initial state of a new cluster: its authority, its tokens and its first manager. Holds the
- * authority's key, which goes into the sealed log and nowhere else.
+ * The initial state of a new cluster: its root CA, join tokens and first manager. Contains the CA's
+ * private key, which must be stored only in the encrypted Raft log.
  *
- * @param identity of the first manager, for its own disk
- * @param networks those a swarm has from its beginning
+ * @param identity the first manager's certificate and key, to store on its disk
+ * @param networks the ingress network and the predefined networks
  */
 public record ClusterBootstrap(
     Cluster cluster, Node node, NodeIdentity identity, List<Network> networks) {
-  /** The spec of a cluster where its founder asked for nothing in particular. */
+  /** Returns the cluster spec with all default values. */
   public static ClusterSpec defaultSpec() {
     return ClusterSpec.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName("default"))
@@ -74,7 +74,7 @@ public record ClusterBootstrap(
   }
 
   /**
-   * Founds a cluster whose first certificate lasts as long as its spec says.
+   * Creates a new cluster's state, with the certificate lifetime from the spec.
    *
    * @param availability of the first manager
    */
@@ -89,7 +89,7 @@ public record ClusterBootstrap(
   }
 
   /**
-   * Founds a cluster.
+   * Creates a new cluster's state.
    *
    * @param availability of the first manager
    * @param validity of the first manager's certificate
@@ -148,7 +148,7 @@ public record ClusterBootstrap(
     }
   }
 
-  /** A key for managers' disks. */
+  /** Generates a random unlock key for the managers' data on disk. */
   public static ByteString newUnlockKey(SecureRandom random) {
     byte[] key = new byte[UnlockKeyText.KEY_BYTES];
     random.nextBytes(key);
@@ -156,7 +156,8 @@ public record ClusterBootstrap(
   }
 
   /**
-   * The one for published ports, and those that every engine has, so that services can name them.
+   * Creates the ingress network, and the bridge and host networks so that services can refer to
+   * them.
    */
   private static List<Network> networks(Cluster cluster, List<String> hostNetworks, IdSource ids) {
     Snapshot alone =
@@ -171,12 +172,12 @@ public record ClusterBootstrap(
   }
 
   /**
-   * The same with what its founder wants of networks.
+   * Returns a copy with the given network settings.
    *
    * @param addressPool networks in CIDR notation from which subnets are taken; empty for the
    *     default
    * @param subnetBits prefix length of those subnets, 0 for the default
-   * @param vxlanPort on which nodes send one another packets, 0 for the default
+   * @param vxlanPort the UDP port for overlay traffic, 0 for the default
    */
   public ClusterBootstrap withNetworks(
       List<String> addressPool, int subnetBits, int vxlanPort, IdSource ids) {
@@ -201,7 +202,7 @@ public record ClusterBootstrap(
     return new ClusterBootstrap(cluster, node, identity, networks(cluster, hostNetworks, ids));
   }
 
-  /** What is to be committed first. */
+  /** Returns the changes for the cluster's first commit. */
   public List<Change> changes() {
     List<Change> changes = new ArrayList<>();
     changes.add(new Change.PutCluster(cluster));

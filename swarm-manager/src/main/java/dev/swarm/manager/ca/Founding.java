@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The initial state of a new cluster under its former name. Every method delegates to the method of
- * the same name in {@link ClusterBootstrap}.
+ * A deprecated alias of {@link ClusterBootstrap}, the initial state of a new cluster. Every method
+ * delegates to the method of the same name there.
  *
  * @deprecated use {@link ClusterBootstrap}
  */
@@ -62,7 +62,7 @@ public record Founding(Cluster cluster, Node node, NodeIdentity identity, List<N
     return toBootstrap().changes();
   }
 
-  /** The same state as the current type. */
+  /** Converts this state to a {@link ClusterBootstrap}. */
   public ClusterBootstrap toBootstrap() {
     return new ClusterBootstrap(cluster, node, identity, networks);
   }

@@ -14,7 +14,9 @@ import dev.swarm.v1.RemoveInvitationRequest;
 import dev.swarm.v1.RemoveInvitationResponse;
 import io.grpc.stub.StreamObserver;
 
-/** The Invitations service: join tokens with limits. */
+/**
+ * Implements the Invitations gRPC service, which manages join tokens with an expiry or a use limit.
+ */
 public final class InvitationsService extends InvitationsGrpc.InvitationsImplBase {
   private final Requests requests;
   private final ClusterSecrets secrets;

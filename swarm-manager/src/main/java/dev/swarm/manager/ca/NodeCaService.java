@@ -21,7 +21,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
-/** The NodeCA service: nodes order their first certificate, and renew it. */
+/** Implements the NodeCA gRPC service, through which nodes request and renew their certificates. */
 public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER);
@@ -36,7 +36,10 @@ public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
     this.guesses = guesses;
   }
 
-  /** Notes what a caller's program says of itself; install it around this service. */
+  /**
+   * Returns an interceptor that reads the caller's Raft protocol version header. Install it around
+   * this service.
+   */
   public static ServerInterceptor program() {
     return new ServerInterceptor() {
       @Override

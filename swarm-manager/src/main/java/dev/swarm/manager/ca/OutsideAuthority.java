@@ -6,15 +6,15 @@ import dev.swarm.core.pki.PeerIdentity;
 import java.net.URI;
 import java.util.List;
 
-/** External authority that signs in place of the cluster, because it keeps the root's key. */
+/** An external CA that holds the root CA key and signs node certificates for the cluster. */
 @FunctionalInterface
 public interface OutsideAuthority {
   /**
-   * Blocks; bounded in time.
+   * Requests a certificate. Blocks for a limited time.
    *
-   * @param addresses asked in this order until one signs; never empty
-   * @return the chain in PEM, leaf first, not checked in any way
-   * @throws CredentialException when none does, in a sentence for people
+   * @param addresses tried in order until one signs; never empty
+   * @return the unverified chain in PEM, leaf first
+   * @throws CredentialException if none signs, with a user-facing message
    */
   byte[] sign(List<URI> addresses, CertificateRequest request, PeerIdentity subject)
       throws CredentialException;

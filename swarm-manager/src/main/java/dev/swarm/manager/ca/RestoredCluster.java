@@ -20,16 +20,15 @@ import java.security.SecureRandom;
 import java.time.Instant;
 
 /**
- * A cluster that goes on from what was kept of it, with one new manager in place of all it had.
+ * A cluster restored from a backup, with one new manager that replaces all previous managers.
  *
- * @param state to begin with
- * @param identity of the new manager, signed by the cluster's own authority
+ * @param state the initial cluster state
+ * @param identity of the new manager, signed by the cluster's CA
  */
 public record RestoredCluster(Snapshot state, NodeIdentity identity) {
   /**
-   * @param kept the state as it was kept
-   * @throws CredentialException if the cluster's authority cannot sign here, in a sentence for
-   *     people
+   * @param kept the state from the backup
+   * @throws CredentialException if the backup has no usable CA, with a user-facing message
    */
   public static RestoredCluster of(Snapshot kept, IdSource ids, SecureRandom random, Instant now)
       throws CredentialException {

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Completes rotations of the root certificate while this manager leads. It checks whenever a node
- * has changed, a moment later, so that many nodes that change together are looked at once.
+ * Drives root CA rotations to completion while this manager is the leader. It checks shortly after
+ * a node or the cluster changes, so that concurrent changes are handled in one batch.
  */
 public final class RootKeeper implements CommitListener {
   private static final Duration A_MOMENT = Duration.ofMillis(100);

@@ -8,10 +8,9 @@ import io.grpc.Status;
 import java.time.Duration;
 
 /**
- * Limits guesses of join tokens, by address. An address with too many wrong tokens is told when to
- * come back, and nothing more is done for it; a right token is taken from any address at any time,
- * because many machines may be behind one. Remembers a bounded number of addresses. Safe for many
- * threads.
+ * Rate-limits wrong join tokens per source address. An address over the limit gets an error with a
+ * retry time. A valid token is always accepted, because many machines may share an address. Tracks
+ * a bounded number of addresses. Thread-safe.
  */
 public final class TokenGuesses {
   static final int GUESSES_MAX = 10;
@@ -21,7 +20,7 @@ public final class TokenGuesses {
   private final Clock clock;
   private final Cache<String, Guesses> recent;
 
-  /** Since its first. */
+  /** The number of wrong tokens from one address since the start of its window. */
   private record Guesses(long firstNanos, int count) {}
 
   public TokenGuesses(Clock clock) {
@@ -35,7 +34,7 @@ public final class TokenGuesses {
             .build();
   }
 
-  /** Counts a wrong token; returns what its sender is told. */
+  /** Counts a wrong token and returns the error for its sender. */
   Status wrong(String address) {
     String source = Source.of(address);
     long now = clock.nanoTime();

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Session of one agent. Touched by the dispatcher's event loop only, except for its last heartbeat.
+ * The state of one agent's session with the dispatcher. Confined to the dispatcher's event loop,
+ * except for the volatile fields.
  */
 final class AgentSession {
   private static final AtomicLongFieldUpdater<AgentSession> BEATS =
@@ -21,10 +22,15 @@ final class AgentSession {
   final String id;
   final String addr;
 
-  /** The manager that passes its calls on; none if they come directly. */
+  /**
+   * The manager that forwards the agent's calls, or {@link NodeId#NONE} if they arrive directly.
+   */
   final NodeId relay;
 
-  /** Whether the agent is of this project: it hedges its beats, so its silence means more. */
+  /**
+   * Whether this is a native agent. Native agents hedge their heartbeats, so their timeout is
+   * shorter.
+   */
   final boolean isOurAgent;
 
   final StreamReceiver<SessionMessage> messages;
@@ -38,16 +44,18 @@ final class AgentSession {
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
   SessionMessage lastSent = SessionMessage.getDefaultInstance();
 
-  /** What the node said that it has, if it was asked. From any thread. */
+  /** The tasks that the node reported after a restore, if it was asked. Any thread. */
   volatile Optional<Returned> told = Optional.empty();
 
-  /** Whether other workers are named to the agent, so that it finds them. */
+  /** Whether session messages list other workers as gossip peers. */
   boolean advertisesPeers;
 
-  /** Whether the host of a silent stock engine answered since its last beat. */
+  /**
+   * Whether an unresponsive Docker Engine node's host answered a probe since its last heartbeat.
+   */
   private volatile boolean hostAnswers;
 
-  /** Whether its relay was missed since its last beat. */
+  /** Whether the forwarding manager was unreachable since the last heartbeat. */
   private volatile boolean stranded;
 
   private boolean suspect;
@@ -83,7 +91,7 @@ final class AgentSession {
     return plan;
   }
 
-  /** How many beats were heard. From any thread. */
+  /** Returns the number of heartbeats received. Any thread. */
   long beats() {
     return beats;
   }
@@ -98,12 +106,17 @@ final class AgentSession {
     return silence.compareTo(overdueAfter) > 0;
   }
 
-  /** Another look, for which {@code counted} is counted; how long it has been silent now. */
+  /**
+   * Adds {@code counted} to the time since the last heartbeat, or resets it if one arrived, and
+   * returns it.
+   */
   Duration stillSilent(Duration counted) {
     return silent(beats == beatsSeen ? silence.plus(counted) : Duration.ZERO);
   }
 
-  /** It counts as silent for so long, whatever was heard. */
+  /**
+   * Sets the time since the last heartbeat to {@code now}, regardless of the heartbeats received.
+   */
   Duration silent(Duration now) {
     overdueAfter = plan.period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
     beatsSeen = beats;
@@ -111,7 +124,7 @@ final class AgentSession {
     return now;
   }
 
-  /** How long it was silent at the last look. */
+  /** Returns the time since the last heartbeat, as of the last check. */
   Duration silence() {
     return silence;
   }
@@ -120,7 +133,7 @@ final class AgentSession {
     return open;
   }
 
-  /** Becomes suspect; says whether it was not before. */
+  /** Sets whether the node is suspected of failure. Returns true if it has just become suspect. */
   boolean suspected(boolean now) {
     boolean fresh = now && !suspect;
     suspect = now;
@@ -151,7 +164,7 @@ final class AgentSession {
     return assignments;
   }
 
-  /** Starts an assignments stream in place of whatever one there was. */
+  /** Starts an assignments stream and closes the previous one, if any. */
   void startAssignments(SentAssignments set, StreamReceiver<AssignmentsMessage> receiver) {
     if (assignments != null && assignments != receiver) {
       assignments.closed(

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The agents' sessions, one a node. Safe for many threads. */
+/** The registry of open agent sessions, at most one per node. Thread-safe. */
 final class AgentSessions {
   private final Map<NodeId, AgentSession> open = new ConcurrentHashMap<>();
 
@@ -16,7 +16,7 @@ final class AgentSessions {
     return open.get(node);
   }
 
-  /** The node's session, if it is the one of that id. */
+  /** Returns the node's session if it has the given ID, otherwise null. */
   @Nullable AgentSession get(NodeId node, String id) {
     AgentSession session = open.get(node);
     return session != null && session.id.equals(id) ? session : null;
@@ -30,7 +30,7 @@ final class AgentSessions {
     return open.values();
   }
 
-  /** Takes a session in, and ends the one that the node had. */
+  /** Adds a session and closes the node's previous one. */
   void open(AgentSession session) {
     AgentSession before = open.put(session.node, session);
     if (before != null) {

@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends agents their session messages and assignments. On the dispatcher's event loop. */
+/**
+ * Sends session messages and task assignments to agents. Confined to the dispatcher's event loop.
+ */
 final class AgentTeller {
   private static final Logger LOG = LoggerFactory.getLogger(AgentTeller.class);
   private static final String OURS = "internal error in the manager; see its daemon log";
@@ -34,17 +36,19 @@ final class AgentTeller {
     this.managers = managers;
   }
 
-  /** Says so to everybody for whom it is new. */
+  /** Sends a session message to every agent whose message has changed. */
   void sendSessions() {
     new ArrayList<>(sessions.all()).forEach(session -> sendSession(session, false));
   }
 
-  /** Says where managers are, and what the node itself is to know. */
+  /**
+   * Sends the manager addresses, keys and node object, if they changed or {@code always} is set.
+   */
   void sendSession(AgentSession session, boolean always) {
     tell(session, () -> buildSession(session, always));
   }
 
-  /** Whoever cannot be told something, by a fault of ours, registers again; the others go on. */
+  /** Runs a send. An internal error closes only this session, so that its agent registers again. */
   void tell(AgentSession session, Runnable what) {
     try {
       what.run();
@@ -68,7 +72,7 @@ final class AgentTeller {
       return;
     }
     if (!node.isReady()) {
-      // Declared down or unknown while it registered: only another registration makes it ready.
+      // Marked Down or Unknown while registering: only a new registration makes the node Ready.
       sessions.drop(session, "node must disconnect");
       return;
     }
@@ -91,7 +95,7 @@ final class AgentTeller {
     session.messages.next(built);
   }
 
-  /** Says what changed of its tasks. */
+  /** Sends an incremental assignments message for the changed tasks. */
   void sendAssignments(AgentSession session, Snapshot snapshot, Set<TaskId> tasks) {
     tell(session, () -> buildAssignments(session, snapshot, tasks));
   }

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Nodes that have not registered yet with a manager that has just begun to lead. All of them have
- * {@link Liveness#REGISTER_WITHIN}. Our agents come back sooner, so where the leader before has
- * told how long it had not heard one, that silence goes on from there.
+ * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. Nodes
+ * have {@link Liveness#REGISTER_WITHIN} by default. Native agents reconnect faster, so if the
+ * previous leader reported an agent's heartbeat age (time since its last heartbeat), the count
+ * continues from that value.
  */
 final class Awaited {
-  /** Our agents find whoever leads within this time. */
+  /** Native agents find the new leader within this time. */
   static final Duration RETURN_WITHIN = Duration.ofSeconds(2);
 
-  /** What was said longer ago counts no more: without a leader, agents may be anywhere by now. */
+  /** Older reports of the previous leader are ignored: agents may have backed off since. */
   static final Duration SAID_WITHIN = Duration.ofSeconds(8);
 
   private final Map<NodeId, Duration> told = new HashMap<>();
@@ -25,15 +26,15 @@ final class Awaited {
   private boolean over = true;
 
   /**
-   * Another manager leads, and says how long it has not heard our agents. Time in which nobody led
-   * is not counted, as nobody could hear them.
+   * Stores the heartbeat ages of native agents that the current leader reported. Time without a
+   * leader is not added, as no manager could receive heartbeats.
    */
   void leaderSaid(Map<NodeId, Duration> silences, long nowNanos) {
     said = silences;
     saidNanos = nowNanos;
   }
 
-  /** This manager begins to lead. */
+  /** Starts waiting when this manager becomes the leader. */
   void begin(long nowNanos) {
     Duration age = Duration.ofNanos(nowNanos - saidNanos);
     beginAnew();
@@ -41,7 +42,9 @@ final class Awaited {
     said = Map.of();
   }
 
-  /** All have the whole time: nobody was to come until now, or what came may have left again. */
+  /**
+   * Restarts the full registration time for all nodes, such as after a pause or during a restore.
+   */
   void beginAnew() {
     told.clear();
     time = Duration.ZERO;
@@ -56,12 +59,12 @@ final class Awaited {
     time = time.plus(counted);
   }
 
-  /** A node is about to register. */
+  /** Stops tracking the heartbeat age of a node that has registered. */
   void comes(NodeId node) {
     told.remove(node);
   }
 
-  /** Those of our agents that are silent for too long by now; each is named once. */
+  /** Returns the native agents that have timed out. Each is returned only once. */
   List<NodeId> silent(Duration timeout) {
     if (over) {
       return List.of();
@@ -77,7 +80,7 @@ final class Awaited {
     return silent;
   }
 
-  /** Whether the time to register is up for everybody; said once. */
+  /** Returns true, once, when the registration time has expired for all nodes. */
   boolean ends(Duration registerWithin) {
     if (over || time.compareTo(registerWithin) <= 0) {
       return false;

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * Nodes whose program stopped in good order and is to be back soon. Their tasks stay for as long as
- * they may be presumed to run: while the machine answers, and for a minute at most. On the
- * dispatcher's event loop.
+ * Tracks Disconnected nodes, whose daemon stopped gracefully and is expected to restart. Their
+ * tasks are kept while the host answers probes, for at most a minute. Confined to the dispatcher's
+ * event loop.
  */
 final class Breaks {
   static final Duration LENGTH_MAX = Duration.ofSeconds(60);
   static final Duration PROBE_EVERY = Duration.ofSeconds(1);
 
-  /** A machine that does not answer so often in a row is off. */
+  /** A host that misses this many consecutive probes is considered powered off. */
   static final int UNANSWERED_MAX = 3;
 
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(800);
@@ -51,7 +51,7 @@ final class Breaks {
   }
 
   /**
-   * @param since how long ago it began
+   * @param since the time since the node disconnected
    */
   void begin(Node node, Duration since) {
     Duration left = LENGTH_MAX.minus(since.isNegative() ? Duration.ZERO : since);
@@ -70,7 +70,9 @@ final class Breaks {
     return all.containsKey(node);
   }
 
-  /** The nodes that are not waited for any longer; each is named once. */
+  /**
+   * Advances time, starts due probes, and removes and returns the nodes that are no longer awaited.
+   */
   List<NodeId> over(Duration counted) {
     List<NodeId> over = new ArrayList<>();
     all.forEach(

@@ -10,26 +10,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends what the dispatcher says over one call until either side has enough. */
+/** Adapts a server-streaming gRPC call to a {@link StreamReceiver}, until either side closes it. */
 final class CallReceiver<T> implements StreamReceiver<T> {
   private final ServerCallStreamObserver<T> call;
-  private boolean over; // under this
-  private Cancellable cancel = () -> {}; // under this
+  private boolean over; // guarded by this
+  private Cancellable cancel = () -> {}; // guarded by this
 
   private CallReceiver(ServerCallStreamObserver<T> call) {
     this.call = call;
   }
 
-  /** Serves a call for as long as it lasts. */
+  /** Opens a dispatcher stream and connects it to the gRPC call. */
   static <T, S extends Cancellable> void stream(
       StreamObserver<T> out, Function<StreamReceiver<T>, S> open) {
     stream(out, open, _ -> {});
   }
 
   /**
-   * Serves a call for as long as it lasts.
+   * Opens a dispatcher stream and connects it to the gRPC call, with flow control.
    *
-   * @param resume told whenever the call has room again after it had none
+   * @param resume called whenever the call becomes writable again
    */
   static <T, S extends Cancellable> void stream(
       StreamObserver<T> out, Function<StreamReceiver<T>, S> open, Consumer<S> resume) {
@@ -47,7 +47,7 @@ final class CallReceiver<T> implements StreamReceiver<T> {
     S stream = open.apply(receiver);
     opened.set(stream);
     receiver.opened(stream);
-    resume.accept(stream); // it may have had room before the handler knew whom to tell
+    resume.accept(stream); // the call may have become writable before the stream was set
   }
 
   private synchronized void opened(Cancellable stream) {

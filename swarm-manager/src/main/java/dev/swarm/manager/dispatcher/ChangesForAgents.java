@@ -15,31 +15,32 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Changes that agents have not been told yet. Noted on the log's thread, taken on the dispatcher's.
+ * Buffers committed changes that have not been sent to agents yet. Filled on the Raft log's thread
+ * and drained on the dispatcher's event loop.
  */
 final class ChangesForAgents {
   private final AgentSessions sessions;
-  private Map<NodeId, Set<TaskId>> tasks = new HashMap<>(); // under this
-  private Set<NodeId> nodes = new TreeSet<>(); // under this
-  private boolean cluster; // under this
-  private boolean anew; // under this
-  private Snapshot snapshot = Snapshot.EMPTY; // under this
-  private List<Delta> deltas = new ArrayList<>(); // under this
+  private Map<NodeId, Set<TaskId>> tasks = new HashMap<>(); // guarded by this
+  private Set<NodeId> nodes = new TreeSet<>(); // guarded by this
+  private boolean cluster; // guarded by this
+  private boolean anew; // guarded by this
+  private Snapshot snapshot = Snapshot.EMPTY; // guarded by this
+  private List<Delta> deltas = new ArrayList<>(); // guarded by this
 
   /**
-   * @param sessions nodes without one are told everything when they come
+   * @param sessions task changes are buffered only for nodes with a session
    */
   ChangesForAgents(AgentSessions sessions) {
     this.sessions = sessions;
   }
 
   /**
-   * What has changed since it was last taken.
+   * The changes since the buffer was last drained.
    *
-   * @param cluster whether everybody's session is concerned
-   * @param anew whether it is not known what has changed, and everybody is to begin anew
-   * @param deltas all that has changed, step by step
-   * @param snapshot what they led to
+   * @param cluster whether the cluster object changed, which affects every session
+   * @param anew whether the changes are unknown, so every agent must register again
+   * @param deltas all changes, in commit order
+   * @param snapshot the state after the changes
    */
   record Changes(
       Map<NodeId, Set<TaskId>> tasks,
@@ -49,14 +50,14 @@ final class ChangesForAgents {
       List<Delta> deltas,
       Snapshot snapshot) {}
 
-  /** From here on changes are noted; what was noted before leads nowhere. */
+  /** Discards the buffer, continues from {@code now} and makes every agent register again. */
   synchronized void begin(Snapshot now) {
     Changes _ = take();
     snapshot = now;
     anew = true;
   }
 
-  /** Notes what led to {@code now}; says whether there is something to tell. */
+  /** Buffers the deltas that led to {@code now}. Returns whether any of them concern agents. */
   synchronized boolean note(Snapshot now, List<Delta> steps) {
     boolean any = false;
     snapshot = now;

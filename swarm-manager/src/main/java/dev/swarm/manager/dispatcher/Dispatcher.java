@@ -57,19 +57,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends agents their assignments and takes their heartbeats and status reports. Works on an event
- * loop of its own, so that no agent, and no number of heartbeats, delays the control loop, nor the
- * other way round.
+ * Sends task assignments to agents and receives their heartbeats and status reports. It has its own
+ * event loop, so that agents and the control loop cannot delay each other.
  *
- * <p>The caller's node id is what its certificate says; see {@link DispatcherService}.
+ * <p>The caller's node ID comes from its certificate; see {@link DispatcherService}.
  */
 public final class Dispatcher implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  /** How long a stock engine is told of others to talk to; it asks them at once. */
+  /**
+   * How long gossip peers are advertised to a Docker Engine node, which contacts them immediately.
+   */
   static final Duration INTRODUCED_FOR = Duration.ofSeconds(5);
 
-  /** How long one that was asked what it has is waited for. */
+  /** The poll interval while waiting for nodes to report their tasks after a restore. */
   private static final Duration TELL_LOOK_EVERY = Duration.ofMillis(100);
 
   private static final int TELL_LOOKS_MAX = 50;
@@ -88,14 +89,14 @@ public final class Dispatcher implements CommitListener {
   private final NodeWatch watch;
   private final RateLimit registrations;
   private final HeardBeats heard;
-  private Snapshot seen = Snapshot.EMPTY; // on the event loop: what agents have been told from
+  private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
   private volatile boolean leading;
   private volatile HeartbeatPlan plan = HeartbeatPlan.of(1, Duration.ZERO);
 
   /**
    * @param managers the addresses agents may connect to; never empty while this manager leads
    * @param probes runs host probes, which may block
-   * @param ears where beats come in
+   * @param ears reports when heartbeats that have already arrived are processed
    */
   public Dispatcher(
       ControlLoop control,
@@ -117,12 +118,12 @@ public final class Dispatcher implements CommitListener {
     watch = new NodeWatch(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
 
-  /** When nodes were last heard; to be told of commits, too. */
+  /** Returns the last heartbeat of each node. The caller must register it as a commit listener. */
   public HeardBeats heard() {
     return heard;
   }
 
-  // ---- what the log tells ----
+  // ---- Raft log events ----
 
   @Override
   public void leading(boolean leads) {
@@ -143,7 +144,9 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** What changed is not known: every agent begins anew, and is told everything. */
+  /**
+   * Closes all sessions, as the changes are unknown. Agents register again and get the full state.
+   */
   @Override
   public void restored(Snapshot snapshot) {
     changes.begin(snapshot);
@@ -172,7 +175,7 @@ public final class Dispatcher implements CommitListener {
     events.execute(() -> lead(false));
   }
 
-  /** Has every agent told where managers are now. Any thread. */
+  /** Sends the current manager addresses to every agent. Any thread. */
   public void managersChanged() {
     events.execute(
         () -> {
@@ -192,7 +195,7 @@ public final class Dispatcher implements CommitListener {
     plan = HeartbeatPlan.of(snapshot.nodes().size(), asked);
   }
 
-  // ---- what agents ask ----
+  // ---- agent requests ----
 
   /** Registers a node and opens its session; see {@code Dispatcher.Session}. Any thread. */
   public Cancellable session(
@@ -200,7 +203,7 @@ public final class Dispatcher implements CommitListener {
     return session(node, addr, NodeId.NONE, request, receiver);
   }
 
-  /** The same for a node whose calls the manager {@code relay} passes on. */
+  /** Registers a node whose calls are forwarded by the manager {@code relay}. */
   Cancellable session(
       NodeId node,
       String addr,
@@ -211,7 +214,7 @@ public final class Dispatcher implements CommitListener {
     return () ->
         events.execute(
             () -> {
-              // The agent is gone from this stream, not from this world: its beats decide.
+              // A closed stream does not mean a failed node: only missed heartbeats do.
               AgentSession session = sessions.get(node);
               if (session != null && session.messages == receiver) {
                 LOG.debug("node {} closed its session with this manager", node);
@@ -262,7 +265,7 @@ public final class Dispatcher implements CommitListener {
       NodeDescription description,
       StreamReceiver<SessionMessage> receiver) {
     if (!leading) {
-      // It ceased to while the registration was committed, and has closed its sessions.
+      // Leadership was lost during the commit, and all sessions are already closed.
       receiver.closed(NOT_LEADING);
       return;
     }
@@ -287,7 +290,7 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** Takes one beat. Any thread; touches neither loop. */
+  /** Records a heartbeat. Any thread; uses neither the event loop nor the control loop. */
   public CompletionStage<HeartbeatResponse> heartbeat(NodeId node, HeartbeatRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null || !session.isOpen()) {
@@ -304,7 +307,7 @@ public final class Dispatcher implements CommitListener {
     return CompletableFuture.failedFuture(new RejectedException(new Rejection(kind, message)));
   }
 
-  /** Opens the stream of what the node is to run. Any thread. */
+  /** Opens the node's stream of task assignments. Any thread. */
   public Cancellable assignments(
       NodeId node, AssignmentsRequest request, StreamReceiver<AssignmentsMessage> receiver) {
     events.execute(
@@ -316,7 +319,7 @@ public final class Dispatcher implements CommitListener {
           }
           flush();
           if (seen.holdsStill()) {
-            return; // It keeps what it has: nothing that is said later leaves a task out.
+            return; // During a restore the node keeps its tasks, so no assignments are sent.
           }
           SentAssignments set = new SentAssignments(node, (task, why) -> refuse(node, task, why));
           session.startAssignments(set, receiver);
@@ -332,15 +335,14 @@ public final class Dispatcher implements CommitListener {
             });
   }
 
-  /** A stream to a node of this project. */
+  /** A handle to a native node's update stream, for flow control and cancellation. */
   public interface Following extends Cancellable {
-    /** The stream has room again. */
+    /** Resumes sending because the stream is writable again. */
     void resume();
   }
 
   /**
-   * Opens the stream of what the node is to run and of who is on its networks, in one order. Any
-   * thread.
+   * Opens a native node's single ordered stream of task assignments and network state. Any thread.
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeFeed> feed = new CompletableFuture<>();
@@ -379,7 +381,7 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** Takes note of how far a node's kernel has followed. Any thread. */
+  /** Records the network update index that a node has applied to its kernel. Any thread. */
   public CompletionStage<AppliedResponse> applied(NodeId node, AppliedRequest request) {
     CompletableFuture<AppliedResponse> answer = new CompletableFuture<>();
     events.execute(
@@ -400,7 +402,7 @@ public final class Dispatcher implements CommitListener {
     return answer;
   }
 
-  /** Takes what a node has, after the cluster was restored. Any thread. */
+  /** Stores the tasks that a node reports after the cluster was restored. Any thread. */
   public CompletionStage<TellTasksResponse> tellTasks(NodeId node, TellTasksRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null) {
@@ -411,8 +413,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * What the nodes have that are here now. Stock engines do not say; one of the others that has
-   * just come is waited for. Any thread.
+   * Returns the tasks that connected nodes reported after a restore. Waits for native nodes that
+   * have not reported yet; Docker Engine nodes never report. Any thread.
    */
   public CompletionStage<List<Returned>> returned() {
     CompletableFuture<List<Returned>> all = new CompletableFuture<>();
@@ -445,8 +447,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * The node's program stops in good order, and is to be back soon. Completes when that is
-   * committed, so that it holds with the next leader, too. Any thread.
+   * Marks a node Disconnected because its daemon is stopping gracefully. Completes after the
+   * commit, so that the state survives a leader change. Any thread.
    */
   public CompletionStage<TakeBreakResponse> takeBreak(NodeId node, TakeBreakRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
@@ -465,14 +467,14 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * How long each of our agents has been silent, for the manager that leads next; of none if this
-   * one does not lead. Any thread.
+   * Returns each native agent's time since its last heartbeat, for the next leader. Empty if this
+   * manager is not the leader. Any thread.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
     return CompletableFuture.supplyAsync(watch::silences, events::execute);
   }
 
-  /** The manager that leads says what it has of {@link #silences}. Any thread. */
+  /** Stores the current leader's result of {@link #silences}. Any thread. */
   public void leaderSaid(Map<NodeId, Duration> silences) {
     events.execute(() -> watch.leaderSaid(silences));
   }
@@ -492,7 +494,7 @@ public final class Dispatcher implements CommitListener {
                 .withErr("the manager cannot send this invalid task to its node: " + why)));
   }
 
-  /** Takes what an agent reports; completes when it is committed. Any thread. */
+  /** Records the task statuses that an agent reports. Completes after the commit. Any thread. */
   public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
       NodeId node, UpdateTaskStatusRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
@@ -524,7 +526,7 @@ public final class Dispatcher implements CommitListener {
         .thenApply(done -> UpdateTaskStatusResponse.getDefaultInstance());
   }
 
-  // ---- what agents must hear ----
+  // ---- updates to agents ----
 
   private void flush() {
     ChangesForAgents.Changes changed = changes.take();
@@ -536,7 +538,8 @@ public final class Dispatcher implements CommitListener {
     if (!changed.nodes().isEmpty() || changed.cluster()) {
       replan();
     }
-    // First the node, then its tasks: a stock engine needs its own place on a task's network.
+    // Send the node before its tasks: Docker Engine needs the node's attachment to a task's
+    // network.
     if (changed.cluster()) {
       teller.sendSessions();
     } else {
@@ -556,7 +559,10 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** After a fault in it nobody knows what nodes have been told: they begin anew. */
+  /**
+   * Sends network updates. An internal error leaves the nodes' state unknown, so it closes all
+   * sessions.
+   */
   private void tellNews(ChangesForAgents.Changes changed) {
     try {
       news.committed(changed.snapshot(), changed.deltas());

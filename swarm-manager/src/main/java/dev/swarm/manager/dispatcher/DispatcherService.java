@@ -17,7 +17,10 @@ import docker.swarmkit.v1.UpdateVolumeStatusRequest;
 import docker.swarmkit.v1.UpdateVolumeStatusResponse;
 import io.grpc.stub.StreamObserver;
 
-/** The Dispatcher service. The caller is identified by its certificate, never by the message. */
+/**
+ * Implements the Dispatcher gRPC service for agents. The caller is identified by its certificate,
+ * never by the message.
+ */
 public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
   private final Dispatcher dispatcher;
 
@@ -51,7 +54,7 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
   }
 
   /**
-   * Cluster volumes do not exist here, so there is nothing to note; an agent must not be made to
+   * Ignores the report, since cluster volumes are unsupported. Succeeds so that the agent does not
    * retry.
    */
   @Override

@@ -13,21 +13,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Introduces stock engines to one another. They tell each other where the tasks of a network are,
- * and look for the first partner at the addresses of the managers they are told of when they get
- * their keys. Where no manager is on a node that takes part, other workers are named along with
- * them, as managers that nobody should choose. An engine would try them now and then all the same,
- * so they are taken back as soon as they have served.
+ * Selects the initial gossip peers of a Docker Engine node. Docker Engine joins gossip through the
+ * manager addresses that it receives with its network keys. If no manager's host takes part in
+ * gossip, other workers are listed as managers with weight 0. The engine would still dial them
+ * occasionally, so the dispatcher withdraws them soon afterwards.
  */
 final class GossipPeers {
-  /** One would do; a few more survive its being gone. */
+  /** One peer is enough; the others are fallbacks. */
   private static final int PEERS_MAX = 5;
 
   private GossipPeers() {}
 
   /**
-   * Whom to name to {@code self} besides the managers; nobody when a node on a manager's host can
-   * be asked.
+   * Returns the extra peers for {@code self}, or none if a node on a manager's host takes part in
+   * gossip.
    */
   static List<WeightedPeer> of(Snapshot snapshot, NodeId self, List<WeightedPeer> managers) {
     Node asking = snapshot.nodes().get(self);
@@ -50,7 +49,7 @@ final class GossipPeers {
     return others.stream().flatMap(node -> peer(node).stream()).limit(PEERS_MAX).toList();
   }
 
-  /** Nothing of a node that came from an address which cannot be written down, zone and all. */
+  /** Returns empty if the node's address is not a valid host, such as one with an odd IPv6 zone. */
   private static Optional<WeightedPeer> peer(Node node) {
     String at;
     try {

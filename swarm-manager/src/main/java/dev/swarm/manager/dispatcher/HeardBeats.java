@@ -15,29 +15,29 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When each node was last heard, and what time it had then, since this manager leads. For people
- * and measurements: nobody is declared down by it. Safe for many threads.
+ * Records each node's last heartbeat and clock offset since this manager became the leader. Used
+ * for display and metrics only, not for failure detection. Thread-safe.
  */
 public final class HeardBeats implements CommitListener {
-  /** What no node is behind by; for those that do not say what time they have. */
+  /** The lag of a node that does not send its time. */
   private static final long UNTOLD = Long.MAX_VALUE;
 
-  /** Beats of which the quickest says what time a node has. */
+  /** The number of heartbeats per window. The lowest lag estimates the clock offset. */
   private static final int WINDOW = 16;
 
-  /** Fewer say nothing of a clock. */
+  /** The minimum number of heartbeats for an estimate. */
   private static final int TELLING_MIN = 3;
 
   private final Clock clock;
   private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
 
   /**
-   * How far a node is behind is the least that its beats were: one that is held up on its way makes
-   * a clock look slow, and never fast.
+   * A node's last heartbeat and minimum lag. The minimum is used because network delay only ever
+   * makes a clock look slow.
    *
-   * @param beats how many there were in this window
-   * @param lagMillis the least of this window
-   * @param lagBefore the least of the one before
+   * @param beats the number of heartbeats in this window
+   * @param lagMillis the minimum lag in this window
+   * @param lagBefore the minimum lag in the previous window
    */
   private record Heard(long atNanos, int beats, long lagMillis, long lagBefore) {
     static final Heard NEVER = new Heard(0, 0, UNTOLD, UNTOLD);
@@ -61,7 +61,7 @@ public final class HeardBeats implements CommitListener {
   }
 
   /**
-   * @param sentAtMillis by the node's clock; 0 if it did not say
+   * @param sentAtMillis the send time by the node's clock; 0 if unknown
    */
   void heard(NodeId node, long sentAtMillis) {
     long lag = sentAtMillis == 0 ? UNTOLD : clock.now().toEpochMilli() - sentAtMillis;
@@ -69,14 +69,14 @@ public final class HeardBeats implements CommitListener {
         node, (id, known) -> (known == null ? Heard.NEVER : known).and(clock.nanoTime(), lag));
   }
 
-  /** The last beat of every node that was heard. */
+  /** Returns the last heartbeat of every node that has sent one. */
   public Map<NodeId, Beat> all() {
     Map<NodeId, Beat> all = new TreeMap<>();
     heard.forEach((node, last) -> all.put(node, new Beat(ago(last), last.clockAhead())));
     return all;
   }
 
-  /** How long ago {@code node} was heard, if it was. */
+  /** Returns the time since the last heartbeat of {@code node}, if there was one. */
   public Optional<Duration> silence(NodeId node) {
     return Optional.ofNullable(heard.get(node)).map(this::ago);
   }

@@ -3,17 +3,17 @@ package dev.swarm.manager.dispatcher;
 import java.time.Duration;
 
 /**
- * Period of heartbeats, and the silence after which an agent counts as lost. The period grows with
- * the cluster so that all agents together stay within a budget of beats a second.
+ * The heartbeat period, and the timeouts after which native and Docker Engine nodes are marked
+ * Down. The period grows with the cluster to cap the total heartbeat rate.
  *
- * <p>The timeouts come from measurements: a beat caught in a network cut of two seconds stays
- * silent for 2.3 s when its agent tries again on a fresh connection, as ours does, and for 3.4 s
- * when it waits for the old one, as a stock engine does. A shorter cut must not count as a death.
+ * <p>The timeouts are measured: a 2 s network partition delays a heartbeat by 2.3 s for a native
+ * agent, which retries on a new connection, and by 3.4 s for Docker Engine, which waits on the old
+ * one. Shorter partitions must not mark a node Down.
  *
- * @param period what agents are told
+ * @param period the period sent to agents
  */
 record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
-  /** All agents together beat no more often than this. */
+  /** The maximum heartbeat rate of all agents together. */
   static final int BEATS_A_SECOND_MAX = 400;
 
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);
@@ -21,7 +21,7 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
   private static final Duration SILENCE_OF_CUT_STOCK = Duration.ofMillis(3400);
   private static final Duration SLACK = Duration.ofMillis(100);
 
-  /** A stock engine whose host still answers is given this much longer, in timeouts. */
+  /** The timeout multiplier for a Docker Engine node whose host still answers probes. */
   static final int STOCK_PATIENCE = 2;
 
   /**
@@ -44,7 +44,8 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
     Duration byBudget = Duration.ofMillis(Math.ceilDiv(1000L * nodes, BEATS_A_SECOND_MAX));
     Duration period =
         !override.isZero() ? override : byBudget.compareTo(PERIOD_MIN) < 0 ? PERIOD_MIN : byBudget;
-    // One beat of a long period may be lost; of a short one several are, within a cut.
+    // Tolerate one lost heartbeat of a long period. For short periods the partition margin covers
+    // it.
     Duration lostBeat = ifLong(period);
     return new HeartbeatPlan(
         period,

@@ -9,12 +9,12 @@ import java.time.Duration;
 public interface HostProbe {
   boolean answers(String addr, Duration timeout);
 
-  /** An echo request where the system lets us send one, otherwise a knock at the echo port. */
+  /** Sends an ICMP echo request if permitted, otherwise connects to the TCP echo port. */
   static boolean ping(String addr, Duration timeout) {
     try {
       return InetAddress.ofLiteral(addr).isReachable((int) timeout.toMillis());
     } catch (IOException | IllegalArgumentException e) {
-      return false; // no answer is what this says
+      return false; // treated as unreachable
     }
   }
 }

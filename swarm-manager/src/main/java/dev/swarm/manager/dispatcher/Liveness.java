@@ -12,26 +12,26 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds agents that have been silent for too long. Silence counts only while this manager was awake
- * to hear: a late check counts as much of it as one in time; after a pause of its own every agent
- * gets a whole timeout, and after one that agents may have noticed, the time to register again. So
- * does an agent whose beats came by way of a manager that is lost.
+ * Finds the agents whose heartbeats have timed out. Timeouts exclude time in which this manager was
+ * paused: a delayed check counts as at most two intervals, and a pause resets every timeout. After
+ * a pause that agents may have noticed, they get the time to register again, as does an agent whose
+ * forwarding manager is unreachable.
  */
 final class Liveness {
   static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-  /** Agents look for a manager anew within this time: longer than any agent's back-off (8 s). */
+  /** Agents reconnect to a manager within this time, which exceeds any agent's backoff (8 s). */
   static final Duration REGISTER_WITHIN = Duration.ofSeconds(12);
 
   private Liveness() {}
 
   /**
-   * One look at all sessions.
+   * Checks all sessions once.
    *
    * @param extension the time added to a node's timeout
-   * @param hears whether this manager hears another
-   * @param suspect is told of a stock engine that has become silent and may be probed
-   * @return the nodes to be declared down
+   * @param hears whether this manager is connected to the given manager
+   * @param suspect called for a Docker Engine node that has become unresponsive and may be probed
+   * @return the nodes to mark Down
    */
   static List<NodeId> silent(
       Collection<AgentSession> sessions,
@@ -64,9 +64,9 @@ final class Liveness {
   }
 
   /**
-   * The silences that the next leader may go on counting. Not that of an agent which looks for
-   * another relay: it gets the whole time to register. The next leader knows neither the period
-   * that an agent was given nor its extension, so an agent on a longer period is left out and
+   * Returns the heartbeat ages from which the next leader may continue counting. Omits agents that
+   * lost their forwarding manager, so they get the full registration time. The next leader knows
+   * neither an agent's period nor its extension, so agents on a longer period are omitted and
    * extensions are deducted.
    */
   static Map<NodeId, Duration> toPassOn(
@@ -108,14 +108,17 @@ final class Liveness {
     return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }
 
-  /** A manager's own agent is lost with it. */
+  /**
+   * Returns whether the forwarding manager is unreachable. Excludes that manager's own agent, which
+   * fails with it.
+   */
   private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> hears) {
     return !session.relay.equals(NodeId.NONE)
         && !session.relay.equals(session.node)
         && !hears.test(session.relay);
   }
 
-  /** How long everybody counts as silent after a pause: not at all, or less than that. */
+  /** Returns the heartbeat age after a pause: zero, or negative to allow time to register again. */
   private static Duration forgiven(Duration timeout, Duration pause) {
     boolean noticed = pause.compareTo(timeout) > 0 && timeout.compareTo(REGISTER_WITHIN) < 0;
     return noticed ? timeout.minus(REGISTER_WITHIN) : Duration.ZERO;

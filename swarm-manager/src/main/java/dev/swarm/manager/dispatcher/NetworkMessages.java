@@ -16,13 +16,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages about what is new of networks, each made once for all nodes that know the same. On the
- * dispatcher's event loop.
+ * Builds and caches network update messages, so that nodes with the same known state share one
+ * message. Confined to the dispatcher's event loop.
  */
 final class NetworkMessages {
   private final Map<String, List<Made>> remembered = new HashMap<>();
 
-  /** Messages that lead from one state of a network to another; the last one is kept apart. */
+  /**
+   * The messages for one transition between two states of a network. The last one is stored
+   * separately.
+   */
   private static final class Made {
     private final @Nullable NetworkState from;
     private final @Nullable NetworkState to;
@@ -41,7 +44,7 @@ final class NetworkMessages {
       end = update(last);
     }
 
-    /** The last message, where everything up to {@code index} is said with it. */
+    /** Returns the last message, marked as the end of the update to {@code index}. */
     NodeUpdate end(long index) {
       if (end.getNetworks().getIndex() != index) {
         end = update(last.toBuilder().setIndex(index).build());
@@ -54,7 +57,7 @@ final class NetworkMessages {
     return NodeUpdate.newBuilder().setNetworks(networks).build();
   }
 
-  /** A network is another now: what led to its earlier state is forgotten. */
+  /** Replaces the network's cached messages with those for its latest change. */
   void changed(String network, NetworkState from, NetworkState to, NetworkChange change) {
     remembered.put(
         network, new ArrayList<>(List.of(made(network, from, to, new ViewChange.Changed(change)))));
@@ -64,15 +67,16 @@ final class NetworkMessages {
     remembered.clear();
   }
 
-  /** A network came or went. */
+  /** Drops the cached messages of a network that was created or removed. */
   void replaced(String network) {
     remembered.remove(network);
   }
 
   /**
-   * What is new to one who knows {@code told}; at least an end mark.
+   * Returns the messages that update a node from {@code told} to {@code now}; at least an end
+   * marker.
    *
-   * @param now those of {@code networks} that are to be known from now on
+   * @param now the new states of those {@code networks} that the node is attached to
    */
   List<NodeUpdate> of(
       long index,

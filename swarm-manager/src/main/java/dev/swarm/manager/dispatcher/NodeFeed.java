@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One stream of assignments and networks to a node. What its transport does not take at once waits
- * here; of networks that is what is decided already, and the rest is put together when the node has
- * room. On the dispatcher's event loop.
+ * One native node's stream of assignments and network updates, with backpressure. Messages queue
+ * here while the transport is not writable. Further network changes only mark the network outdated,
+ * and are coalesced later. Confined to the dispatcher's event loop.
  */
 final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
   final NodeId node;
@@ -32,7 +32,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
   private boolean open = true;
 
   /**
-   * @param beforeTasks has the node told what is new of its networks, which its tasks may need
+   * @param beforeTasks sends pending network updates, which the assignments may depend on
    */
   NodeFeed(NodeId node, StreamReceiver<NodeUpdate> receiver, Consumer<NodeFeed> beforeTasks) {
     this.node = node;
@@ -44,7 +44,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     return open;
   }
 
-  /** The node has gone. */
+  /** Closes the stream and discards the queued messages. */
   void stop() {
     open = false;
     waiting.clear();
@@ -67,7 +67,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     drain();
   }
 
-  /** Sends what waits, as far as the transport takes it; says whether nothing is left. */
+  /** Sends queued messages while the transport is writable. Returns whether it can accept more. */
   boolean drain() {
     while (!waiting.isEmpty() && receiver.isReady()) {
       receiver.next(waiting.remove());
@@ -80,7 +80,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     return waiting.isEmpty() && receiver.isReady();
   }
 
-  /** Something of that network, or the node's part in it, is not what the node was told. */
+  /** Marks a network as changed since it was last sent to the node. */
   void outdated(String network) {
     stale.add(network);
   }
@@ -89,7 +89,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     return !stale.isEmpty();
   }
 
-  /** The networks as the node knows them once it has everything that was sent. */
+  /** Returns the network states that the node has once it has received all messages. */
   SortedMap<String, NetworkState> told() {
     return Collections.unmodifiableSortedMap(told);
   }
@@ -98,7 +98,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     return Collections.unmodifiableSortedSet(stale);
   }
 
-  /** Sends what is new, after which the node knows {@code now} of those that were outdated. */
+  /** Sends an update and records {@code now} as the node's state of the outdated networks. */
   void tell(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
     told.keySet().removeAll(stale);
     told.putAll(now);
@@ -109,9 +109,9 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
   }
 
   /**
-   * The node's kernel has followed up to {@code index}.
+   * Records that the node has applied the network updates up to {@code index}.
    *
-   * @return whether that can be
+   * @return false if {@code index} is negative or beyond the last index sent
    */
   boolean applied(long index) {
     if (index < 0 || index > toldIndex) {
@@ -121,7 +121,7 @@ final class NodeFeed implements StreamReceiver<AssignmentsMessage> {
     return true;
   }
 
-  /** Up to which index the node's kernel has followed; the greatest if nothing is new to it. */
+  /** Returns the index that the node has applied, or {@link Long#MAX_VALUE} if it is up to date. */
   long followedUpTo() {
     return stale.isEmpty() && appliedIndex == toldIndex ? Long.MAX_VALUE : appliedIndex;
   }

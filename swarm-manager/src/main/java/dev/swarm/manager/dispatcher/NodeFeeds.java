@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells nodes the state of their networks. The state follows the commits step by step while anybody
- * wants to know; each node on a network that changed is sent the difference, or, if its stream has
- * no room, one difference to whatever is then the case. On the dispatcher's event loop.
+ * Streams network state to native nodes. While any stream is open, the state is updated with each
+ * commit and a diff goes to every node on a changed network. A stream that is not writable later
+ * gets one combined diff. Confined to the dispatcher's event loop.
  */
 final class NodeFeeds {
   private final Map<NodeId, NodeFeed> open = new HashMap<>();
@@ -30,7 +30,7 @@ final class NodeFeeds {
     return feed != null && feed.isOpen() ? feed : null;
   }
 
-  /** Those on a network; nothing of one that is not there. */
+  /** Returns the nodes attached to a network; empty if the network is unknown. */
   Collection<NodeId> nodesOn(String network) {
     return states
         .flatMap(now -> now.networks().find(network))
@@ -38,7 +38,7 @@ final class NodeFeeds {
         .orElse(List.of());
   }
 
-  /** Sends a node all of its networks, and what becomes of them from then on. */
+  /** Sends a node the full state of its networks and subscribes it to changes. */
   void open(Snapshot snapshot, NodeFeed feed) {
     NetworkStates now = states.orElseGet(() -> NetworkStates.of(snapshot));
     states = Optional.of(now);
@@ -47,14 +47,14 @@ final class NodeFeeds {
     tell(feed, now);
   }
 
-  /** Nobody is told any more, and nothing followed. */
+  /** Drops all streams and stops tracking network state. */
   void clear() {
     open.clear();
     messages.clear();
     states = Optional.empty();
   }
 
-  /** Takes note of commits, the last of which led to {@code snapshot}, and tells who has room. */
+  /** Applies the commits that led to {@code snapshot} and updates the writable streams. */
   void committed(Snapshot snapshot, List<Delta> deltas) {
     if (states.isEmpty()) {
       return;
@@ -100,14 +100,14 @@ final class NodeFeeds {
     }
   }
 
-  /** Has the node told all that is new, now that something else is to be said to it. */
+  /** Sends the node its pending network updates, even if they must be queued. */
   void upToDate(NodeFeed feed) {
     if (feed.isOutdated()) {
       states.ifPresent(now -> tell(feed, now));
     }
   }
 
-  /** A node's stream has room again. */
+  /** Resumes sending on a stream that is writable again. */
   void resume(NodeFeed feed) {
     if (feed.drain()) {
       upToDate(feed);

@@ -9,8 +9,8 @@ import dev.swarm.v1.NodeUpdate;
 import java.util.List;
 
 /**
- * What nodes of this project are told beyond what stock engines are: the state of their networks,
- * and which of their tasks may stop. On the dispatcher's event loop.
+ * Sends the updates that only native nodes receive: the state of their networks, and which of their
+ * tasks may stop. Confined to the dispatcher's event loop.
  */
 final class NodeNews {
   private final NodeFeeds feeds = new NodeFeeds();
@@ -20,16 +20,13 @@ final class NodeNews {
     withdrawals = new Withdrawals(events, feeds);
   }
 
-  /** Takes note of commits, the last of which led to {@code snapshot}. */
+  /** Processes the commits that led to {@code snapshot}. */
   void committed(Snapshot snapshot, List<Delta> deltas) {
     feeds.committed(snapshot, deltas);
     withdrawals.committed(snapshot, deltas);
   }
 
-  /**
-   * Tells the session's node, on one stream, of its networks first and then of its tasks, and what
-   * becomes of both.
-   */
+  /** Opens a stream that sends the node's networks, then its tasks, then changes to both. */
   NodeFeed follow(
       AgentSession session,
       SentAssignments assignments,
@@ -43,7 +40,7 @@ final class NodeNews {
     return feed;
   }
 
-  /** The node's stream has room again. */
+  /** Resumes sending on a stream that is writable again. */
   void resume(NodeFeed feed) {
     if (feed.isOpen()) {
       feeds.resume(feed);
@@ -51,9 +48,9 @@ final class NodeNews {
   }
 
   /**
-   * The node's kernel is as the networks were at that index.
+   * Records that the node has applied the network updates up to {@code index}.
    *
-   * @return whether it has been told so much
+   * @return false if the node has no stream or that index was not sent
    */
   boolean applied(NodeId node, long index) {
     NodeFeed feed = feeds.get(node);

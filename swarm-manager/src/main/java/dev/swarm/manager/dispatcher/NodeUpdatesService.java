@@ -14,7 +14,10 @@ import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
 import io.grpc.stub.StreamObserver;
 
-/** The NodeUpdates service, for nodes of this project; stock engines never call it. */
+/**
+ * Implements the NodeUpdates gRPC service, which streams assignments and network state to native
+ * nodes. Docker Engine nodes never call it.
+ */
 public final class NodeUpdatesService extends NodeUpdatesGrpc.NodeUpdatesImplBase {
   private final Dispatcher dispatcher;
 

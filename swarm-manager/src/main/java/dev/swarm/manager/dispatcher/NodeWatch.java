@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Declares nodes down, while this manager leads, that are silent for too long or do not register
- * with a new leader. On the dispatcher's event loop.
+ * The leader's failure detector: marks nodes Down if they miss their heartbeats or do not register
+ * with a new leader. Confined to the dispatcher's event loop.
  */
 final class NodeWatch {
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
@@ -35,10 +35,10 @@ final class NodeWatch {
   /** A new leader waits this long for nodes to register. */
   static final Duration REGISTER_WITHIN = Liveness.REGISTER_WITHIN;
 
-  /** How long it may take to hear what has arrived; one that takes longer is deaf. */
+  /** The longest wait for the receive backlog to drain before nodes are marked Down anyway. */
   static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(5);
 
-  /** From the thread that reads to the one that counts. */
+  /** The time allowed for a heartbeat to pass from the I/O thread to the handler thread. */
   private static final Duration HANDED_ON_WITHIN = Duration.ofMillis(20);
 
   private static final Duration DOWN_RETRY = Duration.ofMillis(500);
@@ -68,9 +68,9 @@ final class NodeWatch {
   private @Nullable Cancellable ticks;
 
   /**
-   * @param plan how long silence is borne
+   * @param plan supplies the current heartbeat timeouts
    * @param probes runs host probes, which may block
-   * @param ears where beats come in
+   * @param ears reports when heartbeats that have already arrived are processed
    */
   NodeWatch(
       ControlLoop control,
@@ -101,7 +101,7 @@ final class NodeWatch {
     }
   }
 
-  /** Nothing is known of any node yet: each is to register. */
+  /** Starts failure detection. Ready nodes become Unknown until they register with this leader. */
   void start() {
     stop();
     List<NodeId> ready =
@@ -120,7 +120,8 @@ final class NodeWatch {
     awaited.begin(clock.nanoTime());
     breaks.clear();
     control.snapshot().nodes().stream().filter(Node::isOnBreak).forEach(this::takesBreak);
-    pauses.measure(clock.nanoTime(), clock.now()); // nobody looked while this manager followed
+    pauses.measure(
+        clock.nanoTime(), clock.now()); // no checks ran while this manager was a follower
     tick();
   }
 
@@ -138,7 +139,8 @@ final class NodeWatch {
     }
     adaptTimeouts(passed);
     if (control.snapshot().holdsStill()) {
-      awaited.beginAnew(); // Nobody is missed yet: that would set tasks in motion.
+      awaited
+          .beginAnew(); // During a restore no node is marked Down, as that would reschedule tasks.
       return;
     }
     judge(
@@ -189,7 +191,7 @@ final class NodeWatch {
     }
   }
 
-  /** As {@link #judge} does, for nodes that have no session: theirs may be about to begin. */
+  /** Like {@link #judge}, for nodes without a session, whose registration may be in the backlog. */
   private void miss(List<NodeId> silent, String why) {
     if (!silent.isEmpty()) {
       whenAllIsHeard(() -> declareMissing(silent, why));
@@ -208,7 +210,7 @@ final class NodeWatch {
     }
   }
 
-  /** A node asks to be registered, which takes a commit. */
+  /** Records that a node's registration is waiting for its commit. */
   void registers(NodeId node) {
     AgentSession former = sessions.get(node);
     if (registering.add(node) && former != null) {
@@ -216,7 +218,7 @@ final class NodeWatch {
     }
   }
 
-  /** It has a session by now, or was refused. */
+  /** Records that a node's registration has succeeded or was rejected. */
   void registered(NodeId node) {
     registering.remove(node);
     if (sessions.contains(node)) {
@@ -232,19 +234,19 @@ final class NodeWatch {
     }
   }
 
-  /** Its tasks stay for a while, though it will not be heard. */
+  /** Starts the grace period in which a Disconnected node keeps its tasks without heartbeats. */
   void takesBreak(Node node) {
     breaks.begin(node, Duration.between(node.status().since(), clock.now()));
   }
 
-  /** The manager that leads says how long it has not heard our agents. */
+  /** Stores the heartbeat ages of native agents that the current leader reported. */
   void leaderSaid(Map<NodeId, Duration> silences) {
     awaited.leaderSaid(silences, clock.nanoTime());
   }
 
   /**
-   * How long our agents have been silent, for the manager that leads next. Where all of them
-   * together beat so seldom that a new leader has to wait for long anyway, it need not know.
+   * Returns each native agent's time since its last heartbeat, for the next leader. Empty if the
+   * timeout is so long that the normal registration deadline comes first.
    */
   Map<NodeId, Duration> silences() {
     Duration patience = plan.get().timeout().plus(Awaited.RETURN_WITHIN);
@@ -257,8 +259,8 @@ final class NodeWatch {
   }
 
   /**
-   * Declares down those that are silent still when all that had arrived has been heard: their beats
-   * may wait in sockets and queues, behind others' handshakes.
+   * Marks the nodes Down if they still have no heartbeat after the receive backlog has drained.
+   * Heartbeats may wait in sockets and queues behind other nodes' handshakes.
    */
   private void judge(List<NodeId> silent) {
     Map<AgentSession, Long> beats = new LinkedHashMap<>();
@@ -361,7 +363,7 @@ final class NodeWatch {
                     }));
   }
 
-  // Nobody listens for their beats any more: if this is not said now it never is.
+  // Their sessions are closed, so no later check would mark these nodes Down.
   private void declareDownAgain(List<NodeId> nodes, String why) {
     List<NodeId> silent = nodes.stream().filter(id -> !sessions.contains(id)).toList();
     if (watching && !silent.isEmpty()) {

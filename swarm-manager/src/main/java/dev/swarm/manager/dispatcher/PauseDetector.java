@@ -4,15 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Detects by the clocks that this manager was held up itself: by its collector, by a machine with
- * too much to do, by {@code SIGSTOP}, or with the whole machine. Time in which it could not hear
- * counts against nobody.
+ * Detects pauses of this manager's process, caused by garbage collection, an overloaded host,
+ * {@code SIGSTOP} or a system suspend. Paused time does not count toward heartbeat timeouts.
  *
- * <p>The steady clock goes on in all of those but the last: while a machine is suspended it stands
- * still, and only the time of day tells.
+ * <p>The monotonic clock stops during a suspend, so only the wall clock reveals that case.
  */
 final class PauseDetector {
-  /** A look this much later than meant is a pause. */
+  /** A check that is more than this late indicates a pause. */
   static final Duration LATE = Duration.ofMillis(500);
 
   /** A check that is this late indicates an overloaded manager. */
@@ -23,10 +21,10 @@ final class PauseDetector {
   private Instant lastTime;
 
   /**
-   * One look.
+   * The result of one check.
    *
-   * @param counted how much of the time since the last look this manager can have heard in
-   * @param pause how long it was held up; zero if it was not, or but for a moment
+   * @param counted the time since the last check that counts toward heartbeat timeouts
+   * @param pause the length of the pause; zero if there was none, or only a short one
    * @param delayed whether the check was late enough to indicate overload
    */
   record Passed(Duration counted, Duration pause, boolean delayed) {
@@ -36,7 +34,7 @@ final class PauseDetector {
   }
 
   /**
-   * @param every how often it is meant to look
+   * @param every the intended interval between checks
    */
   PauseDetector(Duration every, long nowNanos, Instant now) {
     this.every = every;
@@ -49,7 +47,7 @@ final class PauseDetector {
     Duration ofDay = Duration.between(lastTime, now);
     lastNanos = nowNanos;
     lastTime = now;
-    // A clock that was set forwards looks like a suspended machine, which does no harm.
+    // A forward clock adjustment looks like a suspend, which is harmless.
     Duration passed = ofDay.minus(steady).compareTo(LATE) > 0 ? ofDay : steady;
     Duration late = passed.minus(every);
     Duration counted = steady.compareTo(every.multipliedBy(2)) > 0 ? every.multipliedBy(2) : steady;

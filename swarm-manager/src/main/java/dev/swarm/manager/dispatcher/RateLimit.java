@@ -7,11 +7,14 @@ import dev.swarm.core.model.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/** Limits how often one node registers, so that it does not keep everybody else waiting. */
+/**
+ * Limits each node's registration rate with a sliding window, so that one node cannot delay the
+ * others.
+ */
 final class RateLimit {
   private static final int REGISTRATIONS_MAX = 3;
 
-  /** Of a node that goes on with a session it has: each new certificate of its is told so. */
+  /** The higher limit for a node that resumes its session, as it does for each new certificate. */
   private static final int CONTINUATIONS_MAX = 12;
 
   private static final Duration WINDOW = Duration.ofSeconds(8);
@@ -29,9 +32,9 @@ final class RateLimit {
   }
 
   /**
-   * Counts one registration; says whether it is within the limit.
+   * Returns whether a registration is within the limit, and counts it if so.
    *
-   * @param goesOn whether the node goes on with a session that is open
+   * @param goesOn whether the node resumes an open session
    */
   boolean permits(NodeId node, boolean goesOn, long nowNanos) {
     ArrayDeque<Long> times = recent.get(node, id -> new ArrayDeque<>());

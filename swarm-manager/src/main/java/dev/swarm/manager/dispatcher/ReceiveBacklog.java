@@ -6,10 +6,10 @@ import java.util.concurrent.CompletionStage;
 /** Messages that have arrived at this manager and were not handled yet. */
 @FunctionalInterface
 public interface ReceiveBacklog {
-  /** Completes when what had arrived before has been heard. Never fails. */
+  /** Completes when all messages that arrived before this call have been processed. Never fails. */
   CompletionStage<Void> caughtUp();
 
-  /** Those of a manager that hears everything at once. */
+  /** Returns a backlog that is always empty. */
   static ReceiveBacklog instant() {
     return () -> CompletableFuture.<Void>completedFuture(null);
   }

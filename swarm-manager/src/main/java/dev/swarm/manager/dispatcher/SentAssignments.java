@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
- * Assignments as one agent was last told of them, from which its next message follows. The messages
- * of one set form a chain without gaps: each applies to what the one before resulted in.
+ * Tracks the assignments last sent to one agent and computes its next message. The messages form a
+ * chain without gaps: each applies to the result of the previous one.
  */
 final class SentAssignments {
   private final NodeId node;
@@ -42,21 +42,23 @@ final class SentAssignments {
   private record Sent(TaskState desired, List<String> secrets, List<String> configs) {}
 
   /**
-   * @param unsendable is told of a task that must not be sent, and why
+   * @param unsendable receives each invalid task that must not be sent, with the reason
    */
   SentAssignments(NodeId node, BiConsumer<TaskId, String> unsendable) {
     this.node = node;
     this.unsendable = unsendable;
   }
 
-  /** All the node has to do, as its first message. */
+  /** Returns the first message, which contains all of the node's assignments. */
   AssignmentsMessage complete(Snapshot snapshot) {
     List<TaskId> all = snapshot.tasksOnInOrder(node).map(Task::id).toList();
     List<AssignmentChange> changes = changes(snapshot, all);
     return message(AssignmentsMessage.Type.COMPLETE, "", changes);
   }
 
-  /** What became of {@code changed} since the last message; absent if the agent need not know. */
+  /**
+   * Returns the changes to the given tasks since the last message; empty if none concern the agent.
+   */
   Optional<AssignmentsMessage> incremental(Snapshot snapshot, Collection<TaskId> changed) {
     String appliesTo = Long.toString(sequence);
     List<AssignmentChange> changes = changes(snapshot, new TreeSet<>(changed));
@@ -112,7 +114,7 @@ final class SentAssignments {
       Map<String, AssignmentChange> dependencies,
       List<AssignmentChange> changes) {
     Sent before = tasks.get(task.id());
-    // A status is the agent's own word; only what is wanted of a task is news to it.
+    // The status comes from the agent, so only a new task or desired state needs sending.
     boolean news = before == null || before.desired() != task.desired();
     boolean uses = task.isRunnable() && !task.state().isTerminal();
     List<String> secretIds = uses ? secretsOf(task) : List.of();

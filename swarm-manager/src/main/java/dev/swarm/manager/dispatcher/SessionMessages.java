@@ -9,16 +9,15 @@ import docker.swarmkit.v1.WeightedPeer;
 import java.util.List;
 
 /**
- * Builds the session messages that tell an agent of managers, keys and its node: a pure function of
- * the state.
+ * Builds the session message for an agent (managers, keys and its node object) as a pure function
+ * of the cluster state.
  */
 final class SessionMessages {
   private SessionMessages() {}
 
   /**
    * @param managers the addresses agents may connect to
-   * @param advertisesPeers whether the agent's engine is told of others to talk to, as managers of
-   *     no weight
+   * @param advertisesPeers whether to add gossip peers, as managers with weight 0
    */
   static SessionMessage of(
       Snapshot snapshot,
@@ -53,7 +52,10 @@ final class SessionMessages {
         .build();
   }
 
-  /** An agent acts on what is wished of its node, not on what it told us itself. */
+  /**
+   * Compares two messages, ignoring the node's metadata, status and description, which agents do
+   * not act on.
+   */
   static boolean sameForAgent(SessionMessage a, SessionMessage b) {
     return withoutReports(a).equals(withoutReports(b));
   }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While another manager leads, asks it each second how long it has not heard its nodes: if this one
- * is the next to lead, it goes on from there.
+ * Polls the leader every second for the time since each node's last heartbeat. If this follower
+ * becomes the leader, it continues the timeouts from those values.
  */
 public final class SilencesAsked implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(SilencesAsked.class);
@@ -29,8 +29,8 @@ public final class SilencesAsked implements CommitListener {
   private volatile boolean leading;
 
   /**
-   * @param ask reaches whoever leads; its stage completes or fails within a few seconds
-   * @param told is given each answer, from any thread
+   * @param ask queries the leader; its stage completes or fails within a few seconds
+   * @param told receives each answer, on any thread
    */
   public SilencesAsked(
       EventLoop events,

@@ -8,7 +8,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.ToldTask;
 
-/** Reads what nodes tell of their tasks. */
+/** Converts the task list that a node reports after a restore from protobuf to the model. */
 final class ToldByNodes {
   private ToldByNodes() {}
 

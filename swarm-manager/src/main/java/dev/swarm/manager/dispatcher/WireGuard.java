@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Stops messages to agents that would end a stock engine. Such an engine follows some pointers
- * without looking, and stores a task before it runs it: one message with a missing part ends that
- * engine at every start from then on. docs/design/architecture.md has the list.
+ * Validates messages to agents so that they cannot crash Docker Engine. Docker Engine dereferences
+ * some fields without a nil check and stores a task before running it, so one incomplete message
+ * crashes it at every later start. docs/design/architecture.md has the list.
  */
 final class WireGuard {
   private static final int KEYS_A_SUBSYSTEM = 3;
@@ -24,7 +24,7 @@ final class WireGuard {
 
   private WireGuard() {}
 
-  /** What is wrong with a task, or nothing. */
+  /** Returns why the task is invalid, or empty if it is valid. */
   static Optional<String> problem(Task task) {
     if (task.getId().isEmpty() || task.getNodeId().isEmpty()) {
       return Optional.of("the task has no ID or no node ID");
@@ -69,7 +69,7 @@ final class WireGuard {
     return Optional.empty();
   }
 
-  // An engine takes a set of keys as a whole or, with an error nobody reads, not at all.
+  // Docker Engine rejects the whole key set if one key is wrong, and the error goes unnoticed.
   private static Optional<String> keys(List<EncryptionKey> keys) {
     Map<String, Integer> bySubsystem = new HashMap<>();
     Set<Long> times = new HashSet<>();
@@ -87,7 +87,7 @@ final class WireGuard {
                 + " Engine requires");
   }
 
-  /** What is wrong with a session message, or nothing. */
+  /** Returns why the session message is invalid, or empty if it is valid. */
   static Optional<String> problem(SessionMessage message) {
     if (message.getSessionId().isEmpty()) {
       return Optional.of("the session message has no session ID");

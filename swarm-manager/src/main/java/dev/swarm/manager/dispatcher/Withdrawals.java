@@ -19,16 +19,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tells nodes which of their tasks may stop: those to which nobody sends anything new any more,
- * because every node on their networks has followed since they were called off. A node without a
- * stream is not waited for, and one that does not follow only for a while. On the dispatcher's
- * event loop.
+ * Notifies a node when a task marked for shutdown may stop, which is once every node on the task's
+ * networks has stopped routing new connections to it. Nodes without a stream are not awaited, and
+ * slow nodes only until a timeout. Confined to the dispatcher's event loop.
  */
 final class Withdrawals {
-  /** So long a node that has a stream is waited for. */
+  /** The longest wait for other nodes to apply the network update. */
   static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Nodes follow all at once: they are looked at together. */
+  /** Batches the checks, because nodes acknowledge at about the same time. */
   private static final Duration TOGETHER = Duration.ofMillis(2);
 
   private final EventLoop events;
@@ -37,9 +36,9 @@ final class Withdrawals {
   private boolean looks;
 
   /**
-   * A task that was called off.
+   * A task that is marked for shutdown.
    *
-   * @param index of the log, at which it was
+   * @param index the Raft log index that the nodes must have applied
    */
   private record Leaving(TaskId task, NodeId node, long index, List<String> networks) {}
 
@@ -48,7 +47,7 @@ final class Withdrawals {
     this.feeds = feeds;
   }
 
-  /** Takes note of tasks that were called off, and of those that have ended. */
+  /** Starts tracking tasks newly marked for shutdown, and stops tracking tasks that have ended. */
   void committed(Snapshot snapshot, List<Delta> deltas) {
     List<Leaving> fresh = new ArrayList<>();
     for (Delta delta : deltas) {
@@ -63,10 +62,12 @@ final class Withdrawals {
       }
     }
     expect(fresh);
-    followed(); // or a node has gone, and is not waited for any more
+    followed(); // a node may have left and is no longer awaited
   }
 
-  /** A node follows anew: it does not know which of its tasks may stop. */
+  /**
+   * Tracks a node's stopping tasks again after it opened a new stream, which lacks earlier notices.
+   */
   void opened(Snapshot snapshot, NodeId node) {
     List<Leaving> all = new ArrayList<>();
     snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot.index(), all));
@@ -103,7 +104,7 @@ final class Withdrawals {
     return leaving.get(one.task()) == one;
   }
 
-  /** Some node has followed further, or is not waited for any more. */
+  /** Schedules a check because a node has applied more updates or is no longer awaited. */
   void followed() {
     if (!looks && !leaving.isEmpty()) {
       looks = true;
@@ -125,7 +126,7 @@ final class Withdrawals {
             .toList());
   }
 
-  /** Up to which index all nodes on a network have followed. */
+  /** Returns the index that all connected nodes on the network have applied. */
   private long followedBy(String network) {
     long least = Long.MAX_VALUE;
     for (NodeId node : feeds.nodesOn(network)) {

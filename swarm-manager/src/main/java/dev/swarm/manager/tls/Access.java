@@ -1,6 +1,6 @@
 package dev.swarm.manager.tls;
 
-/** Rule for who may call a method. */
+/** The access level that a gRPC method requires of its caller. */
 public enum Access {
   /** Anyone who reaches the port; these methods protect themselves by tokens. */
   ANYONE,
@@ -9,9 +9,8 @@ public enum Access {
   /** Managers only. */
   MANAGER,
   /**
-   * Everyone whose certificate says manager, except those of whom it is known that they are none:
-   * by these calls a manager whose log is behind is brought up to date, and its own state cannot
-   * judge them.
+   * Any holder of a manager certificate, unless known to be demoted or removed. These calls bring a
+   * lagging manager up to date, so its own state cannot be used to authorize them.
    */
   LOG_MEMBER
 }

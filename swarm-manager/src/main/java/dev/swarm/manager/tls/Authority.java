@@ -9,19 +9,20 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides which call goes through, from the method's name, the certificate of the caller and the
- * record of it in the cluster's state. Every manager {@linkplain #admit admits} by what it knows
- * for certain: its state may be behind. The one that serves the call, which leads and so is up to
- * date, {@linkplain #decide decides} by its record. Safe for use by many threads if the look-up is.
+ * Authorizes gRPC calls by method name, caller certificate and the caller's node in the cluster
+ * state. This is not the certificate authority. The receiving manager's state may be stale, so it
+ * {@linkplain #admit rejects} only calls that are certainly unauthorized. The serving manager (the
+ * leader) then {@linkplain #decide decides} from its current state. Thread-safe if the lookup
+ * function is.
  */
 public final class Authority {
-  /** What the leader says to a manager that passes calls on after it was demoted. */
+  /** The leader's error for a call forwarded by a demoted or removed manager. */
   public static final String NONE_ANY_MORE =
       "the manager that passed this call on has been demoted or removed";
 
   private static final String PACKAGE = "docker.swarmkit.v1.";
 
-  /** By service; what differs within a service stands in {@link #METHODS}. */
+  /** The access level of each service; {@link #METHODS} has the exceptions. */
   private static final Map<String, Access> SERVICES =
       Map.of(
           PACKAGE + "CA", Access.MANAGER,
@@ -42,9 +43,9 @@ public final class Authority {
   private final Map<String, Access> services;
 
   /**
-   * @param standing what this manager's state says now of a certificate of its cluster. Called for
-   *     each call, on gRPC's threads: it must not block
-   * @param ownServices the access of further services, by full service name
+   * @param standing looks up a certificate of this cluster in this manager's current state. Called
+   *     for each call on gRPC's threads, so it must not block
+   * @param ownServices the access levels of additional services, by full service name
    */
   public Authority(
       String clusterId,
@@ -57,33 +58,33 @@ public final class Authority {
     this.services = Map.copyOf(all);
   }
 
-  /** What becomes of a call. */
+  /** The result of authorizing a call. */
   public sealed interface Verdict {
     record Granted(Caller caller) implements Verdict {}
 
     /**
-     * @param sentence for the caller
+     * @param sentence the error message for the caller
      */
     record Denied(String sentence) implements Verdict {}
 
     /**
-     * The manager that passes the call on is none any more: of the one who asked that says nothing,
-     * and another manager will do.
+     * The forwarding node is no longer a manager. The original caller should retry through another
+     * manager.
      */
     record AskAnother(String sentence) implements Verdict {}
   }
 
-  /** How far what the state says is relied on. */
+  /** How far the local cluster state is trusted. */
   private enum Reliance {
-    /** It may be behind: only what stays true counts. */
+    /** The state may be stale, so only permanent facts such as removal count. */
     FOR_CERTAIN,
-    /** It is up to date, or was when the call began and has only moved on. */
+    /** The state is at least as recent as the start of the call. */
     WHOLLY
   }
 
   /**
-   * Whether a call may come in, by what any manager knows. The caller in the answer is what its
-   * certificate says.
+   * Rejects a call only if even a stale state proves it unauthorized. The returned caller is based
+   * on its certificate.
    *
    * @param method the full name, {@code package.Service/Method}
    */
@@ -91,7 +92,7 @@ public final class Authority {
     return judge(method, presented, Reliance.FOR_CERTAIN);
   }
 
-  /** Judges a call where it is served. */
+  /** Makes the final authorization decision, on the manager that serves the call. */
   Verdict decide(String method, CallerCredentials presented) {
     return judge(method, presented, Reliance.WHOLLY);
   }
@@ -128,7 +129,7 @@ public final class Authority {
       return new Verdict.Denied("unknown gRPC method " + method);
     }
     if (access.get() == Access.ANYONE) {
-      // A stranger's certificate is worth as much as none: a machine may move between clusters.
+      // A non-member's certificate counts as none, since a machine may move between clusters.
       return peer.filter(one -> isMember(one, reliance))
           .<Verdict>map(one -> new Verdict.Granted(caller(one, reliance)))
           .orElseGet(() -> new Verdict.Granted(Caller.Anonymous.INSTANCE));
@@ -162,7 +163,8 @@ public final class Authority {
   }
 
   /**
-   * A demoted manager loses its rights before its certificate does; a promoted worker gains late.
+   * Requires both the certificate and the stored role: demotion applies before renewal, promotion
+   * after it.
    */
   private boolean isManager(PeerCertificate peer, Reliance reliance) {
     return peer.holder().clusterId().equals(clusterId)

@@ -6,22 +6,24 @@ import dev.swarm.core.pki.PeerIdentity;
 import docker.swarmkit.v1.NodeRole;
 import io.grpc.Context;
 
-/** Identity of the caller of a call that was let through. */
+/** The identity of an authorized gRPC call's client: a cluster node or anonymous. */
 public sealed interface Caller {
   /** Set for every call on the manager's port. */
   Context.Key<Caller> KEY = Context.keyWithDefault("swarm-caller", Anonymous.INSTANCE);
 
-  /** The caller of the call that runs now; anonymous outside any call. */
+  /** Returns the caller of the current call; anonymous outside a call. */
   static Caller current() {
     return KEY.get();
   }
 
-  /** The node whose call runs now; none if no node calls. */
+  /** Returns the calling node's ID, or {@link NodeId#NONE} if the caller is anonymous. */
   static NodeId currentNode() {
     return current() instanceof Node node ? node.nodeId() : NodeId.NONE;
   }
 
-  /** The manager that passed on the call that runs now; none if it came directly. */
+  /**
+   * Returns the manager that forwarded the current call, or {@link NodeId#NONE} for a direct call.
+   */
   static NodeId currentRelay() {
     return CallerCredentials.KEY.get() instanceof CallerCredentials.Forwarded forwarded
         ? forwarded
@@ -31,7 +33,7 @@ public sealed interface Caller {
         : NodeId.NONE;
   }
 
-  /** Showed no certificate that counts here; only reaches methods open to anyone. */
+  /** A caller without a member's certificate, limited to methods that are open to anyone. */
   enum Anonymous implements Caller {
     INSTANCE
   }
@@ -39,9 +41,9 @@ public sealed interface Caller {
   /**
    * A member of the cluster.
    *
-   * @param certificate what it has shown
-   * @param role what it may act as now: a manager only if both its certificate and its record say
-   *     so
+   * @param certificate the certificate that the node presented
+   * @param role the effective role: manager only if both the certificate and the stored node have
+   *     it
    */
   record Node(PeerCertificate certificate, NodeRole role) implements Caller {
     public PeerIdentity identity() {

@@ -12,10 +12,10 @@ import java.net.SocketAddress;
 import java.util.Optional;
 
 /**
- * The IP address that a call comes from, without a port; empty where there is none. For a call that
- * another manager passed on it is the one that manager saw. For one from this very machine it is
- * this manager's, by which others reach the machine. To be installed inside the {@link
- * CallerInterceptor}, which lets only managers pass calls on.
+ * A gRPC interceptor that records the caller's IP address, or an empty string if unknown. For a
+ * forwarded call this is the address that the forwarding manager saw. A loopback address is
+ * replaced by this manager's advertised host. Install it inside {@link CallerInterceptor}, which
+ * lets only managers forward calls.
  */
 public final class CallerAddress implements ServerInterceptor {
   static final Metadata.Key<String> HEADER =
@@ -27,13 +27,13 @@ public final class CallerAddress implements ServerInterceptor {
   private final String own;
 
   /**
-   * @param own the host that this manager is reached at
+   * @param own this manager's advertised host
    */
   public CallerAddress(String own) {
     this.own = own;
   }
 
-  /** Of the call that runs now. */
+  /** Returns the caller's IP address for the current call. */
   public static String current() {
     return KEY.get();
   }

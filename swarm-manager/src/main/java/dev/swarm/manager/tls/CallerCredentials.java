@@ -5,7 +5,7 @@ import io.grpc.Context;
 import java.util.Optional;
 
 /**
- * Credentials of a call on the manager's port: read once, and judged as often as the cluster's
+ * The certificates behind a gRPC call. They are read once and authorized again when the cluster
  * state changes.
  */
 sealed interface CallerCredentials {
@@ -20,10 +20,10 @@ sealed interface CallerCredentials {
   record Directly(Optional<PeerCertificate> peer) implements CallerCredentials {}
 
   /**
-   * Another manager passes the call on.
+   * The call is forwarded by another manager.
    *
    * @param forwarder the verified certificate of the connection
-   * @param origin whom the forwarder authenticated; empty for an anonymous caller
+   * @param origin the caller that the forwarder authenticated; empty if anonymous
    */
   record Forwarded(Optional<PeerCertificate> forwarder, Optional<PeerCertificate> origin)
       implements CallerCredentials {}

@@ -18,10 +18,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Authenticates every call on the manager's port: reads the caller from the connection, and refuses
- * it if it certainly has no rights here, or puts {@link Caller#KEY} into the call's context. A
- * manager whose state is behind may not judge by it, so the final decision is made where the call
- * is served: by {@link OpenCalls}.
+ * Authenticates every call on the manager's port. It rejects callers that are certainly
+ * unauthorized, and otherwise sets {@link Caller#KEY} in the call's context. This manager's state
+ * may be stale, so {@link OpenCalls} makes the final decision on the serving manager.
  */
 public final class CallerInterceptor implements ServerInterceptor {
   private static final String SESSION_PEER = "dev.swarm.peer";
@@ -77,7 +76,7 @@ public final class CallerInterceptor implements ServerInterceptor {
       session.putValue(SESSION_PEER, peer);
       return Optional.of(peer);
     } catch (SSLPeerUnverifiedException e) {
-      // The peer presented no certificate, as a machine does that wants to join.
+      // The peer presented no certificate, as is normal for a joining node.
       return Optional.empty();
     }
   }

@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Attaches the current {@link Caller} to calls that this manager passes on to the leader, so that
- * the leader judges the caller and not the messenger.
+ * Adds the current {@link Caller} to the headers of calls forwarded to the leader, so that the
+ * leader authorizes the original caller.
  */
 public final class ForwardedCaller implements ClientInterceptor {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Of its own, so that managers which know nothing of it take the call all the same. */
+  /** A separate header, so that older managers still accept the call. */
   static final Metadata.Key<String> SERIAL =
       Metadata.Key.of("swarm-forwarded-serial", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -30,7 +30,7 @@ public final class ForwardedCaller implements ClientInterceptor {
   private static final String ANONYMOUS = "anonymous";
   private static final String SEPARATOR = "/";
 
-  /** Whether a call with these headers was passed on by another manager. */
+  /** Returns whether the headers mark the call as forwarded by another manager. */
   public static boolean isForwarded(Metadata headers) {
     return headers.containsKey(HEADER);
   }
@@ -73,7 +73,7 @@ public final class ForwardedCaller implements ClientInterceptor {
     };
   }
 
-  /** Whom the other manager has authenticated; empty for an anonymous caller. */
+  /** Returns the caller that the forwarding manager authenticated; empty if anonymous. */
   static Optional<PeerCertificate> origin(Metadata headers) throws CredentialException {
     String header = Optional.ofNullable(headers.get(HEADER)).orElse("");
     String serial = Optional.ofNullable(headers.get(SERIAL)).orElse("");

@@ -27,9 +27,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Judges every call from the port where it is served, by the cluster's record, and every stream
- * again whenever the record of a node behind it has changed: one that has no right to go on ends
- * with the reason. Calls within this JVM are this manager's own and are not judged.
+ * Authorizes each gRPC call against the cluster state on the serving manager. Open streams are
+ * checked again when their node changes, and closed with an error if no longer authorized.
+ * In-process calls are not checked.
  */
 public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Authority authority;
@@ -37,7 +37,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Map<String, Set<Stretch<?, ?>>> streams = new ConcurrentHashMap<>();
 
   /**
-   * @param executor ends streams, off the log's thread
+   * @param executor checks and closes streams, off the Raft log's thread
    */
   public OpenCalls(Authority authority, Executor executor) {
     this.authority = authority;
@@ -64,7 +64,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     };
   }
 
-  /** How many streams rest on the rights of {@code node}. */
+  /** Returns the number of open streams that {@code node} started or forwarded. */
   public int of(String node) {
     return streams.getOrDefault(node, Set.of()).size();
   }
@@ -73,9 +73,9 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       Stretch<Q, R> stretch, Context context, Metadata headers, ServerCallHandler<Q, R> next) {
     ServerCall.Listener<Q> listener =
         stretch.listener(Contexts.interceptCall(context, stretch, headers, next));
-    // Not before: of a stream whose service fails to begin nobody hears the end.
+    // Track the stream only now: if the service fails to start it, no close event follows.
     stretch.nodes().forEach(node -> note(node, stretch));
-    // What was committed between the verdict and now has not found this stream here.
+    // Check again, since commits after the first check did not see this stream.
     judge(stretch);
     return listener;
   }
@@ -122,7 +122,8 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   private void judge(Stretch<?, ?> stretch) {
     switch (authority.decide(stretch.method(), stretch.presented)) {
       case Authority.Verdict.Granted _ -> {
-        // It goes on, as what it began as: no stream offers more to a manager than to a worker.
+        // The stream keeps its original caller: no stream offers more to a manager than to a
+        // worker.
       }
       case Authority.Verdict.Denied denied -> stretch.end(Refusals.status(denied));
       case Authority.Verdict.AskAnother other -> stretch.end(Refusals.status(other));
@@ -142,11 +143,11 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
                     }));
   }
 
-  /** A stream that can be ended from outside, beside the service that knows nothing of it. */
+  /** A streaming call that can be closed from outside the service that handles it. */
   private final class Stretch<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final CallerCredentials presented;
-    private boolean closed; // under this
-    private boolean cutOff; // under this
+    private boolean closed; // guarded by this
+    private boolean cutOff; // guarded by this
 
     Stretch(ServerCall<Q, R> call, CallerCredentials presented) {
       super(call);
@@ -157,7 +158,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       return getMethodDescriptor().getFullMethodName();
     }
 
-    /** On whose rights it rests. */
+    /** Returns the IDs of the calling node and the forwarding manager, if any. */
     List<String> nodes() {
       Stream<Optional<PeerCertificate>> certificates =
           switch (presented) {
@@ -184,7 +185,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
         public void onComplete() {
           over(Stretch.this);
           if (isCutOff()) {
-            // The service did not end it, and has to learn that there is nobody to serve any more.
+            // The service did not close the stream, so notify it with a cancellation.
             super.onCancel();
           } else {
             super.onComplete();

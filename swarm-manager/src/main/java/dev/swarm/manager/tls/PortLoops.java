@@ -14,8 +14,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads that read from the connections of the manager's port; they tell when they have caught up
- * with what has arrived.
+ * The Netty event loops of the manager's port. They can signal when all data received so far has
+ * been read.
  */
 public final class PortLoops implements AutoCloseable {
   private static final int READERS_MAX = 8;
@@ -28,7 +28,7 @@ public final class PortLoops implements AutoCloseable {
           Math.min(READERS_MAX, Runtime.getRuntime().availableProcessors()),
           NioIoHandler.newFactory());
 
-  /** Has {@code server} use these threads. */
+  /** Configures {@code server} to use these event loops. */
   public void serve(NettyServerBuilder server) {
     server
         .bossEventLoopGroup(accepting)
@@ -36,7 +36,7 @@ public final class PortLoops implements AutoCloseable {
         .channelType(NioServerSocketChannel.class);
   }
 
-  /** Completes when what waits in the sockets now has been read and handed on. Never fails. */
+  /** Completes when the data now in the sockets has been read and dispatched. Never fails. */
   public CompletionStage<Void> caughtUp() {
     List<CompletableFuture<?>> hops = new ArrayList<>();
     for (EventExecutor loop : accepting) {
@@ -49,8 +49,8 @@ public final class PortLoops implements AutoCloseable {
   }
 
   /**
-   * Twice: the first task may run between the look at the sockets that came before it and the next
-   * one, and only behind that one is all read.
+   * Queues a task twice: the first may run before the next socket poll, and only that poll reads
+   * all data.
    */
   private static CompletableFuture<Void> hop(EventExecutor loop) {
     CompletableFuture<Void> done = new CompletableFuture<>();

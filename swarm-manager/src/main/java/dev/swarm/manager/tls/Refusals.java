@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 
-/** Ends calls that are refused, at their beginning or later, with the reason. */
+/** Converts authorization failures to gRPC statuses and closes the rejected calls. */
 final class Refusals {
   private Refusals() {}
 

@@ -1,4 +1,4 @@
-/** The one port of a manager: its TLS, the identity of callers, and the rights of each. */
+/** TLS, caller authentication and authorization on the manager's gRPC port. */
 @NullMarked
 package dev.swarm.manager.tls;
 

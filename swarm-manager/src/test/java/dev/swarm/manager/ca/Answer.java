@@ -8,7 +8,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a unary call came to. */
+/** Records the response or error of a unary gRPC call. */
 final class Answer<T> implements StreamObserver<T> {
   private final List<T> values = new ArrayList<>();
   private final List<Status> ends = new ArrayList<>();
@@ -34,7 +34,7 @@ final class Answer<T> implements StreamObserver<T> {
     return values.getFirst();
   }
 
-  /** The sentence of a refusal that has that code. */
+  /** Asserts that the call failed with the given code, and returns the error message. */
   String refusal(Status.Code code) {
     assertEquals(1, ends.size());
     assertEquals(code, ends.getFirst().getCode());

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An authority outside of the cluster, asked over mutual TLS on loopback. */
+/** Tests the external CA client against a mutual TLS server on loopback. */
 class CfsslTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -202,7 +202,7 @@ class CfsslTest {
     }
   }
 
-  /** What comes back is checked before a node gets it. */
+  /** The returned certificate is verified before a node receives it. */
   @Test
   void anAnswerForSomebodyElseIsFound() throws CredentialException {
     byte[] chain =

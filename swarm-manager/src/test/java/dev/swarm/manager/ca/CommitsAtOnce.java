@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Decides and commits on the caller's thread. */
+/**
+ * A fake {@link Requests} that evaluates and commits each request synchronously on the caller's
+ * thread.
+ */
 final class CommitsAtOnce implements Requests {
   private Snapshot snapshot = Snapshot.EMPTY;
 
-  /** What its clock says. */
+  /** The current fake time. */
   Instant now;
 
-  /** What somebody else has committed by the time the next request is decided. */
+  /** Changes to commit just before the next request, to simulate a concurrent write. */
   List<Change> meanwhile = List.of();
 
   CommitsAtOnce(Instant now) {

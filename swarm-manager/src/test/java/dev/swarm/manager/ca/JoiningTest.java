@@ -74,7 +74,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a machine comes by its certificate, and who does not. */
+/** Tests certificate issuance for joining and renewing nodes, including rejected requests. */
 class JoiningTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -144,7 +144,7 @@ class JoiningTest {
     return new NodeId(join(asking(csr, tokens(OURS).getWorker())).value().getNodeId());
   }
 
-  /** A member asks with its certificate and no token. */
+  /** Requests a renewal as a member, with a certificate and no token. */
   private Answer<IssueNodeCertificateResponse> renew(NodeId node, byte[] request) {
     PeerIdentity peer = new PeerIdentity(OURS.cluster().id(), NodeRole.WORKER, node.value());
     return ask(
@@ -159,7 +159,7 @@ class JoiningTest {
     return answer;
   }
 
-  /** Puts together what an agent would, from the answer to its status call. */
+  /** Builds the node's identity from the status response, as an agent would. */
   private PeerIdentity identity(NodeId node, KeyPair holder) throws CredentialException {
     byte[] chain = status(node).value().getCertificate().getCertificate().toByteArray();
     RootCertificate root =
@@ -189,7 +189,7 @@ class JoiningTest {
     assertEquals(NodeSpec.Availability.DRAIN, node(id).spec().getAvailability());
   }
 
-  /** An agent that does not find its own request in the answer asks for ever. */
+  /** An agent polls forever unless the response contains its exact CSR. */
   @Test
   void theStatusHasTheRequestByteForByte() {
     byte[] spaced = (new String(csr, US_ASCII) + "\n\n").getBytes(US_ASCII);
@@ -269,7 +269,7 @@ class JoiningTest {
         .get();
   }
 
-  /** A node with a token that says pause cannot come as active, nor with other labels. */
+  /** The token's availability and labels override the request. */
   @Test
   void aTokenWithLimitsSaysWhatItsNodesBeginWith() throws Exception {
     var spec = NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.PAUSE);
@@ -343,7 +343,7 @@ class JoiningTest {
     assertEquals(NodeRole.WORKER, identity(id, keys).role());
   }
 
-  /** Joins over a connection, with what the program says of itself in a header. */
+  /** Joins over a gRPC channel, with the given values in the Raft protocol version header. */
   private Status.Code joinsAsManager(String... program) throws Exception {
     String name = InProcessServerBuilder.generateName();
     Server server =
@@ -430,7 +430,7 @@ class JoiningTest {
     assertEquals(NodeRole.MANAGER, node(id).role());
   }
 
-  /** What is wished of a node becomes its role by others' doing: a voter keeps its rights. */
+  /** Renewal ignores the desired role, so a manager being demoted keeps its privileges for now. */
   @Test
   void aRenewalMakesNoRoleOfAWish() throws CredentialException {
     NodeId id = joined();
@@ -465,7 +465,7 @@ class JoiningTest {
             .object()
             .containsBlacklistedCertificates(id.value()));
     assertEquals("node not registered", renew(id, csr).refusal(Status.Code.NOT_FOUND));
-    // On the wire it is a stranger by now, and a stranger needs a token.
+    // The removed node now counts as unauthenticated, so it needs a token.
     join(asking(csr, "")).refusal(Status.Code.INVALID_ARGUMENT);
     status(id).refusal(Status.Code.NOT_FOUND);
   }
@@ -507,7 +507,7 @@ class JoiningTest {
     String late =
         join(asking(csr, tokens(THEIRS).getWorker())).refusal(Status.Code.RESOURCE_EXHAUSTED);
     assertTrue(late.contains("try again in 60 s"), late);
-    // Not even its request is looked at.
+    // The CSR is not even parsed.
     join(asking(new byte[0], "")).refusal(Status.Code.RESOURCE_EXHAUSTED);
     join(asking(csr, tokens(OURS).getWorker())).value();
   }

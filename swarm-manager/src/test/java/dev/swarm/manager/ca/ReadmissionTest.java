@@ -33,7 +33,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A node whose certificate expired while it was off comes back, once, as itself, and alone. */
+/**
+ * Tests the single-use token that readmits a node whose certificate expired while it was offline.
+ */
 class ReadmissionTest {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration YEAR = Duration.ofDays(365);
@@ -88,7 +90,7 @@ class ReadmissionTest {
     return answer;
   }
 
-  /** One that joined, said what it is, and was then off for longer than its certificate lasts. */
+  /** Joins a node, stores its description and advances time until its certificate has expired. */
   private NodeId away() {
     String worker = founding.cluster().object().getRootCa().getJoinTokens().getWorker();
     NodeId id = new NodeId(ask(worker, "").value().getNodeId());

@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A cluster goes from one root to another, and nobody is locked out on the way. */
+/** Tests that a root CA rotation completes without locking out any node. */
 class RootRotationTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -112,7 +112,7 @@ class RootRotationTest {
     return node(id).certificate().getStatus().getState() == IssuanceStatus.State.ROTATE;
   }
 
-  /** The node renews, and checks what it gets by what it trusts. */
+  /** Renews the node's certificate and verifies it against the trusted root CA. */
   private NodeIdentity renew(NodeId id, RootCertificate trusted) throws CredentialException {
     KeyPair keys = PrivateKeys.generate(RANDOM);
     byte[] csr = CertificateRequest.create(keys, RANDOM).pem();
@@ -127,7 +127,7 @@ class RootRotationTest {
         trusted, node(id).certificate().getCertificate().toByteArray(), keys.getPrivate());
   }
 
-  /** The node registers with what its certificate says. */
+  /** Stores the certificate's issuer in the node's description, as a registration does. */
   private void tells(NodeId id, NodeIdentity identity) {
     Node node = node(id);
     NodeTLSInfo tls =
@@ -165,7 +165,7 @@ class RootRotationTest {
     assertNotEquals(before.digest(), after.digest());
     assertEquals(after.digest(), root().getCaCertHash());
     assertNotEquals(token, root().getJoinTokens().getWorker());
-    // What it got on the way holds by the new root alone, and so does what it gets from now on.
+    // Certificates issued during and after the rotation verify against the new root CA alone.
     assertEquals(manager.value(), renewed.withRoot(after).nodeId());
     assertEquals(1, renew(manager, after).chain().size());
     step();
@@ -178,7 +178,7 @@ class RootRotationTest {
     tells(manager, renew(manager, before));
     update(config().setForceRotate(1));
     step();
-    renew(manager, before); // and its process ends before it is on disk
+    renew(manager, before); // the node crashes before it stores the certificate
     assertFalse(isAsked(manager));
     registers(manager);
     assertTrue(isAsked(manager));
@@ -192,7 +192,7 @@ class RootRotationTest {
     assertFalse(root().hasRootRotation());
   }
 
-  /** With the certificate that it last told of. */
+  /** Registers the node with the issuer that it last reported. */
   private void registers(NodeId id) {
     requests
         .submit(NodeDecisions.register(id, node(id).description(), "10.0.0.1"))

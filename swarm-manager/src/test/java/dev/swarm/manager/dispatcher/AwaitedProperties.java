@@ -12,12 +12,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 
-/** Whom a new leader misses, and when. */
+/** Property tests of the deadlines for nodes to register with a new leader. */
 class AwaitedProperties {
   private static final Duration TIMEOUT = HeartbeatPlan.of(5, Duration.ZERO).timeout();
   private static final NodeId NODE = new NodeId("n");
 
-  /** How long a node is awaited that the leader before had not heard for so long. */
+  /** Returns the time until the node times out or the registration period ends. */
   private static Duration awaited(Awaited awaited) {
     Duration time = Duration.ZERO;
     while (awaited.silent(TIMEOUT).isEmpty() && !awaited.ends(Liveness.REGISTER_WITHIN)) {

@@ -70,7 +70,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Sessions as an agent has them, over a log of one. */
+/** Tests the dispatcher from an agent's side, with a single in-memory log and virtual time. */
 class DispatcherTest {
   private static final NodeId NODE = new NodeId("n1");
   private static final NodeId OTHER = new NodeId("n2");
@@ -305,7 +305,7 @@ class DispatcherTest {
   void howATaskEndedFirstIsHowItEnded() {
     String session = sessionId(register(NODE));
     result(report(NODE, session, "mine", TaskState.COMPLETE));
-    // A node that lost its disk is told to stop the task, and has no record of it.
+    // A node that lost its disk has no record of the task, and reports it as shut down.
     String next = sessionId(register(NODE));
     assertEquals(
         UpdateTaskStatusResponse.getDefaultInstance(),
@@ -398,7 +398,10 @@ class DispatcherTest {
     assertTrue(isDown(OTHER));
   }
 
-  /** Leads anew, after one that said this of its nodes and was silent for so long after that. */
+  /**
+   * Makes this manager the leader, {@code without} after the previous leader reported these
+   * heartbeat ages.
+   */
   private void succeed(Map<NodeId, Duration> silences, Duration without) {
     dispatcher.leading(false);
     dispatcher.leaderSaid(silences);
@@ -731,7 +734,7 @@ class DispatcherTest {
             .build());
   }
 
-  /** One stream, as its agent sees it. */
+  /** Records the messages and close reason of one stream. */
   private static final class Heard<T> implements StreamReceiver<T> {
     final List<T> messages = new ArrayList<>();
     String closed = "";

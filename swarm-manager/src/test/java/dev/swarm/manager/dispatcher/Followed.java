@@ -45,7 +45,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A whole manager but for its port, and nodes of this project that follow it. */
+/**
+ * A test fixture with a manager's control loop and dispatcher, in virtual time and without a
+ * network.
+ */
 final class Followed {
   static final Duration SOON = Duration.ofMillis(50);
 
@@ -93,7 +96,7 @@ final class Followed {
     assertEquals(true, done.toCompletableFuture().getNow(false));
   }
 
-  /** What a node was to know at that index. */
+  /** Returns the network view that the node should have at the given index. */
   NetworkView view(NodeId node, long index) {
     Snapshot at = requireNonNull(index == 0 ? Snapshot.EMPTY : history.get(index));
     return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
@@ -111,7 +114,7 @@ final class Followed {
     network(id, spec.build());
   }
 
-  /** A node that never came yet. */
+  /** Adds a node that has not registered yet. */
   NodeId node(String id) {
     commit(
         new Change.PutNode(

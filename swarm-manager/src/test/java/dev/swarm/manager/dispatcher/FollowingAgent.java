@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What an agent holds that does as it is told, and that insists on a chain without gaps. */
+/** A fake agent that applies assignment messages and asserts that their sequence has no gaps. */
 final class FollowingAgent {
   final Map<String, TaskState> tasks = new TreeMap<>();
   final Set<String> secrets = new TreeSet<>();

@@ -9,7 +9,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Laws of how often agents beat. */
+/** Property tests of the heartbeat period and timeouts. */
 class HeartbeatPlanProperties {
   private static final int NODES_MAX = 1_000_000;
   private static final long CUT_MILLIS = 2300;
@@ -68,7 +68,7 @@ class HeartbeatPlanProperties {
     assertTrue(less.stockTimeout().compareTo(more.stockTimeout()) <= 0);
   }
 
-  /** Nobody dies of one cut of two seconds, nor of one lost beat of a long period. */
+  /** The timeouts cover a 2 s partition and one lost heartbeat of a long period. */
   @Property
   void aCutOrALostBeatIsNoDeath(@ForAll @IntRange(min = 1, max = 600_000) int millis) {
     HeartbeatPlan plan = asked(millis);

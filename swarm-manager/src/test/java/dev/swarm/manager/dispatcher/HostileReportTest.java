@@ -46,7 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A worker that turned, and reports of its tasks what should end the manager. */
+/** Tests that malicious task status reports from a compromised worker cannot break the manager. */
 class HostileReportTest {
   private static final NodeId NODE = new NodeId("n1");
   private static final Duration SOON = Duration.ofMillis(200);
@@ -192,7 +192,7 @@ class HostileReportTest {
     aWriteSucceeds();
   }
 
-  /** What is within bounds each, and too much for one entry together, takes several. */
+  /** Reports that are valid individually but too large together are split across Raft entries. */
   @Test
   void moreReportsThanFitAnEntry() {
     create("many", 2_000);
@@ -240,7 +240,7 @@ class HostileReportTest {
     aWriteSucceeds();
   }
 
-  /** What an older version let into the log: nobody waits until then. */
+  /** An older version could store such a timestamp. The update must not wait for it. */
   @Test
   void aTimeFarAheadThatIsStoredAlready() {
     Instant never = Instant.parse("9999-12-31T23:59:59Z");

@@ -16,7 +16,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** When silence is a death. */
+/** Tests when missed heartbeats mark a node Down. */
 class LivenessTest {
   private static final HeartbeatPlan PLAN = HeartbeatPlan.of(1, Duration.ZERO);
   private static final NodeId NODE = new NodeId("n");
@@ -25,7 +25,7 @@ class LivenessTest {
   private static final long TIMEOUT_MILLIS = PLAN.timeout().toMillis();
   private static final long STOCK_MILLIS = PLAN.stockTimeout().toMillis();
 
-  /** A look this much after the one before is no pause yet. */
+  /** The longest gap between checks that is not a pause. */
   private static final long IN_TIME_MILLIS = LOOK_MILLIS + PauseDetector.LATE.toMillis();
 
   private static final long REGISTER_MILLIS = Liveness.REGISTER_WITHIN.toMillis();
@@ -78,13 +78,16 @@ class LivenessTest {
         .isEmpty();
   }
 
-  /** A beat, and the look that finds it. */
+  /** Sends a heartbeat and runs a check. */
   private void heard(AgentSession session) {
     session.beat(PLAN);
     assertEquals(false, downAfter(session, 0));
   }
 
-  /** Looks as often as meant until the node is down; the time from the start until then. */
+  /**
+   * Runs checks at the normal interval until the node is Down, and returns the elapsed
+   * milliseconds.
+   */
   private long lives(AgentSession session) {
     long from = nowMillis;
     while (!downAfter(session, LOOK_MILLIS)) {
@@ -179,7 +182,7 @@ class LivenessTest {
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }
 
-  /** No look is late enough for a pause, but there is little time left to hear in. */
+  /** Every check is late, but not late enough to be a pause. */
   @Example
   void aStarvedManagerCountsOnlyWhatItCanHaveHeardIn() {
     long looks = 0;
@@ -189,7 +192,9 @@ class LivenessTest {
     assertEquals(TIMEOUT_MILLIS / (2 * LOOK_MILLIS), looks);
   }
 
-  /** Down is said exactly when it listened, without a pause, for a whole timeout. */
+  /**
+   * A node is Down exactly when the manager ran for a full timeout without a pause or heartbeat.
+   */
   @Property
   void onlySilenceWhileAwakeCounts(@ForAll @Size(max = 60) List<Step> steps) {
     pauses = pauses();
@@ -212,7 +217,7 @@ class LivenessTest {
     }
   }
 
-  /** What happens between two looks. */
+  /** The event between two checks. */
   enum Step {
     LOOK(LOOK_MILLIS, false),
     BEAT(LOOK_MILLIS, true),

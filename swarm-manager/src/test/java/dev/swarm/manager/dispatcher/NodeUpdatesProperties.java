@@ -16,8 +16,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
 /**
- * Whatever happens, and however slow a node's stream is: what it knows was committed at the index
- * that it was told, a task comes after its networks, and in the end everybody knows the newest.
+ * Property test of node update streams with random changes and slow readers: each view matches the
+ * committed state at its index, networks precede their tasks, and all nodes converge.
  */
 class NodeUpdatesProperties {
   private static final int NODES = 4;

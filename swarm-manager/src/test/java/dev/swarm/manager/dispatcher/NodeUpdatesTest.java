@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** What nodes are told of their networks, as they see it. */
+/** Tests the network updates that native nodes receive from the dispatcher. */
 class NodeUpdatesTest {
   private final Followed world = new Followed();
   private final SimFollower a = follower("a", "192.0.2.1");
@@ -129,7 +129,7 @@ class NodeUpdatesTest {
     idle.assertUpToDate();
   }
 
-  /** However many nodes there are. */
+  /** Nodes share the same message instance. */
   @Test
   void aChangeIsWrittenOnceForAll() {
     runningWeb();

@@ -27,14 +27,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A cluster seen from one of its nodes, changed one commit at a time. */
+/** A test fixture that changes cluster state one commit at a time and records the changed tasks. */
 final class OneNode {
   static final NodeId NODE = new NodeId("node");
   static final NodeId ELSEWHERE = new NodeId("elsewhere");
 
   Snapshot snapshot = Snapshot.EMPTY;
 
-  /** Tasks touched since this was last emptied. */
+  /** The tasks changed since this set was last cleared. */
   final Set<TaskId> changed = new TreeSet<>();
 
   OneNode() {
@@ -53,7 +53,7 @@ final class OneNode {
             NodeRole.WORKER));
   }
 
-  /** A service whose tasks use secrets and configs of these numbers, which exist from now on. */
+  /** Creates a service, and the numbered secrets and configs that it uses. */
   void service(String id, String image, int... uses) {
     ContainerSpec.Builder container = ContainerSpec.newBuilder().setImage(image);
     for (int number : uses) {
@@ -96,7 +96,7 @@ final class OneNode {
     touch(task, new Change.AssignTask(new TaskId(task), node));
   }
 
-  /** A task that this node has been given. */
+  /** Creates a task and assigns it to {@link #NODE}. */
   void assigned(String task, String service, int slot) {
     create(task, service, slot);
     assign(task, NODE);

@@ -15,7 +15,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Three registrations of one node in eight seconds. */
+/** Tests the limit of three registrations per node in eight seconds. */
 class RateLimitTest {
   private static final NodeId NODE = new NodeId("n");
   private static final NodeId OTHER = new NodeId("o");
@@ -48,14 +48,14 @@ class RateLimitTest {
     assertFalse(permits(NODE));
   }
 
-  /** A refusal does not count, so that a node which keeps trying gets in. */
+  /** Rejected attempts do not count, so a node that keeps retrying eventually succeeds. */
   @Property
   void anyWindowHoldsThreeAndNoFewer(
       @ForAll @Size(max = 50) List<@IntRange(max = 5000) Integer> gapsMillis) {
-    nowMillis += 10 * WINDOW_MILLIS; // what the tries before did is forgotten
+    nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
     Deque<Long> granted = new ArrayDeque<>();
     for (int gap : gapsMillis) {
-      nowMillis += 10 * WINDOW_MILLIS; // what the tries before did is forgotten
+      nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
       nowMillis += gap;
       granted.removeIf(at -> nowMillis - at > WINDOW_MILLIS);
       boolean room = granted.size() < MAX;

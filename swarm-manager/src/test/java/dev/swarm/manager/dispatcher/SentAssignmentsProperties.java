@@ -23,7 +23,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Laws of what an agent is told to run. */
+/** Property tests of the complete and incremental assignment messages sent to an agent. */
 class SentAssignmentsProperties {
   private static final int TASKS = 6;
   private static final int MOVES_MAX = 60;
@@ -59,7 +59,7 @@ class SentAssignmentsProperties {
     cluster.changed.clear();
   }
 
-  /** What may become of a task. */
+  /** An event in a task's life cycle. */
   enum Event {
     CREATE,
     GIVE_TO_NODE,
@@ -72,7 +72,7 @@ class SentAssignmentsProperties {
   }
 
   /**
-   * @param tell whether the agent hears of it at once, or together with what comes next
+   * @param tell whether the change is sent immediately instead of being batched with later ones
    */
   record Move(Event event, int task, boolean tell) {}
 
@@ -126,7 +126,7 @@ class SentAssignmentsProperties {
     assertEquals(tasksToSend(), agent.tasks.keySet());
   }
 
-  /** Said without the class under test: a node holds what its live tasks use, and no more. */
+  /** Computes independently the secrets that the node's live tasks use. */
   private Set<String> secretsInUse() {
     return cluster
         .snapshot

@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a stock engine is told of networks: its keys, its places, and whom to ask. */
+/**
+ * Tests the network keys, attachments and gossip peers in session messages for Docker Engine nodes.
+ */
 class SessionMessageTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final List<WeightedPeer> MANAGERS =
@@ -73,7 +75,7 @@ class SessionMessageTest {
     assertEquals(List.of("b [fd00::3]:2377 0"), peers("a"));
   }
 
-  /** Its own session and everybody else's must not end for it. */
+  /** The invalid address must not break any node's session. */
   @Test
   void oneWithAnAddressThatCannotBeWrittenDownIsNotNamed() {
     node("a", "10.0.0.2", true);

@@ -25,7 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A node that follows, and insists that all it is told makes sense in the order it comes. */
+/**
+ * A simulated native node that consumes the update stream and asserts that updates are consistent
+ * and in order.
+ */
 final class SimFollower implements StreamReceiver<NodeUpdate> {
   final NodeId node;
   private final Followed world;
@@ -92,7 +95,7 @@ final class SimFollower implements StreamReceiver<NodeUpdate> {
     return this;
   }
 
-  /** Opens the stream anew: all is said again. */
+  /** Reopens the stream, which resends the full state. */
   void follow() {
     stream.cancel();
     reader = new UpdateReader();
@@ -141,7 +144,7 @@ final class SimFollower implements StreamReceiver<NodeUpdate> {
     } else {
       agent.get().take(message);
     }
-    // A task that is to run finds itself on its networks.
+    // A task that should run must already have an endpoint on each of its networks.
     for (var change : message.getChangesList()) {
       var task = change.getAssignment().getTask();
       if (change.getAssignment().hasTask()
@@ -178,7 +181,7 @@ final class SimFollower implements StreamReceiver<NodeUpdate> {
             node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
   }
 
-  /** The node's state says what that one says. */
+  /** Asserts that the node's network view equals {@code wanted}. */
   void assertIs(NetworkView wanted) {
     assertEquals(wanted.networks().keySet(), view.networks().keySet());
     assertTrue(ViewChange.between(wanted, view).networks().isEmpty(), () -> wanted + "\n" + view);

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each hole that would end a stock engine, or cut it off, made in a message that is whole. */
+/**
+ * Tests that the validator detects each missing field that would crash or disconnect Docker Engine.
+ */
 class WireGuardTest {
   private static final Driver DRIVER = Driver.newBuilder().setName("overlay").build();
 
@@ -61,7 +63,7 @@ class WireGuardTest {
     assertEquals(Optional.empty(), WireGuard.problem(session().build()));
     assertEquals(Optional.empty(), WireGuard.problem(session().clearNode().build()));
 
-    Task.Builder host = task(); // a network of the node itself has no address management
+    Task.Builder host = task(); // a node-local network has no IPAM configuration
     host.getNetworksBuilder(0).getNetworkBuilder().clearIpam();
     assertEquals(Optional.empty(), WireGuard.problem(host.build()));
 

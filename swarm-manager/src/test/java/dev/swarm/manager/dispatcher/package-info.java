@@ -1,4 +1,4 @@
-/** What agents are told. */
+/** Tests of agent sessions, heartbeats and assignments. */
 @NullMarked
 package dev.swarm.manager.dispatcher;
 

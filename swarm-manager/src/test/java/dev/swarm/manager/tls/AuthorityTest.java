@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The whole table of methods and callers. */
+/** Tests authorization for every combination of gRPC method and kind of caller. */
 class AuthorityTest {
   private static final String CLUSTER = "ours";
   private static final String CONTROL = "docker.swarmkit.v1.Control/ListNodes";
@@ -52,10 +52,10 @@ class AuthorityTest {
   private static final PeerCertificate WORKER = peer(CLUSTER, NodeRole.WORKER, "w");
   private static final PeerCertificate MANAGER = peer(CLUSTER, NodeRole.MANAGER, "m");
 
-  /** With a certificate from before its demotion that the state knows. */
+  /** A demoted manager with a certificate from before its demotion. */
   private static final PeerCertificate DEMOTED = peer(CLUSTER, NodeRole.MANAGER, "demoted");
 
-  /** A worker by the record, with a manager's certificate of which the state has not heard. */
+  /** A stored worker with a manager certificate that the local state does not know yet. */
   private static final PeerCertificate AHEAD = peer(CLUSTER, NodeRole.MANAGER, "ahead");
 
   private static final PeerCertificate REMOVED = peer(CLUSTER, NodeRole.MANAGER, "removed");
@@ -150,8 +150,8 @@ class AuthorityTest {
   }
 
   /**
-   * What brings a manager up to date never waits for its own state to be so: neither of one that it
-   * has no record of, nor of one that it holds for a worker.
+   * A lagging manager must accept Raft messages from a manager that its state lacks or lists as a
+   * worker.
    */
   @Test
   void whoMaySendLogMessagesDoesNotFollowFromAStateThatMayBeBehind() {
@@ -160,7 +160,7 @@ class AuthorityTest {
       assertEquals(granted, authority.admit(RAFT, by(newer)));
       assertEquals(granted, authority.decide(RAFT, by(newer)));
     }
-    // By the log and by whether there is one at all; whatever else is for managers waits.
+    // Only Raft and health checks are exempt; other manager calls need a current state.
     for (PeerCertificate newer : List.of(UNHEARD_OF, AHEAD)) {
       assertTrue(served("docker.swarmkit.v1.Health/Check", newer));
       assertFalse(served(CONTROL, newer));
@@ -183,7 +183,7 @@ class AuthorityTest {
     }
   }
 
-  /** A follower passes on what it cannot judge: the leader knows. */
+  /** A follower forwards the calls that it cannot decide to the leader. */
   @Test
   void whoeverIsBehindRefusesOnlyWhatIsKnownForCertain() {
     for (PeerCertificate newer : List.of(UNHEARD_OF, AHEAD)) {
@@ -252,7 +252,9 @@ class AuthorityTest {
     }
   }
 
-  /** Whose word was taken a moment ago says nothing against those for whom it spoke. */
+  /**
+   * The forwarder's demotion is not the worker's fault, so the worker should try another manager.
+   */
   @Test
   void aWorkerIsNotRefusedForAManagerThatIsNoneAnyMore() {
     for (PeerCertificate gone : List.of(DEMOTED, REMOVED, UNHEARD_OF, AHEAD)) {

@@ -21,7 +21,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Whence a call comes, directly and through another manager. */
+/** Tests how the caller's IP address is determined for direct and forwarded calls. */
 class CallerAddressTest {
   private static SocketAddress at(int... bytes) throws UnknownHostException {
     byte[] raw = new byte[bytes.length];
@@ -31,7 +31,7 @@ class CallerAddressTest {
     return new InetSocketAddress(InetAddress.getByAddress(raw), 4567);
   }
 
-  /** A call of which only the connection matters. */
+  /** A stub server call that has only connection attributes. */
   private static final class Incoming extends ServerCall<Object, Object> {
     private final Attributes connection;
 
@@ -96,7 +96,7 @@ class CallerAddressTest {
     }
   }
 
-  /** Runs {@code method} as what is called. */
+  /** Runs {@code method} as the handler of an intercepted call. */
   private static void call(Attributes connection, Metadata headers, Runnable method) {
     var _ =
         new CallerAddress("192.0.2.77")
@@ -109,7 +109,7 @@ class CallerAddressTest {
                 });
   }
 
-  /** What the method sees. */
+  /** Returns the caller address that the handler sees. */
   private static String seen(Attributes connection, Metadata headers) {
     List<String> addresses = new ArrayList<>();
     call(connection, headers, () -> addresses.add(CallerAddress.current()));
@@ -150,7 +150,7 @@ class CallerAddressTest {
     assertEquals("", seen(manager, forwarded("x".repeat(65))));
   }
 
-  /** The header alone is anybody's word. */
+  /** Any client can set the header, so it is not trusted alone. */
   @Test
   void aDirectCallSaysNothingOfItsAddress() throws UnknownHostException {
     Metadata headers = new Metadata();
@@ -158,7 +158,10 @@ class CallerAddressTest {
     assertEquals("192.0.2.7", seen(from(at(192, 0, 2, 7)), headers));
   }
 
-  /** Headers of a call by which the current one is passed on; what it claims is replaced. */
+  /**
+   * Forwards the current call with forged headers, and returns the headers after the interceptor
+   * replaced them.
+   */
   private static Metadata passedOn() {
     Metadata headers = forwarded("203.0.113.9");
     headers.put(ForwardedCaller.HEADER, "swarm-manager/ours/boss");

@@ -43,7 +43,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
-/** Every method, called over connections with each kind of certificate. */
+/** Tests the authorization interceptors by calling every method with each kind of certificate. */
 class CallerInterceptorTest {
   private static final String CLUSTER = "ours";
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -108,7 +108,7 @@ class CallerInterceptorTest {
                 });
   }
 
-  /** A call that notes how it was ended. */
+  /** A stub server call that records its close status. */
   private static final class Call extends ServerCall<Object, Object> {
     private final MethodDescriptor<Object, Object> method;
     private final Attributes attributes;
@@ -150,7 +150,7 @@ class CallerInterceptorTest {
     }
   }
 
-  /** Whom the method sees; empty if it was not reached. */
+  /** Returns the caller that the handler sees; empty if the call was rejected. */
   private Optional<Caller> reached(
       MethodDescriptor<?, ?> method, SSLSession session, String... forwardedFor) {
     Metadata headers = new Metadata();
@@ -203,7 +203,7 @@ class CallerInterceptorTest {
     assertEquals(0, inner.of("w"));
   }
 
-  /** Serials are drawn: whom the certificate names is enough here. */
+  /** Replaces the random serial number with a constant, for comparison. */
   private static Caller plain(Caller caller) {
     return switch (caller) {
       case Caller.Anonymous.INSTANCE -> caller;
@@ -292,7 +292,7 @@ class CallerInterceptorTest {
     assertEquals(Optional.empty(), reached(list, MANAGER, "garbage"));
   }
 
-  /** The certificate is read once a connection, the record once a call. */
+  /** The certificate is read once per connection, the stored node once per call. */
   @Test
   void theSecondCallOfAConnectionIsJudgedLikeTheFirst() {
     var beat = DispatcherGrpc.getHeartbeatMethod();

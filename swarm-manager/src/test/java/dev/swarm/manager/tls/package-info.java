@@ -1,4 +1,4 @@
-/** Who may call what. */
+/** Tests of gRPC authentication and authorization. */
 @NullMarked
 package dev.swarm.manager.tls;
 
