@@ -160,7 +160,7 @@ class CfsslTest {
   }
 
   @Test
-  void signsWhatItIsAsked() throws CredentialException {
+  void externalCaSignsRequestedSubjectAndHosts() throws CredentialException {
     byte[] chain = client().sign(List.of(address()), request, subject);
 
     request.requireAnswer(chain, subject, authority.root(), now);
@@ -172,14 +172,14 @@ class CfsslTest {
   }
 
   @Test
-  void anotherAddressIsAskedWhereOneFails() throws CredentialException {
+  void nextAddressIsTriedIfFirstFails() throws CredentialException {
     URI nowhere = URI.create("https://localhost:1/sign");
     byte[] chain = client().sign(List.of(nowhere, address()), request, subject);
     request.requireAnswer(chain, subject, authority.root(), now);
   }
 
   @Test
-  void saysWhoRefusedAndWhy() throws CredentialException {
+  void errorNamesRejectingCaAndItsReason() throws CredentialException {
     reply = "{\"success\":false,\"errors\":[{\"code\":1,\"message\":\"not on this list\"}]}";
     Cfssl client = client();
     CredentialException refused =
@@ -191,7 +191,7 @@ class CfsslTest {
   }
 
   @Test
-  void nonsenseIsNoCertificate() throws CredentialException {
+  void malformedOrOversizedResponseIsRejected() throws CredentialException {
     Cfssl client = client();
     for (String nonsense : List.of("{", "[]", "{\"success\":true}", "x".repeat(2 << 20))) {
       reply = nonsense;
@@ -204,7 +204,7 @@ class CfsslTest {
 
   /** The returned certificate is verified before a node receives it. */
   @Test
-  void anAnswerForSomebodyElseIsFound() throws CredentialException {
+  void certificateWithWrongSubjectKeyOrRootIsRejected() throws CredentialException {
     byte[] chain =
         client()
             .sign(List.of(address()), request, new PeerIdentity("cluster1", NodeRole.WORKER, "x"));

@@ -174,7 +174,7 @@ class JoiningTest {
   }
 
   @Test
-  void aWorkersTokenMakesAWorkerWhateverTheRequestSays() throws CredentialException {
+  void workerTokenYieldsWorkerEvenIfManagerRoleIsRequested() throws CredentialException {
     var request =
         asking(csr, tokens(OURS).getWorker())
             .setRole(NodeRole.MANAGER)
@@ -191,7 +191,7 @@ class JoiningTest {
 
   /** An agent polls forever unless the response contains its exact CSR. */
   @Test
-  void theStatusHasTheRequestByteForByte() {
+  void statusResponseContainsExactCsrBytes() {
     byte[] spaced = (new String(csr, US_ASCII) + "\n\n").getBytes(US_ASCII);
     NodeId id = new NodeId(join(asking(spaced, tokens(OURS).getWorker())).value().getNodeId());
     NodeCertificateStatusResponse status = status(id).value();
@@ -202,8 +202,7 @@ class JoiningTest {
   }
 
   @Test
-  void whatARequestSaysOfItsSubjectCountsForNothing()
-      throws OperatorCreationException, IOException, CredentialException {
+  void subjectInCsrIsIgnored() throws OperatorCreationException, IOException, CredentialException {
     var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
     var boast = new X500Name("O=" + OURS.cluster().id() + ",OU=swarm-manager,CN=boss");
     byte[] der =
@@ -241,7 +240,7 @@ class JoiningTest {
 
   @ParameterizedTest
   @MethodSource("wrongTokens")
-  void noOtherTokenLetsAnybodyIn(String token) {
+  void joinWithWrongTokenIsRejected(String token) {
     var before = requests.snapshot();
     assertEquals(
         "A valid join token is necessary to join this cluster",
@@ -250,7 +249,7 @@ class JoiningTest {
   }
 
   @Test
-  void aTokenEndsWithItsRotation() {
+  void oldTokenIsRejectedAfterRotation() {
     var changed = OURS.cluster().object().toBuilder();
     changed.getRootCaBuilder().setJoinTokens(tokens(THEIRS));
     requests.commit(List.of(new Change.PutCluster(OURS.cluster().withObject(changed.build()))));
@@ -271,7 +270,7 @@ class JoiningTest {
 
   /** The token's availability and labels override the request. */
   @Test
-  void aTokenWithLimitsSaysWhatItsNodesBeginWith() throws Exception {
+  void singleUseTokenSetsAvailabilityAndLabelsAndWorksOnce() throws Exception {
     var spec = NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.PAUSE);
     spec.getAnnotationsBuilder().putLabels("zone", "a");
     String token = invite(spec, 1, 3600).getToken();
@@ -288,7 +287,7 @@ class JoiningTest {
   }
 
   @Test
-  void aManagersTokenWithLimitsTakesNoStockEngine() throws Exception {
+  void limitedManagerTokenRejectsDockerEngineNode() throws Exception {
     var spec = NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER);
     String token = invite(spec, 1, 0).getToken();
     join(asking(csr, token)).refusal(Status.Code.FAILED_PRECONDITION);
@@ -298,7 +297,7 @@ class JoiningTest {
   }
 
   @Test
-  void theManagersTokenIsKnownAndMakesNoWorker() {
+  void dockerEngineNodeWithManagerTokenIsRejected() {
     var before = requests.snapshot();
     String why =
         join(asking(csr, tokens(OURS).getManager())).refusal(Status.Code.FAILED_PRECONDITION);
@@ -307,7 +306,7 @@ class JoiningTest {
   }
 
   @Test
-  void theManagersTokenMakesAManagerOfOneThatKeepsTheLog() throws Exception {
+  void nativeNodeWithManagerTokenBecomesManager() throws Exception {
     var request = asking(csr, tokens(OURS).getManager()).setRole(NodeRole.WORKER).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());
@@ -318,7 +317,7 @@ class JoiningTest {
   }
 
   @Test
-  void anOlderProgramCanBeAWorkerAndNoManager() {
+  void nodeWithOlderFeatureLevelCanJoinOnlyAsWorker() {
     var raised = OURS.cluster().object().toBuilder().setFeatureLevel(9).build();
     requests.commit(List.of(new Change.PutCluster(OURS.cluster().withObject(raised))));
     var request = asking(csr, tokens(OURS).getManager()).setFeatureLevel(8);
@@ -335,7 +334,7 @@ class JoiningTest {
   }
 
   @Test
-  void aWorkersTokenMakesAWorkerOfOneThatKeepsTheLog() throws Exception {
+  void nativeNodeWithWorkerTokenBecomesWorker() throws Exception {
     var request = asking(csr, tokens(OURS).getWorker()).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());
@@ -373,7 +372,7 @@ class JoiningTest {
   }
 
   @Test
-  void aProgramSaysInAHeaderThatItKeepsTheLog() throws Exception {
+  void managerJoinRequiresMatchingRaftVersionHeader() throws Exception {
     assertEquals(Status.Code.OK, joinsAsManager("1"));
     assertEquals(Status.Code.FAILED_PRECONDITION, joinsAsManager());
     assertEquals(Status.Code.FAILED_PRECONDITION, joinsAsManager(""));
@@ -382,7 +381,7 @@ class JoiningTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "-----BEGIN CERTIFICATE REQUEST-----\nAAAA\n"})
-  void whatIsNoRequestIsRefused(String request) {
+  void malformedCsrIsRejected(String request) {
     var before = requests.snapshot();
     byte[] bytes = request.getBytes(US_ASCII);
     join(asking(bytes, tokens(OURS).getWorker())).refusal(Status.Code.INVALID_ARGUMENT);
@@ -390,7 +389,7 @@ class JoiningTest {
   }
 
   @Test
-  void aRequestThatWasTamperedWithAnywhereIsRefused() throws IOException {
+  void csrWithAnyByteAlteredIsRejected() throws IOException {
     byte[] der;
     try (PEMParser pem = new PEMParser(new StringReader(new String(csr, US_ASCII)))) {
       der = pem.readPemObject().getContent();
@@ -412,7 +411,7 @@ class JoiningTest {
   }
 
   @Test
-  void aMemberRenewsUnderItsOwnName() throws CredentialException {
+  void renewalKeepsNodeIdAndUsesNewKey() throws CredentialException {
     NodeId id = joined();
     KeyPair fresh = PrivateKeys.generate(RANDOM);
     byte[] request = CertificateRequest.create(fresh, RANDOM).pem();
@@ -422,7 +421,7 @@ class JoiningTest {
   }
 
   @Test
-  void theRecordAndNotTheOldCertificateSaysTheNewRole() throws CredentialException {
+  void renewalTakesRoleFromStoredNodeNotOldCertificate() throws CredentialException {
     NodeId id = joined();
     requests.commit(List.of(new Change.PutNode(node(id).withRole(NodeRole.MANAGER))));
     renew(id, csr).value();
@@ -432,7 +431,7 @@ class JoiningTest {
 
   /** Renewal ignores the desired role, so a manager being demoted keeps its privileges for now. */
   @Test
-  void aRenewalMakesNoRoleOfAWish() throws CredentialException {
+  void renewalIgnoresDesiredRole() throws CredentialException {
     NodeId id = joined();
     wish(id, NodeRole.MANAGER);
     renew(id, csr).value();
@@ -454,7 +453,7 @@ class JoiningTest {
   }
 
   @Test
-  void aRemovedNodeGetsNoOtherCertificate() {
+  void removedNodeCannotRenew() {
     NodeId id = joined();
     removeNow(id);
     assertTrue(
@@ -471,7 +470,7 @@ class JoiningTest {
   }
 
   @Test
-  void aNodeRemovedWhileItsCertificateIsMadeStaysRemoved() {
+  void nodeRemovedDuringRenewalStaysRemoved() {
     NodeId id = joined();
     requests.meanwhile = List.of(new Change.RemoveNode(id));
     renew(id, csr).refusal(Status.Code.NOT_FOUND);
@@ -484,12 +483,12 @@ class JoiningTest {
   }
 
   @Test
-  void everyNodeHasAnIdOfItsOwn() {
+  void eachJoinGetsUniqueNodeId() {
     assertNotEquals(joined(), joined());
   }
 
   @Test
-  void theRootIsServedAsTheTokensDigestIt() throws CredentialException {
+  void servedRootCertificateMatchesDigestInTokens() throws CredentialException {
     Answer<GetRootCACertificateResponse> answer = new Answer<>();
     ca.getRootCACertificate(GetRootCACertificateRequest.getDefaultInstance(), answer);
     ByteString served = answer.value().getCertificate();
@@ -500,7 +499,7 @@ class JoiningTest {
   }
 
   @Test
-  void whoGuessesTokensIsToldWhenToComeBackAndOthersAtItsAddressJoin() {
+  void wrongTokensAreRateLimitedButValidTokenStillJoins() {
     for (int i = 0; i < TokenGuesses.GUESSES_MAX; i++) {
       join(asking(csr, tokens(THEIRS).getWorker())).refusal(Status.Code.INVALID_ARGUMENT);
     }
@@ -513,7 +512,7 @@ class JoiningTest {
   }
 
   @Test
-  void beforeThereIsAClusterNothingIsIssued() {
+  void caIsUnavailableBeforeClusterExists() {
     var empty = new CommitsAtOnce(NOW);
     var early =
         new CertificateIssuer(empty, JoiningTest::id, new Still(), RANDOM, Optional.empty());
@@ -534,7 +533,7 @@ class JoiningTest {
   }
 
   @Test
-  void managersLearnWhatTheirDisksAreSealedWith() {
+  void unlockKeyIsReturnedOnlyIfAutolockIsOn() {
     assertEquals(ByteString.EMPTY, unlockKey().getUnlockKey());
 
     ByteString key = ClusterBootstrap.newUnlockKey(RANDOM);

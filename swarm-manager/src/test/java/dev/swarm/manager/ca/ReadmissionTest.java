@@ -123,7 +123,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void itComesBackAsItselfWithItsRoleAndOnlyOnce() {
+  void readmittedNodeKeepsIdAndRoleAndTokenWorksOnce() {
     NodeId id = away();
     requests.commit(List.of(new Change.PutNode(node(id).withRole(NodeRole.MANAGER))));
     final ByteString before = node(id).certificate().getCertificate();
@@ -135,7 +135,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void oneOfTwoWhoComeAtTheSameTimeGetsIn() {
+  void secondOfTwoConcurrentReadmissionsIsRejected() {
     NodeId id = away();
     String token = token(id);
     var other = node(id).certificate().toBuilder().setCertificate(ByteString.copyFromUtf8("new"));
@@ -145,7 +145,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void theTokenIsForThatNodeAloneAndNotForJoining() {
+  void tokenIsRejectedForOtherNodesAndForJoining() {
     NodeId id = away();
     NodeId other = away();
     String token = token(id);
@@ -156,7 +156,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void theTokenEndsSoon() {
+  void tokenExpiresAfterTwoPeriods() {
     NodeId id = away();
     String token = token(id);
     requests.now = requests.now.plus(Readmission.PERIOD);
@@ -166,7 +166,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void aRemovedNodeStaysOut() {
+  void removedNodeCannotBeReadmitted() {
     NodeId id = away();
     String token = token(id);
     var removal = RemoveNodeRequest.newBuilder().setNodeId(id.value()).setForce(true).build();
@@ -175,7 +175,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void whoIsHereNeedsNone() {
+  void noTokenIsIssuedForReadyOrUnknownNode() {
     NodeId id = away();
     Node.Status here = new Node.Status(Node.State.READY, "", "", requests.now);
     requests.commit(List.of(new Change.PutNode(node(id).withStatus(here))));

@@ -142,7 +142,7 @@ class RootRotationTest {
   }
 
   @Test
-  void everybodyFollows() throws CredentialException {
+  void rotationCompletesAfterAllNodesRenewAndReportNewIssuer() throws CredentialException {
     RootCertificate before = RootCertificate.parse(root().getCaCert().toByteArray());
     String token = root().getJoinTokens().getWorker();
     update(config().setForceRotate(1));
@@ -173,7 +173,7 @@ class RootRotationTest {
   }
 
   @Test
-  void aCertificateThatWasLostOnItsWayIsAskedForAgain() throws CredentialException {
+  void nodeRegisteringWithOldCertificateMustRenewAgain() throws CredentialException {
     RootCertificate before = RootCertificate.parse(root().getCaCert().toByteArray());
     tells(manager, renew(manager, before));
     update(config().setForceRotate(1));
@@ -209,7 +209,7 @@ class RootRotationTest {
   }
 
   @Test
-  void aGivenRootIsTakenByteForByte() throws CredentialException {
+  void suppliedRootCertificateIsStoredUnchanged() throws CredentialException {
     CertificateAuthority given = CertificateAuthority.create(NOW, RANDOM);
     update(
         config()
@@ -223,7 +223,7 @@ class RootRotationTest {
   }
 
   @Test
-  void aNodeThatIsSilentHoldsItUp() throws CredentialException {
+  void nodeThatHasNotRenewedBlocksRotation() throws CredentialException {
     RootCertificate before = RootCertificate.parse(root().getCaCert().toByteArray());
     NodeId worker =
         new NodeId(

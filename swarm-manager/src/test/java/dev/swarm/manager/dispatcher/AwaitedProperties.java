@@ -28,7 +28,7 @@ class AwaitedProperties {
   }
 
   @Property
-  void whoWasHeardUntilTheEndHasTimeToComeAndNoMore(
+  void recentlyActiveNodeGetsReconnectTimePlusAtMostOneTimeout(
       @ForAll @LongRange(max = 2700) long silentMillis,
       @ForAll @LongRange(max = 8000) long withoutLeaderMillis) {
     Awaited awaited = new Awaited();
@@ -40,7 +40,8 @@ class AwaitedProperties {
   }
 
   @Property
-  void whoIsNotSpokenOfHasTheWholeTime(@ForAll @LongRange(min = 8001, max = 1 << 20) long age) {
+  void nodeWithoutRecentLeaderReportGetsFullRegistrationTime(
+      @ForAll @LongRange(min = 8001, max = 1 << 20) long age) {
     Awaited unheard = new Awaited();
     unheard.begin(0);
     Awaited old = new Awaited();
@@ -53,7 +54,7 @@ class AwaitedProperties {
   }
 
   @Property
-  void whoComesIsNotMissed(@ForAll @LongRange(max = 2700) long silentMillis) {
+  void nodeThatRegistersDoesNotTimeOut(@ForAll @LongRange(max = 2700) long silentMillis) {
     Awaited awaited = new Awaited();
     awaited.leaderSaid(Map.of(NODE, Duration.ofMillis(silentMillis)), 0);
     awaited.begin(0);

@@ -194,7 +194,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatRegistersIsReadyAndHearsItsSession() {
+  void registeredNodeIsReadyAndReceivesSessionMessage() {
     Heard<SessionMessage> session = register(NODE);
     assertEquals("", session.closed);
     assertTrue(isReady(NODE));
@@ -206,7 +206,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeWithoutItsEngineSaysSo() {
+  void nodeStatusMessageReportsUnresponsiveEngine() {
     NodeDescription.Builder away = NodeDescription.newBuilder();
     away.getEngineBuilder()
         .addPluginsBuilder()
@@ -224,12 +224,12 @@ class DispatcherTest {
   }
 
   @Test
-  void aStrangerIsTurnedAway() {
+  void unknownNodeCannotRegister() {
     assertEquals("node not registered", register(new NodeId("gone")).closed);
   }
 
   @Test
-  void aManagerThatCeasesToLeadWhileANodeRegistersOpensNoSession() {
+  void losingLeadershipDuringRegistrationOpensNoSession() {
     control.listen(
         new CommitListener() {
           @Override
@@ -243,7 +243,7 @@ class DispatcherTest {
   }
 
   @Test
-  void onlyTheNewestSessionOfANodeCounts() {
+  void newSessionInvalidatesPreviousSession() {
     Heard<SessionMessage> old = register(NODE);
     Heard<SessionMessage> fresh = register(NODE);
     assertEquals(
@@ -262,7 +262,7 @@ class DispatcherTest {
   }
 
   @Test
-  void oneNodeRegistersThreeTimesInEightSeconds() {
+  void fourthRegistrationWithinEightSecondsIsRejected() {
     for (int i = 0; i < 3; i++) {
       assertEquals("", register(NODE).closed);
     }
@@ -275,7 +275,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatIsOnlyHeldBackByTheRateLimitIsNotMarkedDown() {
+  void rateLimitedNodeIsNotMarkedDown() {
     for (int i = 0; i < 3; i++) {
       register(NODE);
     }
@@ -287,7 +287,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeSpeaksOfItsOwnTasksOnly() {
+  void nodeCanReportStatusOnlyForItsOwnTasks() {
     String session = sessionId(register(NODE));
     result(report(NODE, session, "mine", TaskState.RUNNING));
     assertEquals(TaskState.RUNNING, stateOf("mine"));
@@ -302,7 +302,7 @@ class DispatcherTest {
   }
 
   @Test
-  void howATaskEndedFirstIsHowItEnded() {
+  void laterReportDoesNotChangeTerminalTaskState() {
     String session = sessionId(register(NODE));
     result(report(NODE, session, "mine", TaskState.COMPLETE));
     // A node that lost its disk has no record of the task, and reports it as shut down.
@@ -315,7 +315,7 @@ class DispatcherTest {
   }
 
   @Test
-  void whatIsSaidAtOnceOfATasksEndIsTheFirstThatWasSaid() {
+  void firstOfTwoConcurrentTerminalReportsWins() {
     String session = sessionId(register(NODE));
     var first = report(NODE, session, "mine", TaskState.COMPLETE);
     var second = report(NODE, session, "mine", TaskState.SHUTDOWN);
@@ -325,7 +325,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeIsSentItsTasksAndWhatBecomesOfThem() {
+  void nodeReceivesOnlyItsOwnTasksAndTheirChanges() {
     String session = sessionId(register(NODE));
     Heard<AssignmentsMessage> stream = assignments(NODE, session);
     FollowingAgent agent = FollowingAgent.of(stream.messages.getFirst());
@@ -340,7 +340,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aSilentNodeIsDownAndItsSessionOver() {
+  void missedHeartbeatsMarkNodeDownAndCloseSession() {
     Heard<SessionMessage> session = register(NODE);
     Heard<AssignmentsMessage> stream = assignments(NODE, sessionId(session));
     time.pass(HeartbeatPlan.of(2, Duration.ZERO).stockTimeout().plusSeconds(1));
@@ -351,7 +351,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aBeatThatWaitsInASocketIsHeardBeforeItsNodeIsJudged() {
+  void heartbeatInReceiveBacklogKeepsNodeReady() {
     String session = sessionId(register(NODE));
     CompletableFuture<Void> reading = new CompletableFuture<>();
     caughtUp = reading;
@@ -367,7 +367,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aManagerThatNeverCatchesUpJudgesInTheEnd() {
+  void nodeTimesOutEvenIfReceiveBacklogNeverDrains() {
     register(NODE);
     caughtUp = new CompletableFuture<>();
     time.pass(TIMEOUT.plus(NodeWatch.CATCH_UP_WITHIN).plusSeconds(1));
@@ -375,7 +375,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aManagerThatWasHeldUpGivesEveryNodeItsTimeAgain() {
+  void managerPauseResetsHeartbeatTimeout() {
     String session = sessionId(register(NODE));
     for (int i = 0; i < 5; i++) {
       time.pause(Duration.ofSeconds(3));
@@ -387,7 +387,7 @@ class DispatcherTest {
   }
 
   @Test
-  void nodesHaveTheirWholeTimeToRegisterWithANewLeaderThatIsHeldUp() {
+  void pauseOfNewLeaderRestartsRegistrationPeriod() {
     commit(List.of(hostname(OTHER)));
     time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(2));
     assertFalse(isDown(OTHER));
@@ -411,7 +411,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatIsLostWithTheLeaderIsDownSoon() {
+  void nodeFailingTogetherWithLeaderIsMarkedDownEarly() {
     commit(List.of(hostname(NODE)));
     commit(List.of(hostname(OTHER)));
     Duration beat = Duration.ofMillis(300);
@@ -430,7 +430,7 @@ class DispatcherTest {
   }
 
   @Test
-  void whatTheLeaderSaidLongAgoCountsAgainstNobody() {
+  void staleHeartbeatAgesFromPreviousLeaderAreIgnored() {
     commit(List.of(hostname(NODE)));
     succeed(Map.of(NODE, TIMEOUT), Awaited.SAID_WITHIN.plusSeconds(1));
     time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(1));
@@ -440,7 +440,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aManagerThatIsHeldUpWhenItBeginsToLeadMissesNobodyEarly() {
+  void pausedNewLeaderDoesNotMarkNodesDownEarly() {
     commit(List.of(hostname(NODE)));
     succeed(Map.of(NODE, Duration.ofSeconds(1)), SOON);
     time.pause(Duration.ofSeconds(2));
@@ -473,7 +473,7 @@ class DispatcherTest {
   }
 
   @Test
-  void theFirstNodeOfAMassFailureIsHeldUntilTheNextIsDown() {
+  void massFailureDelaysReschedulingUntilNextNodeIsDown() {
     createCluster();
     registerNative(NODE);
     String other = registerNative(OTHER);
@@ -486,7 +486,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatFailsAloneIsNotHeld() {
+  void singleNodeFailureDoesNotDelayRescheduling() {
     createCluster();
     registerNative(NODE);
     sendHeartbeats(OTHER, registerNative(OTHER), Duration.ofSeconds(3));
@@ -670,7 +670,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatTakesABreakIsAwaitedForAMinute() {
+  void disconnectedNodeIsMarkedDownAfterOneMinute() {
     hostsAnswer = true;
     takeBreak(NODE);
     time.pass(Breaks.LENGTH_MAX.minusSeconds(1));
@@ -680,7 +680,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeComesBackFromItsBreak() {
+  void disconnectedNodeIsReadyAfterRegisteringAgain() {
     hostsAnswer = true;
     takeBreak(NODE);
     time.pass(Duration.ofSeconds(30));
@@ -694,14 +694,14 @@ class DispatcherTest {
   }
 
   @Test
-  void aMachineThatIsSwitchedOffTakesNoBreak() {
+  void disconnectedNodeWithUnreachableHostIsMarkedDownEarly() {
     takeBreak(NODE);
     time.pass(Breaks.PROBE_EVERY.multipliedBy(Breaks.UNANSWERED_MAX).plusSeconds(1));
     assertTrue(isDown(NODE));
   }
 
   @Test
-  void aBreakGoesOnUnderAnotherLeader() {
+  void disconnectGracePeriodContinuesUnderNewLeader() {
     hostsAnswer = true;
     commit(List.of(hostname(NODE)));
     takeBreak(NODE);

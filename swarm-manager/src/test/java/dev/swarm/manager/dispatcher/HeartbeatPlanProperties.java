@@ -24,14 +24,14 @@ class HeartbeatPlanProperties {
   }
 
   @Property
-  void allAgentsStayWithinTheBudget(@ForAll @IntRange(max = NODES_MAX) int nodes) {
+  void totalHeartbeatRateStaysWithinLimit(@ForAll @IntRange(max = NODES_MAX) int nodes) {
     long beatsMilli = nodes * 1000L;
     long budget = HeartbeatPlan.BEATS_A_SECOND_MAX * adapted(nodes).period().toMillis();
     assertTrue(beatsMilli <= budget, () -> nodes + " nodes: " + adapted(nodes));
   }
 
   @Property
-  void noPeriodIsShorterThanNeeded(@ForAll @IntRange(max = NODES_MAX) int nodes) {
+  void periodIsTheShortestThatTheLimitsAllow(@ForAll @IntRange(max = NODES_MAX) int nodes) {
     Duration period = adapted(nodes).period();
     assertTrue(period.toMillis() >= 300, period::toString);
     Duration shorter = period.minusMillis(1);
@@ -40,7 +40,7 @@ class HeartbeatPlanProperties {
   }
 
   @Property
-  void whatTheOperatorAsksForIsThePeriod(
+  void configuredPeriodOverridesAdaptivePeriod(
       @ForAll @IntRange(max = NODES_MAX) int nodes,
       @ForAll @IntRange(min = 1, max = 600_000) int millis) {
     Duration asked = Duration.ofMillis(millis);
@@ -70,7 +70,8 @@ class HeartbeatPlanProperties {
 
   /** The timeouts cover a 2 s partition and one lost heartbeat of a long period. */
   @Property
-  void aCutOrALostBeatIsNoDeath(@ForAll @IntRange(min = 1, max = 600_000) int millis) {
+  void timeoutCoversShortPartitionAndOneLostHeartbeat(
+      @ForAll @IntRange(min = 1, max = 600_000) int millis) {
     HeartbeatPlan plan = asked(millis);
     long beats = millis > 1000 ? 2L * millis : millis;
     assertTrue(plan.timeout().toMillis() > beats + CUT_MILLIS);
@@ -79,7 +80,7 @@ class HeartbeatPlanProperties {
   }
 
   @Example
-  void aSmallClusterKnowsWithinThreeSeconds() {
+  void smallClusterDetectsFailureWithinThreeSeconds() {
     HeartbeatPlan plan = adapted(100);
     assertEquals(Duration.ofMillis(300), plan.period());
     assertTrue(plan.timeout().plus(Liveness.LOOK_EVERY).compareTo(Duration.ofSeconds(3)) < 0);

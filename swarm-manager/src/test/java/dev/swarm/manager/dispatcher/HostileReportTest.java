@@ -156,7 +156,7 @@ class HostileReportTest {
   }
 
   @Test
-  void aMessageLargerThanAnEntry() {
+  void statusMessageLargerThanRaftEntryIsTruncated() {
     List<Task> one = tasks().subList(0, 1);
     result(
         report(
@@ -181,7 +181,7 @@ class HostileReportTest {
   }
 
   @Test
-  void threeMessagesOfWhichEachFitsAnEntry() {
+  void severalLargeStatusMessagesDoNotBlockWrites() {
     result(
         report(
             tasks(),
@@ -194,7 +194,7 @@ class HostileReportTest {
 
   /** Reports that are valid individually but too large together are split across Raft entries. */
   @Test
-  void moreReportsThanFitAnEntry() {
+  void reportsExceedingOneRaftEntryAreAllCommitted() {
     create("many", 2_000);
     assertEquals(2_003, tasks().size());
     CompletionStage<Decision.Context> asked =
@@ -215,7 +215,7 @@ class HostileReportTest {
   }
 
   @Test
-  void timesBeyondAllYearsWhileAServiceIsUpdated() {
+  void outOfRangeTimestampsDuringUpdateAreNotStored() {
     for (long seconds : List.of(31_556_889_864_403_199L, Long.MAX_VALUE, Long.MIN_VALUE, -1L)) {
       result(report(tasks(), status -> running(status, seconds, Integer.MAX_VALUE)));
       update("nginx:" + drawn.incrementAndGet());
@@ -242,7 +242,7 @@ class HostileReportTest {
 
   /** An older version could store such a timestamp. The update must not wait for it. */
   @Test
-  void aTimeFarAheadThatIsStoredAlready() {
+  void storedFarFutureTimestampDoesNotStallUpdate() {
     Instant never = Instant.parse("9999-12-31T23:59:59Z");
     update("nginx:old-log");
     for (int i = 0; i < 20; i++) {

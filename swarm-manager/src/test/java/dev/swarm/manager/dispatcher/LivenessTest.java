@@ -97,14 +97,14 @@ class LivenessTest {
   }
 
   @Example
-  void silenceBeyondTheTimeoutIsADeath() {
+  void nodeWithoutHeartbeatsIsDownAfterTimeout() {
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
     heard(stock);
     assertEquals(STOCK_MILLIS + LOOK_MILLIS, lives(stock));
   }
 
   @Example
-  void whoseRelayIsLostHasTheTimeToFindAnother() {
+  void losingForwardingManagerAddsTimeToReconnect() {
     relayIsHeard = false;
     assertEquals(REGISTER_MILLIS + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
     assertEquals(REGISTER_MILLIS + STOCK_MILLIS + LOOK_MILLIS, lives(stock));
@@ -117,7 +117,7 @@ class LivenessTest {
   }
 
   @Example
-  void silenceBehindALostRelayIsNotHeldAgainstItByTheNextLeader() {
+  void heartbeatAgeIsNotHandedOverIfForwardingManagerIsLost() {
     relayIsHeard = false;
     for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
       assertEquals(false, downAfter(ours, LOOK_MILLIS));
@@ -140,7 +140,7 @@ class LivenessTest {
   }
 
   @Example
-  void everyBeatCountsAnew() {
+  void eachHeartbeatResetsTimeout() {
     for (int i = 0; i < 10; i++) {
       for (long silent = 0; silent < TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
         assertEquals(false, downAfter(ours, LOOK_MILLIS));
@@ -151,7 +151,7 @@ class LivenessTest {
   }
 
   @Example
-  void aPauseGivesEverybodyOneWholeTimeout() {
+  void managerPauseResetsAllTimeouts() {
     assertEquals(false, downAfter(ours, IN_TIME_MILLIS + 1));
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
     heard(stock);
@@ -160,7 +160,7 @@ class LivenessTest {
   }
 
   @Example
-  void aPauseThatAgentsMayHaveNoticedGivesThemTimeToRegister() {
+  void longManagerPauseGivesAgentsTimeToRegisterAgain() {
     assertEquals(false, downAfter(ours, 600_000));
     assertEquals(REGISTER_MILLIS + LOOK_MILLIS, lives(ours));
     heard(stock);
@@ -169,7 +169,7 @@ class LivenessTest {
   }
 
   @Example
-  void aMachineThatWasSuspendedKnowsItByTheTimeOfDay() {
+  void systemSuspendIsDetectedByWallClock() {
     assertEquals(false, downAfter(ours, TIMEOUT_MILLIS));
     suspendedMillis = 3_600_000;
     assertEquals(false, downAfter(ours, LOOK_MILLIS));
@@ -177,14 +177,14 @@ class LivenessTest {
   }
 
   @Example
-  void aClockThatIsSetBackChangesNothing() {
+  void backwardClockJumpDoesNotAffectTimeout() {
     suspendedMillis = -3_600_000;
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }
 
   /** Every check is late, but not late enough to be a pause. */
   @Example
-  void aStarvedManagerCountsOnlyWhatItCanHaveHeardIn() {
+  void delayedCheckCountsAsAtMostTwoIntervals() {
     long looks = 0;
     while (!downAfter(ours, IN_TIME_MILLIS)) {
       looks++;
@@ -196,7 +196,7 @@ class LivenessTest {
    * A node is Down exactly when the manager ran for a full timeout without a pause or heartbeat.
    */
   @Property
-  void onlySilenceWhileAwakeCounts(@ForAll @Size(max = 60) List<Step> steps) {
+  void timeoutExcludesTimeInWhichManagerWasPaused(@ForAll @Size(max = 60) List<Step> steps) {
     pauses = pauses();
     ours.beat(PLAN);
     downAfter(ours, 0);
@@ -236,7 +236,7 @@ class LivenessTest {
   }
 
   @Example
-  void aSuspectIsToldOfOnceASilence() {
+  void suspectedNodeIsReportedOncePerHeartbeatGap() {
     for (int silences = 1; silences <= 3; silences++) {
       heard(stock);
       assertEquals(false, downAfter(stock, LOOK_MILLIS));
@@ -250,7 +250,7 @@ class LivenessTest {
   }
 
   @Example
-  void aStockEngineWhoseHostAnswersGetsTwiceAsLong() {
+  void reachableHostDoublesDockerEngineTimeout() {
     stock.hostAnswered();
     assertEquals(2 * STOCK_MILLIS + LOOK_MILLIS, lives(stock));
     heard(stock);
@@ -258,7 +258,7 @@ class LivenessTest {
   }
 
   @Example
-  void ourAgentsSilenceMeansMoreThanTheirHostsAnswer() {
+  void reachableHostDoesNotExtendNativeAgentTimeout() {
     ours.hostAnswered();
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }

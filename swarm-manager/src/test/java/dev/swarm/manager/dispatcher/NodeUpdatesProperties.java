@@ -23,7 +23,7 @@ class NodeUpdatesProperties {
   private static final int NODES = 4;
 
   @Property(tries = 60)
-  void nodesFollow(@ForAll @Size(max = 40) List<Integer> numbers) {
+  void allNodesConvergeToLatestNetworkState(@ForAll @Size(max = 40) List<Integer> numbers) {
     Followed world = new Followed();
     List<SimFollower> followers = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {

@@ -46,7 +46,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void everyNodeAnswersPortsAndKnowsWhoIsOnItsNetworks() {
+  void everyNodeReceivesIngressPortsAndEndpointsOfItsNetworks() {
     SimFollower idle = follower("idle", "192.0.2.3");
     world.network("back");
     ServiceId web = world.service("web", 2, 8080, "back");
@@ -73,7 +73,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void aTaskThatIsCalledOffStopsWhenAllHaveFollowed() {
+  void taskMayStopOnlyAfterAllNodesAppliedItsDraining() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
     SimFollower its = leaving.node().equals(a.node) ? a : b;
@@ -90,7 +90,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void nobodyWaitsLongForANodeThatHangs() {
+  void hungNodeDelaysTaskShutdownOnlyUntilTimeout() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
     SimFollower its = leaving.node().equals(a.node) ? a : b;
@@ -104,7 +104,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void aNodeWithoutAStreamIsNotWaitedFor() {
+  void nodeWithoutStreamDoesNotDelayTaskShutdown() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
     SimFollower its = leaving.node().equals(a.node) ? a : b;
@@ -114,7 +114,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void whatHappensWhileANodeIsBusyIsOneDifference() {
+  void changesDuringBackpressureAreCoalescedIntoOneMessage() {
     ServiceId web = runningWeb();
     SimFollower idle = follower("idle", "192.0.2.3");
     idle.busy(true);
@@ -131,7 +131,7 @@ class NodeUpdatesTest {
 
   /** Nodes share the same message instance. */
   @Test
-  void aChangeIsWrittenOnceForAll() {
+  void updateMessageIsBuiltOnceForAllNodes() {
     runningWeb();
     int ofA = a.messages.size();
     int ofB = b.messages.size();
@@ -142,7 +142,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void tasksOfANodeThatIsDownAreGoneAtOnceAndThoseOfAnUnknownOneStay() {
+  void endpointsAreRemovedForDownNodeButKeptForUnknownNode() {
     ServiceId web = runningWeb();
     Task task = world.tasks(web).getFirst();
     SimFollower its = task.node().equals(a.node) ? a : b;
@@ -169,7 +169,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void aNodeCannotSayThatItIsAheadOrSpeakForAnotherSession() {
+  void acknowledgementWithUnsentIndexOrForeignSessionIsRejected() {
     runningWeb();
     for (long index : new long[] {-1, a.view.index() + 1, Long.MIN_VALUE}) {
       var answer =

@@ -34,7 +34,7 @@ class RateLimitTest {
   }
 
   @Example
-  void theFourthIsTooMuchUntilTheFirstIsOld() {
+  void fourthRegistrationIsRejectedUntilFirstLeavesWindow() {
     assertTrue(permits(NODE));
     nowMillis += 4000;
     assertTrue(permits(NODE));
@@ -50,7 +50,7 @@ class RateLimitTest {
 
   /** Rejected attempts do not count, so a node that keeps retrying eventually succeeds. */
   @Property
-  void anyWindowHoldsThreeAndNoFewer(
+  void registrationIsPermittedIfWindowHasFewerThanThree(
       @ForAll @Size(max = 50) List<@IntRange(max = 5000) Integer> gapsMillis) {
     nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
     Deque<Long> granted = new ArrayDeque<>();
@@ -67,7 +67,7 @@ class RateLimitTest {
   }
 
   @Example
-  void aSessionThatGoesOnHasMoreLeave() {
+  void resumedSessionHasHigherLimit() {
     for (int i = 0; i < 12; i++) {
       assertTrue(limit.permits(NODE, true, nanos()));
     }

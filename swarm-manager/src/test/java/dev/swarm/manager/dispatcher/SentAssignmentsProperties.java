@@ -107,7 +107,7 @@ class SentAssignmentsProperties {
   }
 
   @Property(tries = 500)
-  void theLastSetAndAllIncrementsGiveTheCompleteSet(
+  void incrementalMessagesYieldSameStateAsCompleteMessage(
       @ForAll("moves") List<Move> before, @ForAll("moves") List<Move> after) {
     startAnew();
     before.forEach(this::make);
@@ -148,7 +148,7 @@ class SentAssignmentsProperties {
   }
 
   @Example
-  void theFirstMessageIsCompleteEvenWithNothingToDo() {
+  void firstMessageIsCompleteEvenWithoutTasks() {
     AssignmentsMessage first = set.complete(cluster.snapshot);
     assertEquals(AssignmentsMessage.Type.COMPLETE, first.getType());
     assertEquals("", first.getAppliesTo());
@@ -156,7 +156,7 @@ class SentAssignmentsProperties {
   }
 
   @Example
-  void anAgentIsNotToldWhatItReportedItself() {
+  void statusChangesAreNotSentBackToAgent() {
     cluster.assigned("t", "one", 1);
     set.complete(cluster.snapshot);
     cluster.report("t", TaskState.ACCEPTED);
@@ -165,7 +165,7 @@ class SentAssignmentsProperties {
   }
 
   @Example
-  void silenceLeavesNoGap() {
+  void skippedUpdateLeavesNoSequenceGap() {
     cluster.assigned("t", "plain", 1);
     FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
     cluster.report("t", TaskState.RUNNING);
@@ -176,7 +176,7 @@ class SentAssignmentsProperties {
   }
 
   @Example
-  void dependenciesComeWithTheirFirstUserAndGoWithTheirLast() {
+  void secretsAndConfigsAreSentWithFirstTaskAndRemovedWithLast() {
     FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
     cluster.assigned("a", "one", 1);
     tell(agent);
@@ -196,7 +196,7 @@ class SentAssignmentsProperties {
   }
 
   @Example
-  void whatCannotBeSentIsHeldBackAndTheRestIsNot() {
+  void invalidTaskIsWithheldAndValidTaskIsSent() {
     cluster.assigned("bad", "broken", 1);
     cluster.assigned("good", "one", 1);
     FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));

@@ -42,7 +42,7 @@ class SessionMessageTest {
   private final List<Change> changes = new ArrayList<>();
 
   @Test
-  void stockWorkersAreNamedToOneAnother() {
+  void dockerEngineWorkersReceiveEachOtherAsGossipPeers() {
     node("a", "10.0.0.2", true);
     node("b", "10.0.0.3", true);
     node("c", "10.0.0.4", false);
@@ -52,7 +52,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void nobodyIsNamedWhereAManagersHostCanBeAsked() {
+  void noPeersAreListedIfManagerHostTakesPartInGossip() {
     node("a", "10.0.0.2", true);
     node("b", "10.0.0.3", true);
     node("m2", "10.0.0.1", true);
@@ -60,7 +60,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void nodesOfOursThatTakePartAreNamedToo() {
+  void gossipingNativeNodesAreListedAsPeers() {
     node("a", "10.0.0.2", "overlay");
     node("b", "10.0.0.3", Node.GOSSIP);
     node("c", "10.0.0.4", Node.OVERLAY_AS_TOLD);
@@ -69,7 +69,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void anAddressOfTheNewKindIsPutInBrackets() {
+  void ipv6PeerAddressIsBracketed() {
     node("a", "10.0.0.2", true);
     node("b", "fd00::3", true);
     assertEquals(List.of("b [fd00::3]:2377 0"), peers("a"));
@@ -77,7 +77,7 @@ class SessionMessageTest {
 
   /** The invalid address must not break any node's session. */
   @Test
-  void oneWithAnAddressThatCannotBeWrittenDownIsNotNamed() {
+  void nodeWithInvalidAddressIsNotListedAsPeer() {
     node("a", "10.0.0.2", true);
     node("b", "fe80::3%dock+0", true);
     node("c", "10.0.0.4", true);
@@ -86,7 +86,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void keysGoOutWholeOrNotAtAll() {
+  void incompleteOrMalformedNetworkKeysFailValidation() {
     Cluster cluster = new Cluster("c", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance());
     SessionMessage message =
         SessionMessage.newBuilder()
@@ -111,7 +111,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void aPlaceOnANetworkThatIsGoneIsLeftOut() {
+  void attachmentToRemovedNetworkIsOmitted() {
     node("a", "10.0.0.2", true);
     Node node =
         snapshot()

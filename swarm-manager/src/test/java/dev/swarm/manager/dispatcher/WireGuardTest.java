@@ -57,7 +57,7 @@ class WireGuardTest {
   }
 
   @Test
-  void whatIsWholeMayLeave() {
+  void completeMessagesPassValidation() {
     assertEquals(Optional.empty(), WireGuard.problem(task().build()));
     assertEquals(Optional.empty(), WireGuard.problem(task().clearNetworks().build()));
     assertEquals(Optional.empty(), WireGuard.problem(session().build()));
@@ -109,7 +109,7 @@ class WireGuardTest {
 
   @ParameterizedTest
   @MethodSource("taskHoles")
-  void aTaskWithAHoleStays(String hole) {
+  void taskWithMissingFieldFailsValidation(String hole) {
     Task.Builder task = task();
     holeIn(tasksWithAHole(), hole).accept(task);
     assertSays(WireGuard.problem(task.build()));
@@ -117,7 +117,7 @@ class WireGuardTest {
 
   @ParameterizedTest
   @MethodSource("sessionHoles")
-  void aSessionMessageWithAHoleStays(String hole) {
+  void sessionMessageWithMissingFieldFailsValidation(String hole) {
     SessionMessage.Builder message = session();
     holeIn(sessionsWithAHole(), hole).accept(message);
     assertSays(WireGuard.problem(message.build()));

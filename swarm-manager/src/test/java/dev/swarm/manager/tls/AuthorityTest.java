@@ -110,7 +110,7 @@ class AuthorityTest {
   }
 
   @Test
-  void everyMethodHasItsCallers() {
+  void eachKindOfCallerReachesOnlyItsPermittedMethods() {
     var anyone =
         new TreeSet<>(
             List.of(
@@ -154,7 +154,7 @@ class AuthorityTest {
    * worker.
    */
   @Test
-  void whoMaySendLogMessagesDoesNotFollowFromAStateThatMayBeBehind() {
+  void raftCallsFromNewManagersAreAllowedDespiteStaleState() {
     for (PeerCertificate newer : List.of(UNHEARD_OF, AHEAD, MANAGER)) {
       Verdict granted = new Verdict.Granted(new Caller.Node(newer, NodeRole.MANAGER));
       assertEquals(granted, authority.admit(RAFT, by(newer)));
@@ -169,7 +169,7 @@ class AuthorityTest {
   }
 
   @Test
-  void nobodyElseReachesTheLog() {
+  void raftCallsFromNonManagersAreDenied() {
     assertEquals("this call requires a node certificate of this swarm", sentence(RAFT));
     for (PeerCertificate worker : List.of(DEMOTED, WORKER, NEW_WORKER)) {
       assertEquals(
@@ -185,7 +185,7 @@ class AuthorityTest {
 
   /** A follower forwards the calls that it cannot decide to the leader. */
   @Test
-  void whoeverIsBehindRefusesOnlyWhatIsKnownForCertain() {
+  void staleManagerRejectsOnlyCertainlyUnauthorizedCalls() {
     for (PeerCertificate newer : List.of(UNHEARD_OF, AHEAD)) {
       assertTrue(admitted(CONTROL, newer));
       assertTrue(admitted(SESSION, newer));
@@ -202,7 +202,7 @@ class AuthorityTest {
   }
 
   @Test
-  void denialsSayWhy() {
+  void denialMessagesStateTheReason() {
     assertEquals("this call is for managers; node w is a worker", sentence(CONTROL, WORKER));
     assertEquals("this call is for managers; node demoted is a worker", sentence(CONTROL, DEMOTED));
     assertEquals(
@@ -224,7 +224,7 @@ class AuthorityTest {
   }
 
   @Test
-  void aForwardedCallIsJudgedByItsOrigin() throws CredentialException {
+  void forwardedCallIsAuthorizedAsOriginalCaller() throws CredentialException {
     for (Caller caller :
         List.of(
             Caller.Anonymous.INSTANCE,
@@ -256,7 +256,7 @@ class AuthorityTest {
    * The forwarder's demotion is not the worker's fault, so the worker should try another manager.
    */
   @Test
-  void aWorkerIsNotRefusedForAManagerThatIsNoneAnyMore() {
+  void callForwardedByFormerManagerIsRetriableNotDenied() {
     for (PeerCertificate gone : List.of(DEMOTED, REMOVED, UNHEARD_OF, AHEAD)) {
       assertInstanceOf(
           Verdict.AskAnother.class,
@@ -266,7 +266,7 @@ class AuthorityTest {
   }
 
   @Test
-  void aManagerOfBeforeThatSendsNoSerialIsUnderstood() throws CredentialException {
+  void forwardedCallWithoutSerialHeaderIsParsed() throws CredentialException {
     assertEquals(
         Optional.of(new PeerCertificate(MANAGER.holder(), "")),
         ForwardedCaller.origin(headers("swarm-manager/ours/m")));

@@ -132,7 +132,7 @@ class CallerAddressTest {
   }
 
   @Test
-  void aDirectCallComesFromItsConnection() throws UnknownHostException {
+  void directCallUsesConnectionAddress() throws UnknownHostException {
     assertEquals("192.0.2.7", seen(from(at(192, 0, 2, 7)), new Metadata()));
     assertEquals(
         "2001:db8:0:0:0:0:0:1",
@@ -143,7 +143,7 @@ class CallerAddressTest {
   }
 
   @Test
-  void aForwardedCallComesFromWhereTheForwarderSawIt() throws UnknownHostException {
+  void forwardedCallUsesAddressFromHeader() throws UnknownHostException {
     Attributes manager = from(at(192, 0, 2, 7));
     assertEquals("198.51.100.1", seen(manager, forwarded("198.51.100.1")));
     assertEquals("", seen(manager, forwarded()));
@@ -152,7 +152,7 @@ class CallerAddressTest {
 
   /** Any client can set the header, so it is not trusted alone. */
   @Test
-  void aDirectCallSaysNothingOfItsAddress() throws UnknownHostException {
+  void directCallIgnoresAddressHeader() throws UnknownHostException {
     Metadata headers = new Metadata();
     headers.put(CallerAddress.HEADER, "198.51.100.1");
     assertEquals("192.0.2.7", seen(from(at(192, 0, 2, 7)), headers));
@@ -172,7 +172,7 @@ class CallerAddressTest {
   }
 
   @Test
-  void whatIsPassedOnIsWhatWasSeen() throws UnknownHostException {
+  void forwardingReplacesHeadersWithObservedCaller() throws UnknownHostException {
     List<Metadata> passed = new ArrayList<>();
     call(from(at(192, 0, 2, 7)), new Metadata(), () -> passed.add(passedOn()));
     Metadata headers = passed.getFirst();

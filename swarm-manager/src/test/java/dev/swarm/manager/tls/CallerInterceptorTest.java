@@ -177,7 +177,7 @@ class CallerInterceptorTest {
   }
 
   @Test
-  void aStreamThatItsServiceFailsToBeginIsForgotten() {
+  void streamThatFailsToStartIsNotTracked() {
     assertThrows(
         IllegalStateException.class,
         () ->
@@ -263,7 +263,7 @@ class CallerInterceptorTest {
   }
 
   @Test
-  void everyMethodIsReachedByThoseItIsFor() {
+  void eachMethodAcceptsOnlyAuthorizedCallers() {
     Optional<Caller> anonymous = Optional.of(Caller.Anonymous.INSTANCE);
     for (SSLSession nobody : List.of(STRANGER, REMOVED, FOREIGN)) {
       assertReaches(nobody, anonymous, Optional.empty(), Optional.empty());
@@ -277,7 +277,7 @@ class CallerInterceptorTest {
   }
 
   @Test
-  void nobodyButAManagerSpeaksForOthers() {
+  void onlyManagersMayForwardCalls() {
     var heartbeat = DispatcherGrpc.getHeartbeatMethod();
     String forWorker = "swarm-worker/" + CLUSTER + "/w";
     assertEquals(as(NodeRole.WORKER, NodeRole.WORKER, "w"), reached(heartbeat, MANAGER, forWorker));
@@ -294,7 +294,7 @@ class CallerInterceptorTest {
 
   /** The certificate is read once per connection, the stored node once per call. */
   @Test
-  void theSecondCallOfAConnectionIsJudgedLikeTheFirst() {
+  void secondCallOnConnectionIsAuthorizedLikeFirst() {
     var beat = DispatcherGrpc.getHeartbeatMethod();
     SSLSession session = session(CLUSTER, NodeRole.WORKER, "w");
     assertEquals(reached(beat, session), reached(beat, session));
