@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * The text that a backup begins with, which needs no key: a line that says what the file is, a line
- * for each fact, and an empty one.
+ * The unencrypted text header of a backup file: a format line, one {@code name: value} line per
+ * field, and an empty line.
  *
- * @param facts values by name, in order; neither has line feeds in it
+ * @param facts the fields by name, in order; without line feeds
  */
 public record BackupHead(SequencedMap<String, String> facts) {
-  /** Names of facts that programs look for: this one is an instant. */
+  /** The field for the backup's timestamp. Programs read this field and the following ones. */
   public static final String TAKEN = "Taken";
 
   public static final String SWARM = "Swarm";
@@ -32,12 +32,12 @@ public record BackupHead(SequencedMap<String, String> facts) {
     facts = new LinkedHashMap<>(facts);
   }
 
-  /** One fact, empty if the backup does not say it. */
+  /** Returns a field's value, or an empty string if it is absent. */
   public String fact(String name) {
     return facts.getOrDefault(name, "");
   }
 
-  /** A line for each fact. */
+  /** Returns the fields as text, one per line. */
   public String text() {
     StringBuilder text = new StringBuilder();
     for (Map.Entry<String, String> fact : facts.entrySet()) {
@@ -46,15 +46,16 @@ public record BackupHead(SequencedMap<String, String> facts) {
     return text.toString();
   }
 
-  /** As it stands in the file. */
+  /** Returns the header as it is stored in the file. */
   public byte[] bytes() {
     return (WHAT + FORMAT + "\n" + text() + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
   /**
-   * Reads no further than the empty line.
+   * Reads the header and nothing after its empty line.
    *
-   * @throws IOException if it is none, or a newer program's, in a sentence for people
+   * @throws IOException if the input is not a backup or has an unsupported format, with a
+   *     user-facing message
    */
   public static BackupHead read(InputStream in) throws IOException {
     String first = first(in);
@@ -78,7 +79,9 @@ public record BackupHead(SequencedMap<String, String> facts) {
     return new BackupHead(facts);
   }
 
-  /** Most files are no backups, rather than damaged ones. */
+  /**
+   * Reads the first line. A checksum error here most likely means that the file is not a backup.
+   */
   private static String first(InputStream in) throws IOException {
     try {
       return line(in, BYTES_MAX);

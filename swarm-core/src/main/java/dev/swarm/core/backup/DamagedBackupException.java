@@ -2,7 +2,7 @@ package dev.swarm.core.backup;
 
 import java.io.IOException;
 
-/** A backup is not as it was written. */
+/** Signals that a backup is corrupt or truncated. */
 public final class DamagedBackupException extends IOException {
   private static final long serialVersionUID = 1;
 

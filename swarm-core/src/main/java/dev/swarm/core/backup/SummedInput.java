@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
- * Reads what {@link SummedOutput} wrote, without the sum at its end. Ends only if that is right;
- * otherwise it throws a {@link DamagedBackupException} in place of the end.
+ * An input stream that verifies and strips the SHA-256 trailer written by {@link SummedOutput}. On
+ * a mismatch it throws {@link DamagedBackupException} instead of reporting the end of the stream.
  */
 public final class SummedInput extends InputStream {
   static final int SUM_BYTES = 32;
@@ -17,7 +17,7 @@ public final class SummedInput extends InputStream {
 
   private final InputStream in;
   private final MessageDigest digest = sha256();
-  // From position to end; the last bytes of it may be the sum, and are held back.
+  // Holds unread data from position to end. The last bytes may be the checksum and are held back.
   private final byte[] buffer = new byte[BUFFER_BYTES + SUM_BYTES];
   private int position;
   private int end;

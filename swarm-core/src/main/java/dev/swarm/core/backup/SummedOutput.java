@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
 
-/** Writes bytes and then, by {@link #finish}, their SHA-256. */
+/** An output stream that appends the SHA-256 of its data on {@link #finish}. */
 public final class SummedOutput extends OutputStream {
   private final OutputStream out;
   private final MessageDigest digest = SummedInput.sha256();
@@ -29,7 +29,7 @@ public final class SummedOutput extends OutputStream {
     out.flush();
   }
 
-  /** Nothing may be written after it. Leaves the stream below open. */
+  /** Writes the checksum and leaves the underlying stream open. No data may follow. */
   public void finish() throws IOException {
     out.write(digest.digest());
     out.flush();

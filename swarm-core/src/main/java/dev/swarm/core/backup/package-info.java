@@ -1,4 +1,4 @@
-/** What everybody may know of a backup: its text, and whether it is whole. */
+/** The parts of the backup format that need no key: the text header and the checksum. */
 @NullMarked
 package dev.swarm.core.backup;
 

@@ -2,28 +2,28 @@ package dev.swarm.core.bootstrap;
 
 import java.util.Optional;
 
-/** What a machine answers. */
+/** A machine's response in the Paxos election of the bootstrap node. */
 public sealed interface Answer {
-  /** It is there, and knows no swarm. */
+  /** The machine is reachable and has never been in a swarm. */
   record Here() implements Answer {}
 
   /**
-   * It takes part in no earlier try.
+   * The Paxos promise to reject lower ballots.
    *
-   * @param accepted whom it was last for
+   * @param accepted the proposal that the machine last accepted
    */
   record Promised(Optional<Memory.Accepted> accepted) implements Answer {}
 
-  /** It is for that founder. */
+  /** The machine has accepted the proposal. */
   record Agreed() implements Answer {}
 
   /**
-   * It takes part in a later try.
+   * The machine rejects the request because it has promised a higher ballot.
    *
-   * @param promised which
+   * @param promised the higher ballot
    */
   record Overtaken(Ballot promised) implements Answer {}
 
-  /** It is in a swarm, or was: nobody needs to found one. */
+  /** The machine is or was in a swarm, so no new swarm is needed. */
   record Settled() implements Answer {}
 }

@@ -3,10 +3,11 @@ package dev.swarm.core.bootstrap;
 import java.util.Comparator;
 
 /**
- * The number of one try to have a founder chosen. No two tries have the same one.
+ * A unique Paxos proposal number in the election of the bootstrap node, ordered by round and then
+ * machine.
  *
- * @param round from 1; 0 is before all tries
- * @param machine whose try it is
+ * @param round from 1; 0 is lower than all proposals
+ * @param machine the proposer's ID
  */
 public record Ballot(long round, String machine) implements Comparable<Ballot> {
   static final Ballot NONE = new Ballot(0, "");

@@ -3,20 +3,20 @@ package dev.swarm.core.bootstrap;
 import java.util.Optional;
 
 /**
- * What a machine must never forget of the choice of a founder. An answer may leave it only once the
- * memory that came with it is on the disk.
+ * The durable Paxos acceptor state for the election of the bootstrap node. A response may be sent
+ * only after the accompanying state is on disk.
  *
- * @param promised it takes part in no earlier try
- * @param accepted whom it was last for
- * @param settled it was in a swarm
+ * @param promised the ballot below which requests are rejected
+ * @param accepted the last accepted proposal
+ * @param settled whether the machine is or was in a swarm
  */
 public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settled) {
   public static final Memory EMPTY = new Memory(Ballot.NONE, Optional.empty(), false);
 
-  /** That a machine was for a founder, and in which try. */
+  /** An accepted proposal: its ballot and the proposed bootstrap node. */
   public record Accepted(Ballot ballot, String founder) {}
 
-  /** An answer, and what is to be remembered before it is given. */
+  /** A response, and the state that must be persisted before it is sent. */
   public record Step(Memory memory, Answer answer) {}
 
   public Step on(Question question) {
@@ -42,7 +42,7 @@ public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settl
     return new Step(this, new Answer.Overtaken(promised));
   }
 
-  /** From now on it says that there is a swarm. */
+  /** Returns a state that answers every request with {@link Answer.Settled}. */
   public Memory inSwarm() {
     return new Memory(promised, accepted, true);
   }

@@ -1,13 +1,15 @@
 package dev.swarm.core.bootstrap;
 
-/** What a machine asks the others. */
+/** A request to the other machines in the Paxos election of the bootstrap node. */
 public sealed interface Question {
-  /** Who is there, and whether anybody knows a swarm. Changes nothing. */
+  /** A probe for reachability and for an existing swarm. Changes no state. */
   record Look() implements Question {}
 
-  /** To take part in no earlier try, and to say whom the last one was for. */
+  /**
+   * Paxos phase 1: asks for a promise to reject lower ballots, and for the last accepted proposal.
+   */
   record Prepare(Ballot ballot) implements Question {}
 
-  /** To have that machine found the swarm. */
+  /** Paxos phase 2: proposes {@code founder} as the bootstrap node. */
   record Accept(Ballot ballot, String founder) implements Question {}
 }

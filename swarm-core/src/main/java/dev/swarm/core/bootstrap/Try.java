@@ -6,45 +6,44 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One machine's try to have a founder chosen: a question to all, and what they answered so far.
- * When enough have, the next question follows. Immutable.
+ * The Paxos proposer state for one round of the election of the bootstrap node: the current request
+ * and its responses. A quorum of promises advances it from prepare to accept. Immutable.
  *
- * <p>A founder is chosen once {@code needed} machines are for it in one try. Any two tries that get
- * so far have a machine in common, because {@code needed} is more than half of all, and the later
- * one learns from it whom the earlier was for. So all of them choose the same founder, whatever
- * gets lost or comes late, unless so many machines forgot what they had said that two tries may
- * have had only such in common. Where all are needed, those are all of them.
+ * <p>A node is chosen once {@code needed} machines accept it in one round. As {@code needed} is a
+ * majority, any two quorums overlap, and the later round adopts the earlier proposal. All rounds
+ * thus choose the same node despite lost or late messages, unless every machine in the overlap has
+ * lost its state. If all machines are needed, the overlap is all of them.
  *
- * @param self whose try it is
- * @param needed how many machines must answer
- * @param question what is being asked
- * @param answers the last of each address
+ * @param self the proposer's machine ID
+ * @param needed the quorum size
+ * @param question the current request
+ * @param answers the latest response from each address
  */
 public record Try(String self, int needed, Question question, Map<String, Heard> answers) {
-  /** An answer, and the machine that gave it: it may have two addresses, and then counts once. */
+  /** A response and its sender's ID, so that a machine with two addresses counts once. */
   public record Heard(String machine, Answer answer) {}
 
-  /** A try that has begun, and what this machine is to remember before it asks anybody. */
+  /** A new round, and the state that must be persisted before any request is sent. */
   public record Begun(Memory memory, Try first) {}
 
-  /** How far a try is. */
+  /** The progress or outcome of an election round. */
   public sealed interface State {
-    /** Answers are missing. */
+    /** The round is waiting for more responses. */
     record Asking() implements State {}
 
-    /** All that are needed are there, and know no swarm. */
+    /** The probe reached a quorum, and no responding machine knows a swarm. */
     record Complete() implements State {}
 
     record Chosen(String founder) implements State {}
 
     /**
-     * Somebody else's try is later: after a pause, there may be one after that.
+     * Another proposer has a higher ballot. A new round may start after a delay.
      *
-     * @param by the latest
+     * @param by the highest ballot seen
      */
     record Overtaken(Ballot by) implements State {}
 
-    /** There is a swarm. */
+    /** A swarm already exists. */
     record Settled() implements State {}
   }
 
@@ -52,28 +51,28 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     answers = Map.copyOf(answers);
   }
 
-  /** Finds out who is there. */
+  /** Starts a probe for reachable machines and an existing swarm. */
   public static Try look(String self, int needed) {
     return new Try(self, needed, new Question.Look(), Map.of());
   }
 
   /**
-   * Has a founder chosen: this machine, unless another one may be.
+   * Starts a round that proposes this machine, unless another may already be chosen.
    *
-   * @param heard the latest try that others spoke of
+   * @param heard the highest ballot that other machines reported
    */
   public static Begun begin(String self, int needed, Memory memory, Ballot heard) {
     long round = Math.max(memory.promised().round(), heard.round()) + 1;
     Question question = new Question.Prepare(new Ballot(round, self));
-    // Remembered, no later try of this machine has the same number, whenever it is restarted.
+    // Persisting the promise keeps this machine from reusing the ballot after a restart.
     return new Begun(memory.on(question).memory(), new Try(self, needed, question, Map.of()));
   }
 
   /**
-   * Takes an answer in.
+   * Returns the state after a response.
    *
-   * @param asked the question it is to; one to an earlier question counts no more
-   * @param address who was asked
+   * @param asked the request that it answers; responses to earlier requests are ignored
+   * @param address the responding address
    */
   public Try on(Question asked, String address, Heard answer) {
     if (!asked.equals(question)) {
@@ -96,12 +95,15 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
         .count();
   }
 
-  /** Whether this machine itself is one of those that are asked. */
+  /** Returns whether this machine is among those that responded. */
   public boolean isAsked() {
     return answers.values().stream().anyMatch(heard -> heard.machine().equals(self));
   }
 
-  /** Whom the latest earlier try was for: it may have been chosen. */
+  /**
+   * Returns the accepted proposal with the highest ballot, which may already be chosen, or else
+   * this machine.
+   */
   private String founder() {
     return answers.values().stream()
         .flatMap(

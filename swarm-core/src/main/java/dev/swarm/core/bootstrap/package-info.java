@@ -1,6 +1,6 @@
 /**
- * Several machines that know nothing but each other agree who founds their swarm: one decision,
- * taken once.
+ * Single-decree Paxos by which machines without a swarm elect the bootstrap node that initializes
+ * it.
  */
 @NullMarked
 package dev.swarm.core.bootstrap;

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The name of an image, taken apart: {@code registry/path:tag@digest}.
+ * A parsed Docker image reference: {@code registry/path:tag@digest}.
  *
- * @param registry host and perhaps port, as written; empty where none was, which is Docker Hub
- * @param path within the registry, as written
+ * @param registry the host and optional port as written; empty if omitted, which means Docker Hub
+ * @param path the repository path as written
  */
 public record ImageReference(
     String registry, String path, Optional<String> tag, Optional<String> digest) {
@@ -29,7 +29,7 @@ public record ImageReference(
   private static final String SHA256 = "sha256:";
   private static final int DIGEST_HEX_LENGTH = 64;
 
-  /** Reads any text; what is no image's name comes out as it went in. */
+  /** Splits any text without validating it; {@link #toString} returns the same text. */
   public static ImageReference parse(String text) {
     int at = text.indexOf('@');
     Optional<String> digest = at < 0 ? Optional.empty() : Optional.of(text.substring(at + 1));
@@ -45,7 +45,7 @@ public record ImageReference(
         : new ImageReference("", name, tag, digest);
   }
 
-  /** What is wrong with {@code text} as the image of a container, in a sentence, if anything. */
+  /** Returns an error message if {@code text} is not a valid image reference for a container. */
   public static Optional<String> flaw(String text) {
     if (text.isEmpty()) {
       return Optional.of("a container needs an image");
@@ -74,36 +74,36 @@ public record ImageReference(
   }
 
   /**
-   * As a spec names it: {@code docker.io/library/busybox} is {@code busybox:latest}. What is no
-   * name, but an image's own digest or nothing, stays.
+   * Returns the form stored in specs: {@code docker.io/library/busybox} becomes {@code
+   * busybox:latest}. An image ID or empty text is unchanged.
    */
   public static String normalized(String text) {
     return text.isEmpty() || isId(text) ? text : parse(text).familiar().tagged().toString();
   }
 
-  /** Whether {@code text} is an image's own digest instead of a name. */
+  /** Returns whether {@code text} is an image ID instead of a name. */
   public static boolean isId(String text) {
     String hex = text.startsWith(SHA256) ? text.substring(SHA256.length()) : text;
     return hex.length() == DIGEST_HEX_LENGTH
         && hex.chars().allMatch(c -> "0123456789abcdef".indexOf(c) >= 0);
   }
 
-  /** Whether it is Docker Hub's, said or not. */
+  /** Returns whether the registry is Docker Hub, explicitly or by default. */
   public boolean isOnHub() {
     return registry.isEmpty() || registry.equals("docker.io") || registry.equals("index.docker.io");
   }
 
-  /** Registry and path. */
+  /** Returns the registry and path, without tag and digest. */
   public String name() {
     return registry.isEmpty() ? path : registry + "/" + path;
   }
 
-  /** What names the content most exactly: the digest, else the tag, else the tag that is meant. */
+  /** Returns the digest, or else the tag, or else {@code latest}. */
   public String version() {
     return digest.or(() -> tag).orElse(LATEST);
   }
 
-  /** Without the registry and namespace that go without saying. */
+  /** Returns the short form, without Docker Hub's registry name and {@code library/} prefix. */
   public ImageReference familiar() {
     if (!isOnHub()) {
       return this;
@@ -112,14 +112,14 @@ public record ImageReference(
     return new ImageReference("", bare.indexOf('/') < 0 ? bare : path, tag, digest);
   }
 
-  /** With the tag that is meant where neither tag nor digest is given. */
+  /** Adds the tag {@code latest} if there is neither a tag nor a digest. */
   public ImageReference tagged() {
     return tag.isPresent() || digest.isPresent()
         ? this
         : new ImageReference(registry, path, Optional.of(LATEST), digest);
   }
 
-  /** Without the digest where there is a tag. */
+  /** Drops the digest if there is a tag. */
   public ImageReference shortened() {
     return tag.isPresent() ? new ImageReference(registry, path, tag, Optional.empty()) : this;
   }

@@ -8,26 +8,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * One piece of output in Docker's multiplexed stream, usually one line with its end: a byte for the
- * stream, three zeros, the length as a big-endian 32-bit number, the bytes. Not for comparing.
+ * One frame of Docker's multiplexed output stream, usually one line. It is encoded as a stream
+ * byte, three zeros, a big-endian 32-bit length and the payload. {@code equals} does not compare
+ * the payload's content.
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record LogFrame(Stream stream, byte[] bytes) {
-  /** What one may hold for whoever has no narrower bound; engines cut lines at 16 KiB. */
+  /** The default payload limit. Engines split lines at 16 KiB. */
   public static final int BYTES_MAX = 16 * 1024 * 1024;
 
   private static final int HEADER_BYTES = 8;
 
-  /** What a frame belongs to. */
+  /** The stream that a frame belongs to. */
   public enum Stream {
     IN,
     OUT,
     ERR,
-    /** Not output, but what went wrong in the middle of it, in a sentence. */
+    /** An error message from the sender instead of container output. */
     SYSTEM_ERROR
   }
 
-  /** As it is on the wire. */
+  /** Returns the header and payload in wire format. */
   public byte[] encoded() {
     return ByteBuffer.allocate(HEADER_BYTES + bytes.length)
         .put((byte) stream.ordinal())
@@ -38,10 +39,10 @@ public record LogFrame(Stream stream, byte[] bytes) {
   }
 
   /**
-   * The next frame of {@code in}; empty at its end.
+   * Reads the next frame, or returns empty at the end of {@code in}.
    *
-   * @param bytesMax what one may hold
-   * @throws IOException also when the stream carries the other side's own error
+   * @param bytesMax the payload limit
+   * @throws IOException also if the frame contains the sender's error message
    */
   public static Optional<LogFrame> read(InputStream in, int bytesMax) throws IOException {
     byte[] header = in.readNBytes(HEADER_BYTES);

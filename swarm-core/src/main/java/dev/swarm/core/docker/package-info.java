@@ -1,6 +1,6 @@
 /**
- * Docker's own notations, as bytes and text: the name of an image, the frames of a log. Used by the
- * client, the API front and the worker alike.
+ * Docker's formats for image references and log stream frames, shared by the client, the API server
+ * and the worker.
  */
 @NullMarked
 package dev.swarm.core.docker;

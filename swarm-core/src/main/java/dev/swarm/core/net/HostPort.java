@@ -5,14 +5,14 @@ import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
 /**
- * Address to listen at or to dial: a host and a port.
+ * A host and port to listen on or connect to.
  *
- * @param host a name, an IP address (an IPv6 one without brackets), or the name of a network
- *     interface; empty for every address of this machine
+ * @param host a name, an IP address (IPv6 without brackets), or a network interface name; empty for
+ *     all local addresses
  * @param port 1 to 65535
  */
 public record HostPort(String host, int port) {
-  /** Where managers listen unless they were told otherwise. */
+  /** The default port of managers. */
   public static final int SWARM_PORT = 2377;
 
   private static final int PORT_MAX = 65535;
@@ -26,7 +26,7 @@ public record HostPort(String host, int port) {
   private static final Pattern IPV6 =
       Pattern.compile("(?=[^:]*:[^:]*:)[0-9A-Fa-f:.]+(?:%[0-9A-Za-z_.-]+)?");
 
-  /** The listen address of a manager that nobody gave one. */
+  /** The default listen address of a manager. */
   public static final HostPort SWARM_DEFAULT = new HostPort("0.0.0.0", SWARM_PORT);
 
   public HostPort {
@@ -44,11 +44,11 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Reads {@code host}, {@code host:port}, {@code [ipv6]}, {@code [ipv6]:port} or a bare IPv6
-   * address, each perhaps after {@code tcp://}.
+   * Parses {@code host}, {@code host:port}, {@code [ipv6]}, {@code [ipv6]:port} or a bare IPv6
+   * address, each with an optional {@code tcp://} prefix.
    *
-   * @param otherwise the port where the text names none
-   * @throws IllegalArgumentException whose message says what is wrong and goes on from the text
+   * @param otherwise the default port
+   * @throws IllegalArgumentException with a message that is worded to follow the invalid text
    */
   public static HostPort parse(String text, int otherwise) {
     String bare = text.strip();
@@ -70,8 +70,8 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Reads what {@link #toString} writes, of an address that somebody else is to dial and that is
-   * compared as text: host and port are needed, and nothing may stand before or after them.
+   * Parses exactly the form that {@link #toString} writes, for advertised addresses that are
+   * compared as text. Both host and port are required.
    */
   public static HostPort exact(String text) {
     HostPort read = remote(text, NO_PORT);
@@ -81,7 +81,9 @@ public record HostPort(String host, int port) {
     return read;
   }
 
-  /** As {@link #parse}, of a manager that is to be dialled. */
+  /**
+   * Parses a manager's address like {@link #parse}, requiring a host and defaulting to port 2377.
+   */
   public static HostPort manager(String text) {
     try {
       return remote(text, SWARM_PORT);
@@ -103,7 +105,7 @@ public record HostPort(String host, int port) {
     return read;
   }
 
-  /** So much of what a user typed as a message shows of it. */
+  /** Truncates user input to 80 characters for an error message. */
   public static String excerpt(String text) {
     return text.length() > 80 ? text.substring(0, 80) + "…" : text;
   }
@@ -135,7 +137,7 @@ public record HostPort(String host, int port) {
     return number ? Integer.parseInt(digits) : NO_PORT;
   }
 
-  /** As {@link #parse} reads it. */
+  /** Returns {@code host:port}, with an IPv6 address in brackets. */
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;

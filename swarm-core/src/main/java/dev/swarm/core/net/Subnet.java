@@ -6,11 +6,11 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 
 /**
- * A block of IP addresses.
+ * An IPv4 or IPv6 subnet (CIDR block).
  *
  * @param text as the user wrote it
- * @param address the first {@code bits} bits of its addresses, as a number
- * @param bits how many bits all its addresses share
+ * @param address the prefix bits, as a number
+ * @param bits the prefix length
  * @param width of an address: 32 or 128 bits
  */
 public record Subnet(String text, BigInteger address, int bits, int width) {
@@ -27,14 +27,14 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
         .map(a -> new Subnet(text, number(a).shiftRight(width(a) - bits), bits, width(a)));
   }
 
-  /** The block of one address alone, if {@code text} is one. */
+  /** Returns the single-address subnet for {@code text}, if it is an IP address. */
   public static Optional<Subnet> single(String text) {
     return address(text).map(a -> new Subnet(text, number(a), width(a), width(a)));
   }
 
-  /** An IP address in full, with no zone and no name. */
+  /** Parses a complete IP literal. Returns empty for a host name or an address with a zone. */
   public static Optional<InetAddress> address(String text) {
-    // Java also reads 10.1 as an address; nobody who writes that here means 10.0.0.1.
+    // Java would read 10.1 as 10.0.0.1, which users do not intend.
     boolean full = text.indexOf(':') >= 0 || text.chars().filter(c -> c == '.').count() == 3;
     if (!full || text.indexOf('%') >= 0) {
       return Optional.empty();
@@ -68,23 +68,23 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
     return contains(other) || other.contains(this);
   }
 
-  /** The block as it is written by rule: an address in its middle is its lowest instead. */
+  /** Returns the CIDR notation with the host bits cleared. */
   public String prefix() {
     boolean lowest = find(text.split("/", 2)[0]).equals(Optional.of(first()));
     return lowest ? text : text(first()) + "/" + bits;
   }
 
-  /** Its lowest address, as a number. */
+  /** Returns the lowest address as a number. */
   public BigInteger first() {
     return address.shiftLeft(width - bits);
   }
 
-  /** Its highest address, as a number. */
+  /** Returns the highest address as a number. */
   public BigInteger last() {
     return address.add(BigInteger.ONE).shiftLeft(width - bits).subtract(BigInteger.ONE);
   }
 
-  /** An address of this subnet's family as text. */
+  /** Formats a number as an address of this subnet's family. */
   public String text(BigInteger number) {
     byte[] signed = number.toByteArray();
     byte[] bytes = new byte[width / Byte.SIZE];
@@ -97,7 +97,7 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
     }
   }
 
-  /** The number of an address of this subnet, if it is one. */
+  /** Returns the address {@code text} as a number, if it is in this subnet. */
   public Optional<BigInteger> find(String text) {
     return address(text).filter(this::contains).map(Subnet::number);
   }

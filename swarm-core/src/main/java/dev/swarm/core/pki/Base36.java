@@ -2,16 +2,14 @@ package dev.swarm.core.pki;
 
 import java.math.BigInteger;
 
-/**
- * Numbers in lower-case base 36, left padded with zeros: how ids, digests and secrets are spelled.
- */
+/** Encodes IDs, digests and secrets as zero-padded, lower-case base 36 numbers. */
 public final class Base36 {
   private static final int RADIX = 36;
 
   private Base36() {}
 
   /**
-   * Spells {@code bytes}, read as an unsigned big-endian number.
+   * Encodes {@code bytes} as an unsigned big-endian number.
    *
    * @param digits the exact length of the result; the number must fit
    */
@@ -29,7 +27,7 @@ public final class Base36 {
     return text.length() == digits && text.chars().allMatch(Base36::isDigit);
   }
 
-  /** The number that {@code text} spells; only for texts that {@link #isNumber}. */
+  /** Parses {@code text}, which must satisfy {@link #isNumber}. */
   static BigInteger decode(String text) {
     return new BigInteger(text, RADIX);
   }

@@ -34,8 +34,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A root certificate together with its key, and what it signs. Immutable; holds the most secret
- * thing a cluster has.
+ * A root CA certificate with its private key, which issues node certificates. Immutable. The key is
+ * the cluster's most sensitive secret.
  */
 public final class CertificateAuthority {
   private static final Duration ROOT_LIFETIME = Duration.ofDays(20 * 365);
@@ -56,7 +56,7 @@ public final class CertificateAuthority {
     this.intermediates = List.copyOf(intermediates);
   }
 
-  /** A new root named swarm-ca: ECDSA P-256, valid for 20 years. */
+  /** Creates a root CA named swarm-ca, with an ECDSA P-256 key and 20 years of validity. */
   public static CertificateAuthority create(Instant now, SecureRandom random) {
     KeyPair keys = PrivateKeys.generate(random);
     X500Name name = new X500NameBuilder().addRDN(BCStyle.CN, PeerIdentity.CA_NAME).build();
@@ -75,11 +75,11 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Takes up a root made earlier, here or elsewhere.
+   * Loads an existing root CA.
    *
-   * @param rootPem one certificate; its bytes are kept as they are
-   * @param keyPem its key, not encrypted
-   * @throws CredentialException if either is malformed, or they do not belong together
+   * @param rootPem one certificate; its bytes are kept unchanged
+   * @param keyPem its unencrypted key
+   * @throws CredentialException if either is malformed, or they do not match
    */
   public static CertificateAuthority load(byte[] rootPem, byte[] keyPem)
       throws CredentialException {
@@ -94,12 +94,12 @@ public final class CertificateAuthority {
     return new CertificateAuthority(root, key, List.of());
   }
 
-  /** What nodes of this cluster trust, byte for byte. */
+  /** Returns the root CA certificate that the cluster's nodes trust. */
   public RootCertificate root() {
     return root;
   }
 
-  /** The key in PKCS#8 PEM, for storage that is itself sealed. */
+  /** Returns the key as unencrypted PKCS#8 PEM, which must go only to encrypted storage. */
   public byte[] keyPem() {
     return PrivateKeys.encode(key);
   }
@@ -130,10 +130,10 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Vouches for {@code next}: a certificate with its subject and key, signed by this root, so that
-   * nodes which only trust this root accept certificates of the next one.
+   * Cross-signs the root CA {@code next}, so that nodes that trust only this root CA accept the
+   * certificates it issues.
    *
-   * @return one certificate in PEM, for {@link #withIntermediate} of the next authority
+   * @return one certificate in PEM, for {@link #withIntermediate} of the next CA
    */
   public byte[] crossSign(RootCertificate next, Instant now, SecureRandom random) {
     X509Certificate other = next.certificates().getFirst();
@@ -154,8 +154,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * This authority, sending {@code crossPem} after every leaf: for as long as some nodes trust only
-   * the root before.
+   * Returns a copy that appends {@code crossPem} to every issued chain, for nodes that still trust
+   * only the previous root CA.
    *
    * @throws CredentialException if it is malformed or for another key
    */
@@ -169,16 +169,16 @@ public final class CertificateAuthority {
     return new CertificateAuthority(root, key, cross.certificates());
   }
 
-  /** Names the root only. */
+  /** Shows only the certificate's digest, never the key. */
   @Override
   public String toString() {
     return "CertificateAuthority[" + root.digest() + "]";
   }
 
   /**
-   * The identifier a certificate carries, not one computed: an authority made elsewhere may have
-   * chosen its own. Never with issuer and serial, which differ between a root and its cross
-   * certificate.
+   * Returns the certificate's own key identifier if it has one, as an external CA may have chosen
+   * it freely. Issuer and serial are never used, since they differ between a root CA and its
+   * cross-signed certificate.
    */
   private static SubjectKeyIdentifier keyIdentifier(X509Certificate certificate)
       throws IOException, GeneralSecurityException {
@@ -231,7 +231,7 @@ public final class CertificateAuthority {
     builder.addExtension(Extension.subjectAlternativeName, false, names(subject));
   }
 
-  /** The DNS names of a leaf; only a manager may answer for the authority. */
+  /** Returns a leaf's DNS names. Only managers get the CA's name. */
   private static GeneralNames names(PeerIdentity subject) {
     List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.dNSName, PeerIdentity.roleName(subject.role())));

@@ -29,7 +29,7 @@ record CertificateChain(List<X509Certificate> certificates) {
   /** The largest chain accepted in PEM, in bytes. */
   static final int BYTES_MAX = 64 * 1024;
 
-  /** What certificates may be signed with: what engines take too. */
+  /** The accepted signature algorithms, which Docker Engine accepts too. */
   static final Set<String> SIGNATURES =
       Set.of(
           "SHA256withECDSA",
@@ -41,7 +41,7 @@ record CertificateChain(List<X509Certificate> certificates) {
 
   private static final String WHAT = "the certificate chain";
 
-  /** What the leaf must have been issued for. */
+  /** The extended key usage required of the leaf. */
   enum Purpose {
     SERVER("1.3.6.1.5.5.7.3.1"),
     CLIENT("1.3.6.1.5.5.7.3.2");
@@ -76,7 +76,7 @@ record CertificateChain(List<X509Certificate> certificates) {
     return out.toByteArray();
   }
 
-  /** The first moment at which every member is in date, if they ever are together. */
+  /** Returns the latest notBefore time in the chain. */
   Instant allBegun() {
     return certificates.stream()
         .map(certificate -> certificate.getNotBefore().toInstant())
@@ -85,11 +85,12 @@ record CertificateChain(List<X509Certificate> certificates) {
   }
 
   /**
-   * Finds the root that answers for this chain at {@code at}. Intermediates may be superfluous: a
-   * node that already trusts the new root needs no cross certificate. The root's own dates are not
-   * looked at.
+   * Validates the chain at {@code at} and returns the root CA that anchors it. Surplus
+   * intermediates are ignored, since a node that trusts the new root CA needs no cross-signed
+   * certificate. The root CA's own dates are not checked.
    *
-   * @throws CredentialException if the chain does not lead to {@code root}, or is out of date
+   * @throws CredentialException if the chain does not lead to {@code root}, or is not valid at that
+   *     time
    */
   X509Certificate requireSignedBy(RootCertificate root, Instant at) throws CredentialException {
     if (certificates.size() > LENGTH_MAX) {
@@ -113,7 +114,7 @@ record CertificateChain(List<X509Certificate> certificates) {
                 "the certificate is not signed by this cluster's root certificate"));
   }
 
-  /** As {@link #requireSignedBy}, with the root in date as well. */
+  /** Like {@link #requireSignedBy}, but also checks the root CA's dates. */
   void requireValid(RootCertificate root, Instant now) throws CredentialException {
     requireValidAt(requireSignedBy(root, now), now, "the root certificate");
   }

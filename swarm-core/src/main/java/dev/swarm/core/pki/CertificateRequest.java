@@ -18,8 +18,8 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * A signing request whose signature was verified. Only its public key is ever used: subject and
- * names of a certificate are the manager's to decide, so a request made here names nobody.
+ * A certificate signing request (CSR) with a verified signature. Only its public key is used: the
+ * manager chooses the subject and names, so requests created here have an empty subject.
  */
 public final class CertificateRequest {
   /** The largest request accepted, in bytes; a P-256 one takes about 330. */
@@ -52,7 +52,7 @@ public final class CertificateRequest {
   }
 
   /**
-   * Reads a request from the network.
+   * Parses and verifies an untrusted CSR.
    *
    * @throws CredentialException if it is too large, malformed, not signed by its own key, or its
    *     key is neither ECDSA with at least 256 bits nor RSA with 2048 to 8192
@@ -80,17 +80,17 @@ public final class CertificateRequest {
     }
   }
 
-  /** The exact bytes made or received: a node compares them to find its own certificate. */
+  /** Returns the exact PEM bytes, which a node compares to recognize its own certificate. */
   public byte[] pem() {
     return pem.clone();
   }
 
   /**
-   * Checks what another authority made of this request.
+   * Verifies the chain that an external CA issued for this request.
    *
    * @param chainPem the leaf, then intermediates
-   * @return the chain as this project writes it, so that more may be put after it
-   * @throws CredentialException if it is for another key or another node, or not of {@code root}
+   * @return the chain in normalized PEM, so that certificates can be appended
+   * @throws CredentialException if it is for another key or node, or not valid under {@code root}
    */
   public byte[] requireAnswer(
       byte[] chainPem, PeerIdentity subject, RootCertificate root, Instant now)

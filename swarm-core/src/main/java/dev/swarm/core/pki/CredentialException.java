@@ -1,8 +1,8 @@
 package dev.swarm.core.pki;
 
 /**
- * A certificate, key, request or token that cannot be used. The message is a sentence for the
- * person who supplied it and never holds secret material.
+ * Signals an unusable certificate, key, CSR or token. The message is user-facing and never contains
+ * secrets.
  */
 public final class CredentialException extends Exception {
   private static final long serialVersionUID = 1L;

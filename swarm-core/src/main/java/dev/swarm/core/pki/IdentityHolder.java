@@ -4,10 +4,10 @@ import dev.swarm.core.port.Clock;
 import javax.net.ssl.SSLContext;
 
 /**
- * Holds the identity that this process uses now, in one volatile reference. Contexts are asked for
- * once per connection: a connection made after {@link #replace} presents the new certificate and
- * trusts the new root, and no TLS session of an earlier identity is resumed, since sessions live in
- * a context. Connections made before keep what they have. Safe for use by many threads.
+ * Holds the node's current certificate and key, and creates a TLS context per connection.
+ * Connections opened after {@link #replace} use the new certificate and root CA, and cannot resume
+ * older TLS sessions, which belong to their context. Existing connections are unaffected.
+ * Thread-safe.
  */
 public final class IdentityHolder {
   private final Clock clock;
@@ -28,8 +28,8 @@ public final class IdentityHolder {
   }
 
   /**
-   * For one outgoing connection: presents the current certificate, and takes only a peer whose
-   * certificate leads to the current root and carries {@code serverName}, whatever its address.
+   * Creates a context for one outgoing connection. It presents the current certificate and requires
+   * a server certificate for {@code serverName} under the current root CA, regardless of address.
    */
   public SSLContext clientContext(String serverName) {
     NodeIdentity identity = current;
@@ -38,8 +38,8 @@ public final class IdentityHolder {
   }
 
   /**
-   * For one incoming connection: a peer may stay anonymous; a certificate it presents must lead to
-   * the current root.
+   * Creates a context for one incoming connection. A client certificate is optional, but must chain
+   * to the current root CA.
    */
   public SSLContext serverContext() {
     NodeIdentity identity = current;

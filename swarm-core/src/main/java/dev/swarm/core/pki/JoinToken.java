@@ -10,9 +10,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Credential of a machine that joins: the digest of the cluster's root certificate, by which it
- * recognizes the cluster, and a secret, by which the cluster lets it in. Spelled {@code
- * SWMTKN-1-<digest>-<secret>}.
+ * The token with which a node joins a swarm, formatted as {@code SWMTKN-1-<digest>-<secret>}. The
+ * root CA digest authenticates the cluster to the node, and the secret authenticates the node to
+ * the cluster.
  *
  * @param rootDigest SHA-256 of the root bundle's bytes, 50 digits of base 36
  * @param secret 128 random bits, 25 digits of base 36; never logged
@@ -77,9 +77,9 @@ public record JoinToken(String rootDigest, String secret) {
   }
 
   /**
-   * Another token of the same cluster, which only those can make who have this one.
+   * Derives another token for the same cluster with an HMAC keyed by this token's secret.
    *
-   * @param purpose what it is good for: every other one makes another token
+   * @param purpose the HMAC input; each purpose gives a different token
    */
   public JoinToken derive(String purpose) {
     try {
@@ -97,22 +97,18 @@ public record JoinToken(String rootDigest, String secret) {
     return PREFIX + "-1-" + rootDigest + "-" + secret;
   }
 
-  /**
-   * By which a token is known where it must not be kept: half of its SHA-256, spelled like an id.
-   */
+  /** Returns a one-way ID under which the token can be stored: half of its SHA-256, in base 36. */
   public String fingerprint() {
     byte[] hash = RootCertificate.sha256(format().getBytes(UTF_8));
     return Base36.encode(Arrays.copyOf(hash, SECRET_BYTES), SECRET_DIGITS);
   }
 
-  /**
-   * Whether {@code presented} is this token, in a time that does not depend on where they differ.
-   */
+  /** Compares {@code presented} with this token in constant time. */
   public boolean matches(String presented) {
     return MessageDigest.isEqual(format().getBytes(UTF_8), presented.getBytes(UTF_8));
   }
 
-  /** Names the cluster only: the secret must not reach a log. */
+  /** Omits the secret, which must not reach a log. */
   @Override
   public String toString() {
     return "JoinToken[" + PREFIX + "-1-" + rootDigest + "-…]";

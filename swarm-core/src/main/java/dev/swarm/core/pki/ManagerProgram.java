@@ -1,14 +1,14 @@
 package dev.swarm.core.pki;
 
 /**
- * Header by which a program that orders a certificate says that it can be a manager. A stock engine
- * does not send it: it speaks another Raft, and would be a manager in name only.
+ * Defines the gRPC header by which a node declares, when it requests a certificate, that it can be
+ * a manager. Docker Engine does not send it, and its Raft protocol is incompatible.
  */
 public final class ManagerProgram {
-  /** Name of the header of a certificate's order; gRPC metadata, ASCII. */
+  /** The name of the ASCII metadata header. */
   public static final String HEADER = "swarm-manager-log";
 
-  /** Its value: the version of the log's protocol. */
+  /** The header's value: the Raft protocol version. */
   public static final String LOG_VERSION = "1";
 
   private ManagerProgram() {}

@@ -35,11 +35,11 @@ public final class NodeIdentity {
   }
 
   /**
-   * Puts an identity together. Dates are not compared with today, so that a node can say that its
-   * certificate expired: see {@link #requireValidAt}.
+   * Assembles and verifies an identity. Expiry is not checked, so that a node can load an expired
+   * certificate and report it; see {@link #requireValidAt}.
    *
-   * @param chainPem the leaf first, each member signed by the next
-   * @throws CredentialException if a part is malformed, the key is another's, the chain does not
+   * @param chainPem the leaf first, each certificate signed by the next
+   * @throws CredentialException if a part is malformed, the key does not match, the chain does not
    *     lead to {@code root}, or the leaf does not name cluster, role and node
    */
   public static NodeIdentity of(RootCertificate root, byte[] chainPem, PrivateKey key)
@@ -57,9 +57,9 @@ public final class NodeIdentity {
   }
 
   /**
-   * The same certificate under other trusted roots.
+   * Returns the same certificate and key with different trusted root CAs.
    *
-   * @throws CredentialException if {@code next} does not answer for the certificate
+   * @throws CredentialException if the certificate does not chain to {@code next}
    */
   public NodeIdentity withRoot(RootCertificate next) throws CredentialException {
     return of(next, chain, key);
@@ -69,7 +69,7 @@ public final class NodeIdentity {
     return root;
   }
 
-  /** The leaf, then intermediates. */
+  /** Returns the certificate chain, leaf first. */
   public List<X509Certificate> chain() {
     return chain.certificates();
   }
@@ -88,7 +88,7 @@ public final class NodeIdentity {
     return self;
   }
 
-  /** What others see of it. */
+  /** Returns the identity and serial number that peers see. */
   public PeerCertificate certificate() {
     return new PeerCertificate(self, PeerCertificate.serial(chain.leaf()));
   }
@@ -134,10 +134,10 @@ public final class NodeIdentity {
   }
 
   /**
-   * When to renew: a whole number of minutes into the certificate's life, 50 to 80 % of it. May lie
-   * in the past.
+   * Returns the renewal time, at 50 to 80% of the certificate's lifetime in whole minutes. It may
+   * be in the past.
    *
-   * @param random from 0 (inclusive) to 1: nodes that were started together renew apart
+   * @param random jitter from 0 (inclusive) to 1, so that nodes do not renew together
    */
   public Instant renewAt(double random) {
     long minutes = Duration.between(notBefore(), notAfter()).toMinutes();
@@ -146,7 +146,7 @@ public final class NodeIdentity {
     return notBefore().plus(Duration.ofMinutes((long) (from + random * (until - from))));
   }
 
-  /** Names the node only. */
+  /** Shows only the identity and expiry, never the key. */
   @Override
   public String toString() {
     return "NodeIdentity[" + self + ", until " + notAfter() + "]";

@@ -9,8 +9,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents one node's certificate whenever its kind of key is asked for. Ignores the issuers that a
- * peer lists: during a rotation both roots have one name.
+ * A TLS key manager that presents the node's certificate if the key type matches. It ignores the
+ * peer's issuer list, because both root CAs have the same name during a rotation.
  */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";
@@ -70,7 +70,9 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
     return alias.equals(ALIAS) ? identity.key() : null;
   }
 
-  /** TLS 1.2 suites ask for names such as EC_EC and EC_RSA: key first, signature of it second. */
+  /**
+   * Also accepts TLS 1.2 key types such as EC_EC and EC_RSA, which append the signature algorithm.
+   */
   private boolean fits(String keyType) {
     String algorithm = identity.key().getAlgorithm();
     return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");

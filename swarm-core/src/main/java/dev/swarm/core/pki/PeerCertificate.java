@@ -4,9 +4,9 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * Node certificate that a peer presented: the identity in it, and its serial.
+ * The identity and serial number from the node certificate that a peer presented.
  *
- * @param serial in hexadecimal; empty where whoever passes a call on does not say
+ * @param serial in hexadecimal; empty if the forwarding manager did not send it
  */
 public record PeerCertificate(PeerIdentity holder, String serial) {
   private static final int HEXADECIMAL = 16;

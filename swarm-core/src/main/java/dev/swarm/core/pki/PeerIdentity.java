@@ -12,7 +12,7 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
- * Identity that a node certificate states of its holder.
+ * The cluster ID, role and node ID in a node certificate's subject.
  *
  * @param clusterId the subject's O
  * @param role the subject's OU: the role the node had when the certificate was issued
@@ -62,7 +62,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
     return of(chain.getFirst());
   }
 
-  /** The spelling of {@code role} in certificates. */
+  /** Returns the OU value for {@code role}. */
   public static String roleName(NodeRole role) {
     return switch (role) {
       case MANAGER -> MANAGER_NAME;
@@ -72,7 +72,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
     };
   }
 
-  /** The role that certificates spell as {@code name}. */
+  /** Returns the role for the OU value {@code name}, if it is known. */
   public static Optional<NodeRole> role(String name) {
     return switch (name) {
       case MANAGER_NAME -> Optional.of(NodeRole.MANAGER);

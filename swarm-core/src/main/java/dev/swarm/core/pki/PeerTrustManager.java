@@ -13,8 +13,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts certificates that lead to the cluster's root. A server must also carry an expected DNS
- * name; addresses never matter, since managers move.
+ * A TLS trust manager that accepts certificates that chain to the cluster's root CA. A server must
+ * also have the expected DNS name. IP addresses are ignored, since managers can move.
  */
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private static final int DNS_NAME = 2;
@@ -75,7 +75,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     checkServerTrusted(chain, authType);
   }
 
-  /** Lists none: a peer then presents what it has, and the answer is ours. */
+  /** Returns no issuers, so that a peer always presents its certificate for this class to check. */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return new X509Certificate[0];

@@ -15,7 +15,7 @@ import java.util.List;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
-/** The text form of certificates, requests and keys. Headers inside a block are skipped. */
+/** Parses and encodes PEM certificates, CSRs and keys. Headers inside a block are skipped. */
 final class Pem {
   static final String CERTIFICATE = "CERTIFICATE";
   static final String CERTIFICATE_REQUEST = "CERTIFICATE REQUEST";
@@ -28,7 +28,9 @@ final class Pem {
 
   record Block(String type, byte[] der) {}
 
-  /** Every block of {@code text}, at most {@value #BLOCKS_MAX}. What stands outside is ignored. */
+  /**
+   * Returns the PEM blocks of {@code text}, at most {@value #BLOCKS_MAX}. Other text is ignored.
+   */
   static List<Block> parse(byte[] text, int bytesMax, String what) throws CredentialException {
     if (text.length > bytesMax) {
       throw new CredentialException(what + " is larger than " + bytesMax + " bytes");
@@ -52,7 +54,10 @@ final class Pem {
     return List.copyOf(blocks);
   }
 
-  /** The certificates of a bundle or chain, in its order; at least one, and nothing else. */
+  /**
+   * Returns the certificates of a bundle or chain in order. Requires at least one, and no other
+   * block types.
+   */
   static List<X509Certificate> certificates(byte[] text, int bytesMax, String what)
       throws CredentialException {
     List<X509Certificate> certificates = new ArrayList<>();

@@ -34,17 +34,21 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.util.io.pem.PemGenerationException;
 
-/** Private keys: made, written as PKCS#8 PEM, read back with or without PEM headers. */
+/**
+ * Generates private keys and converts them to and from PEM, optionally encrypted with a passphrase.
+ */
 public final class PrivateKeys {
   /** The largest key file accepted, in bytes: an 8192-bit RSA key needs half of it. */
   public static final int BYTES_MAX = 16 * 1024;
 
-  /** The passphrases are 256 random bits: rounds add nothing to that, a round is asked for. */
+  /**
+   * Passphrases are 256 random bits, so more rounds add no security; PBKDF2 just requires a count.
+   */
   private static final int PASSPHRASE_ROUNDS = 10_000;
 
   /**
-   * Not installed in the runtime: it is asked only where the runtime's own cannot do the job. Made
-   * when first needed, because that takes long and most nodes are never locked.
+   * Lazily holds the Bouncy Castle provider for key encryption, without installing it globally.
+   * Creating it is slow, and most nodes never use autolock.
    */
   private static final class Crypto {
     private static final Provider PROVIDER = new BouncyCastleProvider();
@@ -52,7 +56,7 @@ public final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  /** A new ECDSA P-256 key pair: the only kind this project makes. */
+  /** Generates an ECDSA P-256 key pair, the only type that this project creates. */
   public static KeyPair generate(SecureRandom random) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
@@ -63,12 +67,14 @@ public final class PrivateKeys {
     }
   }
 
-  /** PKCS#8 PEM, not encrypted. */
+  /** Encodes the key as unencrypted PKCS#8 PEM. */
   public static byte[] encode(PrivateKey key) {
     return Pem.encode(Pem.PRIVATE_KEY, key.getEncoded());
   }
 
-  /** PKCS#8 PEM, encrypted with AES-256 under a key that PBKDF2 makes of {@code passphrase}. */
+  /**
+   * Encodes the key as PKCS#8 PEM, encrypted with AES-256 and a PBKDF2 key from {@code passphrase}.
+   */
   public static byte[] encode(PrivateKey key, String passphrase, SecureRandom random) {
     try {
       var encryptor =
@@ -93,9 +99,9 @@ public final class PrivateKeys {
   }
 
   /**
-   * Reads what {@link #encode(PrivateKey, String, SecureRandom)} wrote.
+   * Decrypts a key written by {@link #encode(PrivateKey, String, SecureRandom)}.
    *
-   * @throws CredentialException if it is malformed or the passphrase is not the one
+   * @throws CredentialException if it is malformed or the passphrase is wrong
    */
   public static PrivateKey decode(byte[] pem, String passphrase) throws CredentialException {
     List<Pem.Block> blocks = Pem.parse(pem, BYTES_MAX, "the private key");
@@ -156,7 +162,10 @@ public final class PrivateKeys {
         && pub.getModulus().equals(priv.getModulus());
   }
 
-  /** By the runtime's curves, which TLS needs anyway: the library's are 300 classes more. */
+  /**
+   * Checks an EC pair with a test signature. Uses the JDK, as Bouncy Castle's curves would load 300
+   * more classes.
+   */
   private static boolean signsFor(PrivateKey privateKey, PublicKey publicKey) {
     try {
       Signature ecdsa = Signature.getInstance("SHA256withECDSA");
@@ -165,7 +174,7 @@ public final class PrivateKeys {
       ecdsa.initVerify(publicKey);
       return ecdsa.verify(signature);
     } catch (GeneralSecurityException e) {
-      return false; // of two curves, or of one that TLS could not use either
+      return false; // different curves, or a curve that TLS could not use either
     }
   }
 

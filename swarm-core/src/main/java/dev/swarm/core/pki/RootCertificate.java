@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The certificates a cluster trusts: a PEM bundle kept byte for byte, because join tokens hold the
- * digest of exactly these bytes. During a rotation it holds two roots.
+ * The cluster's trusted root CA certificates, as a PEM bundle. Its exact bytes are kept because
+ * join tokens contain their digest. During a rotation it holds two root CAs.
  */
 public final class RootCertificate {
   /** The largest bundle accepted, in bytes. */
@@ -29,10 +29,10 @@ public final class RootCertificate {
   }
 
   /**
-   * Reads a bundle. Dates are not looked at: see {@link #requireValidAt}.
+   * Parses a bundle without checking dates; see {@link #requireValidAt}.
    *
    * @throws CredentialException if it is too large, malformed, or one of its certificates is not a
-   *     self-signed authority with SHA-256, 384 or 512 over RSA or ECDSA
+   *     self-signed CA with SHA-256, 384 or 512 over RSA or ECDSA
    */
   public static RootCertificate parse(byte[] pem) throws CredentialException {
     List<X509Certificate> certificates = Pem.certificates(pem, BYTES_MAX, WHAT);
@@ -42,9 +42,7 @@ public final class RootCertificate {
     return new RootCertificate(pem.clone(), certificates);
   }
 
-  /**
-   * Both bundles, this one first: what is trusted while a cluster moves from one root to another.
-   */
+  /** Returns this bundle followed by {@code other}, to trust both during a root CA rotation. */
   public RootCertificate and(RootCertificate other) {
     var both = new ByteArrayOutputStream();
     both.writeBytes(pem);
@@ -64,7 +62,7 @@ public final class RootCertificate {
     return pem.clone();
   }
 
-  /** SHA-256 over {@link #pem} in 50 digits of base 36, as join tokens spell it. */
+  /** Returns the SHA-256 of {@link #pem} as 50 base 36 digits, the form used in join tokens. */
   public String digest() {
     return digest;
   }
@@ -74,7 +72,7 @@ public final class RootCertificate {
     return certificates.getFirst().getPublicKey().getEncoded();
   }
 
-  /** At least one, in the order of the bundle. */
+  /** Returns the certificates in bundle order; never empty. */
   public List<X509Certificate> certificates() {
     return certificates;
   }

@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
 public final class TlsContexts {
   private TlsContexts() {}
 
-  /** Presents nothing; takes only a peer under {@code root} whose certificate carries the name. */
+  /**
+   * Creates a context without a client certificate that requires a server certificate for {@code
+   * serverName} under {@code root}.
+   */
   public static SSLContext anonymous(RootCertificate root, String serverName, Clock clock) {
     return make(null, new PeerTrustManager(root, serverName, clock));
   }
 
   /**
-   * Presents nothing and takes any peer: only to fetch a root certificate whose digest is then
-   * compared with a join token.
+   * Creates a context that trusts any server. Use it only to fetch a root CA certificate whose
+   * digest is then compared with a join token.
    */
   public static SSLContext unverified() {
     return make(null, new UnverifiedTrustManager());

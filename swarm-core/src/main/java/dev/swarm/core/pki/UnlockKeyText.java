@@ -2,7 +2,10 @@ package dev.swarm.core.pki;
 
 import java.util.Base64;
 
-/** An unlock key as people keep it: {@code SWMKEY-1-} and 32 bytes in base 64 without padding. */
+/**
+ * Formats and parses the text form of an unlock key: {@code SWMKEY-1-} and 32 bytes in unpadded
+ * base 64.
+ */
 public final class UnlockKeyText {
   /** Length of the key itself. */
   public static final int KEY_BYTES = 32;
@@ -12,15 +15,15 @@ public final class UnlockKeyText {
 
   private UnlockKeyText() {}
 
-  /** What {@link #parse} reads. Secret. */
+  /** Formats a key as text. The result is secret. */
   public static String of(byte[] key) {
     return PREFIX + Base64.getEncoder().withoutPadding().encodeToString(key);
   }
 
   /**
-   * Reads what {@link #of} wrote, with white space around it forgiven.
+   * Parses the text form, ignoring surrounding white space.
    *
-   * @throws CredentialException if it is anything else; the text is not in the message
+   * @throws CredentialException if it is malformed; the message omits the text
    */
   public static byte[] parse(String text) throws CredentialException {
     String key = text.strip();

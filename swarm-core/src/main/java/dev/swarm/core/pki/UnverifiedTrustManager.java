@@ -7,8 +7,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts any server: what is fetched through it proves itself by its digest. Extended, because Java
- * would check names on its own for a plain trust manager.
+ * Trusts any server, for downloads that are verified by their digest afterwards. It extends the
+ * extended trust manager because the JDK adds its own host name check to a plain one.
  */
 final class UnverifiedTrustManager extends X509ExtendedTrustManager {
   @Override

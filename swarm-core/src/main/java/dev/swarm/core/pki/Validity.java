@@ -3,15 +3,16 @@ package dev.swarm.core.pki;
 import java.time.Duration;
 
 /**
- * Validity period of a node certificate.
+ * The validity period of a node certificate.
  *
- * @param lifetime from the moment of issue on
- * @param backdate how far before that moment it already begins, for nodes whose clock is behind
+ * @param lifetime counted from the time of issue
+ * @param backdate how long before issue the certificate is already valid, for nodes with slow
+ *     clocks
  */
 public record Validity(Duration lifetime, Duration backdate) {
   private static final Duration BACKDATE = Duration.ofHours(1);
 
-  /** 90 days, as stock clusters have it. */
+  /** 90 days, as in Docker. */
   public static final Validity DEFAULT = of(Duration.ofDays(90));
 
   public Validity {
@@ -21,7 +22,7 @@ public record Validity(Duration lifetime, Duration backdate) {
     }
   }
 
-  /** {@code lifetime} with the usual backdate of one hour. */
+  /** Returns a validity of {@code lifetime} with the default backdate of one hour. */
   public static Validity of(Duration lifetime) {
     return new Validity(lifetime, BACKDATE);
   }

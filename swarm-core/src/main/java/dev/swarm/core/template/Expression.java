@@ -3,18 +3,15 @@ package dev.swarm.core.template;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An expression within the action of a template. Each kind passes itself to the right method of a
- * {@link Run}.
- */
+/** A syntax tree node for an expression in a Go template, evaluated with a {@link Run}. */
 interface Expression {
-  /** Where it starts in the template, counted from 0. */
+  /** Returns the zero-based offset in the template. */
   int offset();
 
-  /** Its value where the value in hand is {@code dot}. */
+  /** Evaluates the expression with {@code dot} as the current value. */
   Object value(Run run, Object dot);
 
-  /** The value in hand, {@code .}. */
+  /** The current value, {@code .}. */
   record Dot(int offset) implements Expression {
     @Override
     public Object value(Run run, Object dot) {
@@ -37,7 +34,7 @@ interface Expression {
     }
   }
 
-  /** {@code of.name}. */
+  /** A field access, {@code of.name}. */
   record Field(Expression of, String name, int offset) implements Expression {
     @Override
     public Object value(Run run, Object dot) {
@@ -53,7 +50,7 @@ interface Expression {
     }
   }
 
-  /** A piece of a template. */
+  /** A template statement: literal text, an action or a control structure. */
   interface Part {
     void write(Run run, Object dot);
   }
@@ -73,7 +70,7 @@ interface Expression {
   }
 
   /**
-   * @param declares whether a new variable starts, against a new value for an old one
+   * @param declares true to declare a variable ({@code :=}), false to assign to one ({@code =})
    */
   record Assign(String variable, Expression value, boolean declares) implements Part {
     @Override

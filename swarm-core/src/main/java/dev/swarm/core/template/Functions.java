@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The functions a template may call: Go's own, those Docker adds and its host's. */
+/**
+ * The functions that a template may call: Go's built-ins, Docker's additions and those supplied by
+ * the caller.
+ */
 final class Functions {
   private static final String NAMES =
       " upper lower title truncate join split pad println print printf len index"
@@ -26,9 +29,9 @@ final class Functions {
   }
 
   /**
-   * Calls {@code name}, which exists.
+   * Calls the function {@code name}, which must exist.
    *
-   * @throws IllegalArgumentException with a reason, when the arguments do not suit it
+   * @throws IllegalArgumentException if the arguments are invalid
    */
   Object call(String name, List<Object> arguments) {
     Template.Function own = more.get(name);
@@ -62,7 +65,7 @@ final class Functions {
     };
   }
 
-  /** How Go prints it: maps as {@code map[a:b]}, lists as {@code [a b]}. */
+  /** Formats a value as Go does: maps as {@code map[a:b]}, lists as {@code [a b]}. */
   static String show(Object value) {
     return switch (value) {
       case Map<?, ?> map -> {
@@ -81,7 +84,7 @@ final class Functions {
     };
   }
 
-  /** Whether an {@code if} takes it: not empty, not zero, not false. */
+  /** Returns whether a value is true in an {@code if}: not empty, zero or false. */
   static boolean truth(Object value) {
     return switch (value) {
       case Map<?, ?> map -> !map.isEmpty();

@@ -3,7 +3,7 @@ package dev.swarm.core.template;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a template into literal text and the tokens of its actions. */
+/** Splits a Go template into literal text and the tokens of its actions. */
 final class Lexer {
   enum Kind {
     /** Literal text outside of actions. */
@@ -23,8 +23,8 @@ final class Lexer {
   }
 
   /**
-   * @param offset where it starts, counted from 0
-   * @param spaced whether white space stands before it
+   * @param offset the zero-based start position
+   * @param spaced whether white space precedes the token
    */
   record Token(Kind kind, String text, int offset, boolean spaced) {
     boolean is(Kind kind, String text) {
@@ -83,7 +83,7 @@ final class Lexer {
     return offset;
   }
 
-  /** Skips a comment; returns whether the text after it is to be trimmed. */
+  /** Skips a comment and returns whether the following text must be trimmed. */
   private boolean comment(int open) {
     int end = source.indexOf("*/", skipSpace(at) + 2);
     if (end < 0) {
@@ -98,7 +98,7 @@ final class Lexer {
     return trim;
   }
 
-  /** Reads an action to its end; returns whether the text after it is to be trimmed. */
+  /** Reads an action and returns whether the following text must be trimmed. */
   private boolean action(int open) {
     while (true) {
       int next = skipSpace(at);

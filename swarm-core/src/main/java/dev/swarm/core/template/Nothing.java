@@ -1,8 +1,8 @@
 package dev.swarm.core.template;
 
-/** Values that stand for the absence of one. */
+/** The template values for a missing field and for Go's nil. */
 public enum Nothing {
-  /** What a template asked for is not there; prints as nothing. */
+  /** A missing field or map key, which prints as an empty string. */
   ABSENT,
   /** Go's nil. */
   NIL

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Recursive descent over a template's tokens. */
+/** A recursive descent parser for Go templates. */
 final class Parser {
   /** How deep blocks and parentheses may nest. */
   private static final int DEPTH_MAX = 100;
@@ -35,7 +35,7 @@ final class Parser {
     return parts;
   }
 
-  /** Parts up to an {@code else}, an {@code end} or the end of the template. */
+  /** Parses parts up to an {@code else}, an {@code end} or the end of the template. */
   private List<Part> parts() {
     List<Part> parts = new ArrayList<>();
     while (at < tokens.size() && !atWord("end") && !atWord("else")) {
@@ -125,7 +125,7 @@ final class Parser {
     return Optional.empty();
   }
 
-  /** The {@code else} branch, if any, and the {@code end}. */
+  /** Parses the optional {@code else} branch and the {@code end}. */
   private List<Part> otherwise() {
     if (!atWord("else")) {
       expectWord("end");

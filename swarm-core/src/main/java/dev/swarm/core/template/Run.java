@@ -21,7 +21,7 @@ final class Run {
     }
   }
 
-  /** Templates may come from anyone who may create a service: none holds a thread for long. */
+  /** Limits evaluation time, since any user who can create a service can supply a template. */
   private static final int STEPS_MAX = 1_000_000;
 
   private static final int CHARS_MAX = 4 << 20;
@@ -53,7 +53,7 @@ final class Run {
     out.append(text);
   }
 
-  /** Writes a block; variables it declares end with it. */
+  /** Renders a block, and then drops the variables that it declared. */
   void write(List<Part> parts, Object dot) {
     int depth = bindings.size();
     for (Part part : parts) {

@@ -4,29 +4,29 @@ import dev.swarm.core.template.Expression.Part;
 import java.util.List;
 import java.util.Map;
 
-/** A parsed template. Immutable; any thread may render it. */
+/** A parsed Go template. Immutable and thread-safe. */
 public final class Template {
-  /** A function of the host's, beside Go's own. */
+  /** A custom function that templates can call in addition to Go's built-ins. */
   @FunctionalInterface
   public interface Function {
     /**
-     * @param arguments values as the package describes them
-     * @throws IllegalArgumentException with a reason, when the arguments do not suit it
+     * @param arguments values of the types listed in the package documentation
+     * @throws IllegalArgumentException if the arguments are invalid
      */
     Object call(List<Object> arguments);
   }
 
-  /** What a field stands for that is not there. */
+  /** Supplies the value of a field that is missing from the template's data. */
   @FunctionalInterface
   public interface Absent {
     /**
-     * @param inMap whether it was asked of a map, against a value that has no fields at all
-     * @return a value, or null when asking for it is a mistake
+     * @param inMap true if the field was looked up in a map, false if in a value without fields
+     * @return a substitute value, or null to report an error
      */
     @org.jspecify.annotations.Nullable
     Object value(String name, boolean inMap);
 
-    /** Every field that is not there is a mistake. */
+    /** Treats every missing field as an error. */
     Absent MISTAKE = (name, inMap) -> null;
   }
 
@@ -41,8 +41,8 @@ public final class Template {
   }
 
   /**
-   * @param more functions beside Go's own, or in their place, by name
-   * @throws TemplateError saying where and why
+   * @param more functions by name, which add to or replace the built-ins
+   * @throws TemplateError with the position and cause
    */
   public static Template parse(String source, Map<String, Function> more) {
     Functions functions = new Functions(more);
@@ -50,9 +50,9 @@ public final class Template {
   }
 
   /**
-   * Renders {@code data}, a value as the package describes them.
+   * Renders {@code data}, which must have a type listed in the package documentation.
    *
-   * @throws TemplateError when the template asks for what is not there, or a function refuses
+   * @throws TemplateError if a field is missing or a function fails
    */
   public String render(Object data, Absent absent) {
     return new Run(source, data, functions, absent).all(parts);

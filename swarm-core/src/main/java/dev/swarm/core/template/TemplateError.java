@@ -1,6 +1,6 @@
 package dev.swarm.core.template;
 
-/** A template that cannot be parsed, or that asks for what is not there. The message says where. */
+/** Signals that a template cannot be parsed or rendered. The message gives the position. */
 public final class TemplateError extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
@@ -8,7 +8,7 @@ public final class TemplateError extends IllegalArgumentException {
     super(message);
   }
 
-  /** The same error, told with the place of the template in front. */
+  /** Returns this error with {@code place} prefixed to its message. */
   TemplateError in(String place) {
     TemplateError error = new TemplateError(place + ": " + getMessage());
     error.initCause(this);
@@ -16,7 +16,7 @@ public final class TemplateError extends IllegalArgumentException {
   }
 
   /**
-   * @param offset where in {@code source} the trouble is, counted in characters from 0
+   * @param offset the zero-based character position of the error in {@code source}
    */
   static TemplateError at(String source, int offset, String why) {
     int line = 1;

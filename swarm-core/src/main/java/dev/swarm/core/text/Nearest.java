@@ -3,9 +3,9 @@ package dev.swarm.core.text;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** Finds what somebody who made a typing error meant. */
+/** Suggests corrections for mistyped words by edit distance. */
 public final class Nearest {
-  /** More wrong letters than this are no typing error. */
+  /** The largest edit distance that counts as a typo. */
   private static final int TYPO_LETTERS_MAX = 2;
 
   private static final int LENGTH_MAX = 100;
@@ -13,8 +13,8 @@ public final class Nearest {
   private Nearest() {}
 
   /**
-   * Of {@code known}, which is not empty, the word with the fewest letters to change to get {@code
-   * written}; the first of equals.
+   * Returns the word in {@code known} that is closest to {@code written}, or the first on a tie.
+   * {@code known} must not be empty.
    */
   public static String to(String written, Collection<String> known) {
     return known.stream()
@@ -31,8 +31,8 @@ public final class Nearest {
   }
 
   /**
-   * How many letters are to be put in, left out or changed; two that changed places count once.
-   * Text beyond any name is cut.
+   * Returns the edit distance, counting insertions, deletions, substitutions and adjacent swaps.
+   * {@code written} is truncated to 100 characters.
    */
   public static int typos(String written, String meant) {
     String typed = written.length() > LENGTH_MAX ? written.substring(0, LENGTH_MAX) : written;

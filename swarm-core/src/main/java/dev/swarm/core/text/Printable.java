@@ -1,9 +1,9 @@
 package dev.swarm.core.text;
 
 /**
- * Makes text safe to show on a terminal or in a log: what would move the cursor, colour, ring,
- * begin a line of its own or turn the direction of reading is written as an escape. Names, errors,
- * labels and messages come from nodes and tasks, and a terminal obeys what it is sent.
+ * Escapes control characters, line breaks and bidirectional overrides so that text is safe for a
+ * terminal or log. Names, errors, labels and messages come from nodes and tasks, and could
+ * otherwise inject escape sequences.
  */
 public final class Printable {
   private static final int FIRST_PRINTABLE = 0x20;
@@ -12,12 +12,12 @@ public final class Printable {
 
   private Printable() {}
 
-  /** The same text on one line; itself if there is nothing to escape. */
+  /** Escapes the text onto one line. Returns the same instance if nothing needs escaping. */
   public static String of(String text) {
     return escape(text, "");
   }
 
-  /** The same text, with its line breaks and tabs left as they are: for texts of several lines. */
+  /** Escapes multi-line text, keeping line feeds and tabs. */
   public static String lines(String text) {
     return escape(text, "\n\t");
   }
@@ -49,7 +49,10 @@ public final class Printable {
     return c < DELETE || (c > LAST_CONTROL && !turnsLines(c));
   }
 
-  /** Line and paragraph separators, and what turns the direction of reading. */
+  /**
+   * Returns whether {@code c} is a line or paragraph separator or a bidirectional control
+   * character.
+   */
   private static boolean turnsLines(char c) {
     return c == '\u200e'
         || c == '\u200f'

@@ -1,4 +1,4 @@
-/** Text from elsewhere, where people read it. */
+/** Utilities for decoding, escaping and spell-checking text from users and remote nodes. */
 @NullMarked
 package dev.swarm.core.text;
 

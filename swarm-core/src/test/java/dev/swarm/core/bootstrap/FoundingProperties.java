@@ -14,13 +14,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * Laws of the choice of a founder, whatever becomes of messages and machines: they are late, lost
- * or doubled; machines restart, and some forget everything.
+ * Property tests of the Paxos election of the bootstrap node, with delayed, lost and duplicated
+ * messages, restarts and disk loss.
  */
 class FoundingProperties {
   private static final int EVENTS = 400;
 
-  /** A question on its way, or the answer to one. */
+  /** A request or response in flight. */
   private record Message(
       int from, int to, String asker, Question question, Optional<Try.Heard> back) {}
 
@@ -47,7 +47,7 @@ class FoundingProperties {
     private int born;
 
     /**
-     * @param forgetful how many machines may lose their disks, each as often as it likes
+     * @param forgetful how many machines may lose their disks, each any number of times
      */
     World(long seed, int size, int needed, int forgetful) {
       random = new Random(seed);
@@ -106,7 +106,8 @@ class FoundingProperties {
           machine.heard = by;
           machine.attempt = Optional.empty();
         }
-        case Try.State.Settled() -> machine.memory = machine.memory.inSwarm(); // joins it
+        case Try.State.Settled() ->
+            machine.memory = machine.memory.inSwarm(); // joins the existing swarm
         case Try.State.Chosen(String founder) -> {
           if (founder.equals(machine.id) && !machine.memory.settled()) {
             founders.add(founder);
@@ -138,7 +139,10 @@ class FoundingProperties {
       }
     }
 
-    /** From now on everything arrives, and who is overtaken tries again after a while. */
+    /**
+     * Delivers all messages and starts new rounds until every machine is in a swarm, for at most 50
+     * rounds.
+     */
     void heal() {
       for (int i = 0; i < 50 && machines.stream().anyMatch(each -> !each.memory.settled()); i++) {
         begin(machines.get(i % machines.size()));
@@ -149,7 +153,10 @@ class FoundingProperties {
     }
   }
 
-  /** Any two majorities share a machine; one that forgot may be all that they share. */
+  /**
+   * Returns how many machines may lose their state: one fewer than the minimum overlap of two
+   * quorums.
+   */
   private static int mayForget(int size, int needed) {
     return 2 * needed - size - 1;
   }

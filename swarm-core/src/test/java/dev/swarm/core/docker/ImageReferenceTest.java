@@ -9,7 +9,7 @@ import net.jqwik.api.constraints.CharRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Names of images. */
+/** Tests the parsing and normalization of image references. */
 class ImageReferenceTest {
   @ParameterizedTest
   @CsvSource({

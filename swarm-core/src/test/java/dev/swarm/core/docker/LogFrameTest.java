@@ -14,7 +14,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Docker's multiplexed stream. */
+/** Tests the encoding and parsing of Docker's multiplexed log stream. */
 class LogFrameTest {
   private static InputStream stream(int... bytes) {
     byte[] raw = new byte[bytes.length];

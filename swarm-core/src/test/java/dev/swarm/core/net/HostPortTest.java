@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spellings of a host and its port. */
+/** Tests the parsing and formatting of host and port addresses. */
 class HostPortTest {
   @ParameterizedTest
   @CsvSource({

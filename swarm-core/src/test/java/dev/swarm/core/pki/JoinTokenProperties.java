@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Laws of join tokens and their spelling. */
+/** Property tests of join token formatting, parsing and comparison. */
 class JoinTokenProperties {
   private static RootCertificate root = root(1);
 

@@ -22,7 +22,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
-/** Client certificates that the cluster's root signed, and that are refused all the same. */
+/** Tests that unsafe client certificates are rejected even if the cluster's root CA signed them. */
 class OddCertificatesTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final X500Name AUTHORITY = new X500Name("CN=swarm-ca");
@@ -84,7 +84,7 @@ class OddCertificatesTest {
     assertTrue(String.valueOf(refusal.getMessage()).contains("SHA1withECDSA"));
   }
 
-  /** The first value of such an attribute need not be of the type that was asked for. */
+  /** The first value of a multi-valued RDN may have a different type than the requested one. */
   @Test
   void norIsANameAmongOthers() {
     var types = new org.bouncycastle.asn1.ASN1ObjectIdentifier[] {BCStyle.SERIALNUMBER, BCStyle.CN};

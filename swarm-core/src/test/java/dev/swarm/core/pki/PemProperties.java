@@ -13,7 +13,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of the text forms. */
+/** Property tests of PEM encoding and parsing. */
 class PemProperties {
   @Property
   void aBlockReadsBackAsItWasWritten(@ForAll @Size(max = 300) byte[] der)

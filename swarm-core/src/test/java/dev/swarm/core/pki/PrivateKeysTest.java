@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys on disk, with a passphrase and without. */
+/** Tests private key encoding with and without a passphrase. */
 class PrivateKeysTest {
   private static final String PASSPHRASE = "SWMKEY-1-the right one";
 
@@ -43,7 +43,7 @@ class PrivateKeysTest {
     for (int at = 40; at + 20 <= plain.length(); at++) {
       assertFalse(body.contains(plain.substring(at, at + 20)));
     }
-    // Salted: the same key under the same passphrase is not to be recognised.
+    // The salt makes each encryption of the same key different.
     String again = new String(PrivateKeys.encode(key, PASSPHRASE, random), US_ASCII);
     assertNotEquals(new String(sealed, US_ASCII), again);
   }
@@ -56,7 +56,7 @@ class PrivateKeysTest {
         "cannot decrypt the private key with the given encryption key", refusal.getMessage());
   }
 
-  /** Padding is right by chance once in 256 times: the key inside must not parse then. */
+  /** About 1 in 256 wrong passphrases gives valid padding; the key must still fail to parse. */
   @Test
   void manyWrongPassphrasesOpenNothing() {
     for (int i = 0; i < 600; i++) {
@@ -70,7 +70,7 @@ class PrivateKeysTest {
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed));
   }
 
-  /** Whoever gives a passphrase relies on the seal. */
+  /** A caller that passes a passphrase relies on the key being encrypted. */
   @Test
   void anOpenKeyIsNotReadWithAPassphrase() {
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(open, PASSPHRASE));

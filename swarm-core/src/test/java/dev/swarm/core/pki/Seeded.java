@@ -3,7 +3,7 @@ package dev.swarm.core.pki;
 import java.security.SecureRandom;
 import java.util.Random;
 
-/** Randomness that a failing test repeats. */
+/** A seeded {@link SecureRandom} that makes test failures reproducible. */
 final class Seeded extends SecureRandom {
   private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of how people keep an unlock key. */
+/** Property tests of the text form of unlock keys. */
 class UnlockKeyTextProperties {
   private static final int PREFIX = "SWMKEY-1-".length();
 
@@ -51,7 +51,10 @@ class UnlockKeyTextProperties {
     assertRefused(UnlockKeyText.of(key) + "A".repeat(1 << times));
   }
 
-  /** A key mistyped by one letter must not end up in a log. */
+  /**
+   * Asserts that the text is rejected with an error that does not quote it, since errors are
+   * logged.
+   */
   private static void assertRefused(String text) {
     var refusal = assertThrows(CredentialException.class, () -> UnlockKeyText.parse(text));
     String said = String.valueOf(refusal.getMessage()) + refusal.getCause();

@@ -1,4 +1,4 @@
-/** Laws and stories of certificates and tokens. */
+/** Tests of certificates, keys and tokens. */
 @NullMarked
 package dev.swarm.core.pki;
 

@@ -1,4 +1,4 @@
-/** Text from elsewhere, where people read it. */
+/** Tests of text decoding and escaping. */
 @NullMarked
 package dev.swarm.core.text;
 

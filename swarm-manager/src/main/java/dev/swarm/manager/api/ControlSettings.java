@@ -11,14 +11,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Dependencies of control requests besides the snapshot. All of them are called from any thread and
- * must not block.
+ * The dependencies that control requests need besides the cluster state. They may be called from
+ * any thread and must not block.
  *
- * @param managers how a node does as a member of the log; empty for one that is none
- * @param secrets makes the cluster's tokens and keys
- * @param voters who takes part in the log
- * @param setAside what is not looked after for now because of a fault, in words for people
- * @param answers where answers to reads are made, which takes a while for long lists
+ * @param managers returns a node's Raft member status; empty for a non-member
+ * @param secrets generates the cluster's tokens and keys
+ * @param voters the voting members of the Raft group
+ * @param setAside describes the objects that are quarantined after an internal error
+ * @param answers builds read responses, which takes time for long lists
  */
 public record ControlSettings(
     Function<NodeId, Optional<ManagerStatus>> managers,

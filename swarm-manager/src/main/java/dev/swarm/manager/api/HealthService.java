@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Answers gRPC health checks for the services behind this manager's port. The empty name stands for
- * the manager as a whole, which serves as long as it answers.
+ * Answers gRPC health checks for the services on this manager's port. The empty service name means
+ * the whole manager, which is always reported as serving.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
   private final Map<String, ServingStatus> services = new ConcurrentHashMap<>();

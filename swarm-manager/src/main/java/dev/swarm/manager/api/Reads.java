@@ -11,10 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Answers calls that only look, from the state as it is now: one who led until a moment ago, and
- * does not know better, tells nobody what is no longer so.
+ * Serves linearizable reads, so that a deposed leader never returns stale state.
  *
- * @param answers where answers are made that have to be waited for
+ * @param answers builds the responses of reads that had to wait
  */
 record Reads(Requests requests, Executor answers) {
   <R> void query(Function<Snapshot, Verdict<R>> query, StreamObserver<R> observer) {
@@ -34,7 +33,10 @@ record Reads(Requests requests, Executor answers) {
     Replies.answer(read().thenApply(list), observer);
   }
 
-  /** On the caller's thread where there is nothing to wait for, else where answers are made. */
+  /**
+   * Returns the current state, on the caller's thread if it is available immediately, otherwise on
+   * {@code answers}.
+   */
   private CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();
     return read.isDone() ? read : read.thenApplyAsync(now -> now, answers);

@@ -8,11 +8,11 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Answers unary calls with the core's replies, and maps its rejections to gRPC. */
+/** Completes unary gRPC calls with the core's results, and maps its rejections to gRPC statuses. */
 public final class Replies {
   private Replies() {}
 
-  /** The status a refusal has on the wire. */
+  /** Returns the gRPC status for a rejection. */
   public static Status status(Rejection rejection) {
     Status status =
         switch (rejection.kind()) {
@@ -28,7 +28,7 @@ public final class Replies {
     return status.withDescription(rejection.message());
   }
 
-  /** The status a failed submission has on the wire. */
+  /** Returns the gRPC status for a failed request. */
   public static Status status(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException wrapped && wrapped.getCause() != null
@@ -39,7 +39,7 @@ public final class Replies {
       case Decision.FaultException fault ->
           Status.INTERNAL.withDescription(fault.getMessage()).withCause(fault);
       default ->
-          // It may have been committed or not; only a look at the object can tell.
+          // The change may or may not be committed; the client must read the object to find out.
           Status.UNKNOWN
               .withDescription(
                   "the outcome of the request is unknown: check whether the change took effect"
@@ -52,7 +52,7 @@ public final class Replies {
     answer(requests.submit(decision), observer);
   }
 
-  /** Answers a call with what the stage comes to. */
+  /** Completes a call with the stage's result or failure. */
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {
     stage.whenComplete(
         (response, failure) -> {

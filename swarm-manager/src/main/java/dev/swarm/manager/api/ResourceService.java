@@ -13,15 +13,15 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 
 /**
- * The ResourceAllocator service: attaches containers that are not tasks of the cluster to its
- * networks, for the nodes that run them.
+ * Implements the ResourceAllocator gRPC service, through which nodes attach standalone containers
+ * to swarm networks.
  */
 public final class ResourceService extends ResourceAllocatorGrpc.ResourceAllocatorImplBase {
   private final Requests requests;
   private final Supplier<NodeId> caller;
 
   /**
-   * @param caller the node that calls, or none
+   * @param caller returns the calling node, or {@link NodeId#NONE}
    */
   public ResourceService(Requests requests, Supplier<NodeId> caller) {
     this.requests = requests;

@@ -29,7 +29,10 @@ import docker.swarmkit.v1.UpdateVolumeRequest;
 import docker.swarmkit.v1.UpdateVolumeResponse;
 import io.grpc.stub.StreamObserver;
 
-/** Refuses the control requests that this version does not implement, and names what is missing. */
+/**
+ * Rejects the Control methods for unsupported features (extensions, resources, cluster volumes)
+ * with UNIMPLEMENTED.
+ */
 abstract sealed class UnavailableControl extends ControlGrpc.ControlImplBase
     permits ControlService {
   private static final String EXTENSIONS = "extensions";

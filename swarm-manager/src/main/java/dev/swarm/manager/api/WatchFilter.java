@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Filter of a watch: any of its entries lets a change through. */
+/** Selects the change events for one watch request. An event must match at least one entry. */
 final class WatchFilter {
   private static final int ENTRIES_MAX = 100;
   private static final Set<String> KINDS =
       Set.of("node", "service", "task", "network", "cluster", "secret", "config");
 
-  /** Kinds of which this cluster has no objects, so that nothing is ever told. */
+  /** Valid kinds that never have objects in this implementation, and so produce no events. */
   private static final Set<String> VACANT = Set.of("volume", "extension");
 
   private static final int ACTIONS =
@@ -32,8 +32,8 @@ final class WatchFilter {
           | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
 
   /**
-   * @param actions bits
-   * @param selectors all of them must hold
+   * @param actions a bit mask of watch actions
+   * @param selectors all must match
    */
   private record Entry(String kind, int actions, List<WatchSelector> selectors) {
     boolean admits(int action, Event event) {
@@ -49,7 +49,7 @@ final class WatchFilter {
   }
 
   /**
-   * @throws IllegalArgumentException in a sentence for the client
+   * @throws IllegalArgumentException if an entry is invalid, with a message for the client
    */
   static WatchFilter parse(List<WatchEntry> wire) {
     if (wire.size() > ENTRIES_MAX) {
@@ -79,9 +79,9 @@ final class WatchFilter {
   }
 
   /**
-   * Passes the changes of {@code delta} on that are wanted, as the wire has them.
+   * Converts the matching changes of {@code delta} to events and passes them to {@code to}.
    *
-   * @param networks by id, which nodes and tasks show in full
+   * @param networks looks up the networks that node and task objects embed, by ID
    */
   void select(
       Delta delta,
@@ -101,7 +101,7 @@ final class WatchFilter {
     return Object.newBuilder();
   }
 
-  /** Nobody who watches needs the keys. */
+  /** Removes the private, network and unlock keys, which watch clients do not need. */
   private static Object.Builder wire(Cluster cluster) {
     Cluster.Builder open = cluster.toBuilder();
     open.getRootCaBuilder().clearCaKey();

@@ -7,7 +7,7 @@ import docker.swarmkit.v1.Task;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** One condition of a watch on an object. */
+/** A filter condition of a watch request, such as an ID or a name prefix. */
 @FunctionalInterface
 interface WatchSelector {
   Set<SelectBy.ByCase> OF_TASKS =
@@ -21,7 +21,7 @@ interface WatchSelector {
   boolean holds(Object object);
 
   /**
-   * @throws IllegalArgumentException if objects of {@code kind} cannot be selected so
+   * @throws IllegalArgumentException if the selector is unsupported for objects of {@code kind}
    */
   static WatchSelector parse(String kind, SelectBy by) {
     if ((OF_TASKS.contains(by.getByCase()) && !kind.equals("task"))

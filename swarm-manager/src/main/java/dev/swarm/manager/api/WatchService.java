@@ -14,10 +14,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
 /**
- * Streams changes of the cluster's state to clients, from the moment that they asked: the first,
- * empty message says that the stream has begun. A client that reads too slowly, and every client
- * after this manager's state was replaced as a whole, is ended with an error: it has missed
- * changes, and looks at everything again before it watches anew.
+ * Streams cluster state changes to clients, starting with an empty message that confirms the
+ * subscription. A stream ends with an error if its client reads too slowly or this manager loads a
+ * Raft snapshot. The client has then missed changes, and must list the objects before it watches
+ * again.
  */
 public final class WatchService extends WatchGrpc.WatchImplBase
     implements CommitListener, AutoCloseable {
@@ -28,7 +28,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private volatile boolean closed;
 
   /**
-   * @param executor writes messages, off the log's thread
+   * @param executor builds and sends messages, off the Raft log's thread
    */
   public WatchService(Executor executor) {
     this.executor = executor;

@@ -16,12 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stream of changes to one client that watches. Commits wait in a bounded queue until the client
- * takes more; turning them into messages, which takes time, is done on the executor, by one thread
- * at a time.
+ * The event stream of one watch client. Commits wait in a bounded queue until the client is ready.
+ * They are converted to messages on the executor, by one thread at a time.
  */
 final class Watcher {
-  /** Objects that wait for a client; those of one commit more may be added. */
+  /** The limit on queued objects, which one further commit may exceed. */
   static final int OBJECTS_MAX = 20_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(Watcher.class);
@@ -37,7 +36,7 @@ final class Watcher {
   // Guarded by this:
   private final ArrayDeque<Commit> waiting = new ArrayDeque<>();
   private int objects;
-  private boolean draining = true; // until it begins
+  private boolean draining = true; // prevents draining before begin()
   private boolean over;
   private @Nullable Status end;
 
@@ -56,7 +55,7 @@ final class Watcher {
     observer.setOnReadyHandler(this::wakeUp);
   }
 
-  /** Sends the empty message; what is offered before comes after it. */
+  /** Sends the initial empty message, ahead of any commits already queued. */
   void begin() {
     synchronized (this) {
       waiting.addFirst(new Commit(Snapshot.EMPTY, List.of(), 0));
@@ -64,7 +63,7 @@ final class Watcher {
     executor.execute(this::drain);
   }
 
-  /** Called on the log's thread. */
+  /** Queues a commit, or ends the stream if the queue is full. Called on the Raft log's thread. */
   void offer(Snapshot snapshot, List<Delta> deltas) {
     int count = deltas.stream().mapToInt(Watcher::size).sum();
     synchronized (this) {
@@ -95,7 +94,7 @@ final class Watcher {
         + delta.configs().size();
   }
 
-  /** Ends the stream with an error once what the client can take now was sent. */
+  /** Ends the stream with an error after sending the messages that the client can accept now. */
   void end(Status status) {
     synchronized (this) {
       if (end == null) {
@@ -136,14 +135,17 @@ final class Watcher {
     }
   }
 
-  /** A change that cannot be told is one missed. */
+  /** Ends the stream after an internal error, because the client has missed a change. */
   private synchronized void fail() {
     waiting.clear();
     draining = false;
     end(Status.INTERNAL.withDescription("internal error in the manager; see its daemon log"));
   }
 
-  /** What to send now; otherwise the drain ends, and with it the stream if it is to end. */
+  /**
+   * Returns the next commit to send. Otherwise stops draining, and closes the stream if an error is
+   * pending.
+   */
   private synchronized Optional<Commit> next() {
     if (!over && observer.isReady() && !waiting.isEmpty()) {
       Commit commit = waiting.remove();

@@ -1,4 +1,4 @@
-/** The operators' gRPC services: thin adapters of the core's decisions and queries. */
+/** The gRPC services for operators, which adapt requests to the core's commands and queries. */
 @NullMarked
 package dev.swarm.manager.api;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of the message that one call has received in part, as a share of its node's budget. They
- * are counted on the thread of the connection, and taken on those of calls.
+ * Counts the bytes of one call's partially received message against its node's memory budget. Bytes
+ * are added on the connection's thread and released on the call's thread.
  */
 final class ArrivingMessage extends ServerStreamTracer {
   private static final Context.Key<ArrivingMessage> KEY = Context.key("arriving");
@@ -19,7 +19,7 @@ final class ArrivingMessage extends ServerStreamTracer {
   private volatile Runnable overdrawn = () -> {};
   private volatile boolean over;
 
-  /** That of the call which is handled now; none where there is no connection. */
+  /** Returns the tracker of the current call; empty for an in-process call. */
   static Optional<ArrivingMessage> current() {
     return Optional.ofNullable(KEY.get());
   }
@@ -44,12 +44,12 @@ final class ArrivingMessage extends ServerStreamTracer {
     AtomicLong shared = budget;
     if (shared != null && shared.addAndGet(bytes) > MessageBudgets.WORKER_BYTES_MAX) {
       over = true;
-      taken(); // for the node's other calls, which this one shall not end
+      taken(); // release the bytes so that the node's other calls survive
       overdrawn.run();
     }
   }
 
-  /** The message is with its service. */
+  /** Releases the counted bytes once the message is delivered or the call ends. */
   void taken() {
     long bytes = mine.getAndSet(0);
     AtomicLong shared = budget;

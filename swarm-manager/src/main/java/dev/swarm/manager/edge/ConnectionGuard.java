@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * First handler in the pipeline of one connection. Leaves it unread until its handshake may begin,
- * takes the kind of its peer from the certificate, and ends a stranger's that is too old.
+ * The first Netty handler of each connection. It delays reading until the rate limit permits a TLS
+ * handshake, classifies the peer by its certificate, and closes unauthenticated connections after a
+ * time limit.
  */
 final class ConnectionGuard extends ChannelDuplexHandler {
   private final Gate gate;
@@ -89,7 +90,10 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     }
   }
 
-  /** What was decrypted has not gone on yet: the frames are counted from the first. */
+  /**
+   * Applies the peer's limits after the handshake, before any decrypted data is passed on, so all
+   * frames are counted.
+   */
   private void shaken(ChannelHandlerContext ctx, SslHandler tls) {
     Optional<PeerIdentity> peer = peer(tls.engine().getSession());
     kind = PeerKind.of(peer);
@@ -104,7 +108,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
             ctx.pipeline().context(tls).name(), null, new FrameGuard(kind, address, clock, log));
   }
 
-  /** Whom the certificate names that was shown; empty for a stranger. */
+  /** Returns the identity in the peer's certificate; empty for an unauthenticated client. */
   static Optional<PeerIdentity> peer(SSLSession session) {
     try {
       return Optional.of(

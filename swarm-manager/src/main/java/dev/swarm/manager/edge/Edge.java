@@ -12,18 +12,24 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The bounds of one port: guards every connection from its first byte. */
+/**
+ * Applies connection, handshake, frame and message limits to a gRPC server port, from each
+ * connection's first byte.
+ */
 public final class Edge {
-  /** Both ways, on any connection: a follower passes on what thousands of agents take back. */
+  /**
+   * Applies in both directions. It is high because a follower forwards the stream resets of
+   * thousands of agents.
+   */
   private static final int RESETS_MAX = 100_000;
 
   private static final int RESETS_SECONDS = 60;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
 
-  /** Without a call; agents and logs have calls that never end. */
+  /** Applies to connections without calls; agent and log streams stay open indefinitely. */
   private static final int IDLE_MINUTES_MAX = 10;
 
-  /** Finds out that a peer is gone without a word; everybody answers pings. */
+  /** Keepalive pings detect peers that vanished without closing the connection. */
   private static final int KEEPALIVE_SECONDS = 60;
 
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 20;
@@ -36,8 +42,8 @@ public final class Edge {
   private final ReceivedMessages received;
 
   /**
-   * @param nodeAddresses IP addresses that the cluster's nodes last came from, which need not wait
-   *     behind strangers; asked every few seconds at most
+   * @param nodeAddresses the last known IP addresses of the cluster's nodes, which do not queue
+   *     behind unknown clients; queried at most every few seconds
    */
   public Edge(Supplier<Set<String>> nodeAddresses, Clock clock, RemoteLog log) {
     this(Limits.USUAL, nodeAddresses, clock, log);
@@ -52,15 +58,15 @@ public final class Edge {
   }
 
   /**
-   * The same service, with its messages guarded.
+   * Wraps a service to reject malformed and oversized messages.
    *
-   * @param bounds of its messages; none where only what bounds a whole message does
+   * @param bounds the limits on message fields; if empty, only the total size limit applies
    */
   public ServerServiceDefinition guard(ServerServiceDefinition service, Optional<Bounds> bounds) {
     return received.guard(service, bounds);
   }
 
-  /** Has the server take its connections through here, on NIO loops of its own. */
+  /** Installs the connection limits on a server, which must use NIO event loops. */
   public void guard(NettyServerBuilder server) {
     server
         .channelFactory(Listener::new)
@@ -73,7 +79,10 @@ public final class Edge {
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Puts a guard before everything else of each connection it accepts. */
+  /**
+   * A server channel that adds a {@link ConnectionGuard} to the front of each accepted connection's
+   * pipeline.
+   */
   private final class Listener extends NioServerSocketChannel {
     @Override
     protected int doReadMessages(List<Object> accepted) throws Exception {

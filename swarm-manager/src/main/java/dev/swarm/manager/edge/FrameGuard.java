@@ -12,7 +12,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 import org.slf4j.MDC;
 
-/** Ends a connection that sends more frames, or opens more calls, than its peer may. */
+/** Closes a connection that exceeds its peer's limits on HTTP/2 frames or concurrent calls. */
 final class FrameGuard extends ChannelInboundHandlerAdapter {
   private final PeerKind kind;
   private final String address;
@@ -40,7 +40,7 @@ final class FrameGuard extends ChannelInboundHandlerAdapter {
       ReferenceCountUtil.release(message);
       return;
     }
-    // What is wrong with the frames is logged further on, and should say whose they are.
+    // Later handlers log protocol errors, which should name the client's address.
     try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelRead(message);
     }

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * Counts the HTTP/2 frames of one connection by type and length, reading nothing else of them,
- * against its peer's allowance. Used on the connection's thread.
+ * Counts one connection's HTTP/2 frames per minute against its peer's limits, reading only frame
+ * types and lengths. Confined to the connection's thread.
  */
 final class FrameMeter {
   static final int PREFACE_BYTES = 24;
@@ -37,9 +37,9 @@ final class FrameMeter {
   }
 
   /**
-   * Counts what was read, without taking it.
+   * Counts the frames in {@code in} without consuming it.
    *
-   * @return what there was too much of
+   * @return the name of the exceeded limit, if any
    */
   Optional<String> read(ByteBuf in, long nowNanos) {
     if (nowNanos - windowNanos >= WINDOW_NANOS) {

@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Counts a port's connections and spaces out their handshakes. Sources from which a member of the
- * cluster is known have a rate and places of their own, so that members come back while strangers
- * wait. Safe for many threads; what it remembers is bounded by the open connections and by its
- * caches.
+ * Limits a port's open connections and the rate of TLS handshakes. Addresses of known cluster
+ * members have separate rates and quotas, so members can reconnect during a flood of
+ * unauthenticated clients. Thread-safe; memory is bounded by the open connections and the cache
+ * sizes.
  */
 final class Gate {
   private static final int SOURCES_MAX = 10_000;
@@ -33,16 +33,16 @@ final class Gate {
   private final Cache<String, Boolean> memberSources;
   private final Count strangers = new Count();
 
-  /** Without a certificate yet, from sources of members. */
+  /** Connections from member addresses that have not presented a certificate yet. */
   private final Count returning = new Count();
 
   private final Count members = new Count();
   private volatile Known known;
 
-  /** The addresses of the cluster's nodes as they were not long ago. */
+  /** The cached addresses of the cluster's nodes, with the time of the lookup. */
   private record Known(Set<String> addresses, long lookedNanos) {}
 
-  /** Open connections in all and of each key. */
+  /** Counts open connections, in total and per key. */
   private static final class Count {
     private final Map<String, Integer> each = new HashMap<>();
     private int all;
@@ -64,7 +64,7 @@ final class Gate {
   }
 
   /**
-   * @param nodeAddresses where the cluster's nodes last came from; asked every few seconds
+   * @param nodeAddresses the last known addresses of the cluster's nodes; queried every few seconds
    */
   Gate(Limits limits, Supplier<Set<String>> nodeAddresses, Clock clock) {
     this.limits = limits;
@@ -93,20 +93,20 @@ final class Gate {
     known = new Known(Set.of(), clock.nanoTime() - LOOK_NANOS);
   }
 
-  /** What came of a new connection. */
+  /** The decision to admit or reject a new connection. */
   sealed interface Arrival {
     /**
-     * @param waitNanos how long it stays unread
+     * @param waitNanos the delay before the connection may be read
      */
     record Admitted(Place place, long waitNanos) implements Arrival {}
 
     /**
-     * @param why continues "a connection is refused: "
+     * @param why the reason, for the log
      */
     record Refused(String why) implements Arrival {}
   }
 
-  /** A connection's place among those that are counted; to be given back once. */
+  /** One connection's share of a quota, which must be released when the connection closes. */
   final class Place {
     private final String source;
     private final Count among;
@@ -118,7 +118,10 @@ final class Gate {
       this.among = among;
     }
 
-    /** Counts it among the members'; says whether there is room. */
+    /**
+     * Moves the connection to its node's quota. Returns false if that quota is full or the permit
+     * was released.
+     */
     synchronized boolean become(String nodeId) {
       memberSources.put(source, true);
       if (over) {
@@ -166,7 +169,7 @@ final class Gate {
   private OptionalLong handshake(String source, boolean member) {
     long now = clock.nanoTime();
     int perSecond = member ? limits.handshakesOfMember() : limits.handshakesOfSource();
-    // A source that becomes a member's gets the other pace at once.
+    // A source switches to the member rate as soon as it is known as a member's.
     String key = member ? source + " member" : source;
     OptionalLong own =
         paces

@@ -3,23 +3,21 @@ package dev.swarm.manager.edge;
 import java.time.Duration;
 
 /**
- * Limits of the connections to a manager's port. A source is an IPv4 address or the first half of
- * an IPv6 address, which one machine has all of.
+ * The connection limits of a manager's port. A source is an IPv4 address or an IPv6 /64. A member
+ * source is one from which a cluster member is known to connect; other sources are unknown.
  *
- * @param strangers open connections without a certificate of the cluster, from everywhere where no
- *     member is known
- * @param strangersOfSource the same from one source; many machines that join may be behind one
- * @param returning open connections without a certificate yet, from all sources where a member is
- *     known
- * @param returningOfSource the same from one source; a thousand nodes behind one come back at once
- * @param handshakesPerSecond of strangers, from everywhere; each costs about a millisecond
- * @param handshakesAtOnce how many more after a rest
- * @param handshakesOfSource in a second from one source, where no member of the cluster is known
- * @param handshakesOfMember in a second from one source where a member is known
- * @param waitMax how long a connection waits unread for its handshake before it is refused
- * @param strangerAge how long a stranger stays connected
- * @param members open connections of members, from everywhere
- * @param ofMember open connections of one node
+ * @param strangers unauthenticated connections from all unknown sources
+ * @param strangersOfSource the same per source; many joining machines may share one
+ * @param returning connections not yet authenticated, from all member sources
+ * @param returningOfSource the same per source; a thousand nodes behind one may reconnect together
+ * @param handshakesPerSecond from all unknown sources; each costs about a millisecond
+ * @param handshakesAtOnce the burst size for that rate
+ * @param handshakesOfSource per second from one unknown source
+ * @param handshakesOfMember per second from one member source
+ * @param waitMax the longest handshake delay before a connection is rejected instead
+ * @param strangerAge the longest life of an unauthenticated connection
+ * @param members connections of all members
+ * @param ofMember connections of one node
  */
 record Limits(
     int strangers,

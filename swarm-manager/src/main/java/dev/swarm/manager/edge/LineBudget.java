@@ -11,20 +11,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the log lines that others can cause: each source gets its first few lines of a minute, all
- * sources together some more, and then one line says how many were left out. Remembers a bounded
- * number of sources. Safe for many threads.
+ * Rate-limits log lines caused by remote clients, per source and in total per minute. A summary
+ * then reports the number of suppressed lines. Tracks a bounded number of sources. Thread-safe.
  */
 public final class LineBudget {
-  /** Of one source in one window. */
+  /** The limit per source and window. */
   static final int LINES_MAX = 5;
 
-  /** Of all sources in one window. */
+  /** The limit for all sources per window. */
   static final int LINES_IN_ALL_MAX = 100;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /** Lines that say what was left out, in one window. */
+  /** The limit on per-source summaries per window. */
   static final int SUMMARIES_MAX = 20;
 
   private static final int SOURCES_MAX = 1000;
@@ -33,27 +32,27 @@ public final class LineBudget {
 
   private final Cache<String, AtomicLong> counts;
 
-  /** What is counted of all sources together; apart, so that no number of sources displaces it. */
+  /** The totals, in a separate cache so that many sources cannot evict them. */
   private final Cache<String, AtomicLong> inAll;
 
   private final Summary summary;
 
-  /** Told when a window is over in which something was left out. */
+  /** Receives the number of suppressed lines at the end of a window. */
   @FunctionalInterface
   public interface Summary {
     /**
-     * @param more how many lines of {@code source} were left out
+     * @param more the number of suppressed lines of {@code source}
      */
     void leftOut(String source, long more);
   }
 
-  /** One that goes by the machine's clock. */
+  /** Creates a budget that uses the system clock. */
   public static LineBudget real(Summary summary) {
     return new LineBudget(Ticker.systemTicker(), Scheduler.systemScheduler(), summary);
   }
 
   /**
-   * @param scheduler what looks for windows that are over when nobody writes
+   * @param scheduler expires windows while no lines are logged
    */
   public LineBudget(Ticker ticker, Scheduler scheduler, Summary summary) {
     this.summary = summary;
@@ -73,7 +72,7 @@ public final class LineBudget {
         .build();
   }
 
-  /** Counts a line; says whether it may be written. */
+  /** Counts a line and returns whether it may be logged. */
   public boolean admits(String address) {
     return count(counts, Source.of(address)) <= LINES_MAX && count(inAll, ALL) <= LINES_IN_ALL_MAX;
   }

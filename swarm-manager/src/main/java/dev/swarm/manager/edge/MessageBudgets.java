@@ -14,16 +14,17 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that a worker's incomplete messages may take, over all its connections. gRPC keeps what it
- * has of a message until the rest is there, and lets the peer send on meanwhile: thousands of
- * calls, each a byte short of the longest message, would be gigabytes. Strangers may not send
- * enough for that, and managers are trusted.
+ * Limits the memory that a worker's partially received messages use across all its connections.
+ * gRPC buffers each message until it is complete, so thousands of almost complete messages could
+ * take gigabytes. Unauthenticated clients cannot send that much, and managers are trusted.
  */
 final class MessageBudgets extends ServerStreamTracer.Factory {
-  /** The longest message is 4 MiB, and a worker that reports and sends logs has a few under way. */
+  /**
+   * The largest message is 4 MiB, and a worker that sends statuses and logs has a few in flight.
+   */
   static final long WORKER_BYTES_MAX = 16 << 20;
 
-  /** A budget lasts for as long as one of its node's calls does. */
+  /** A node's budget lives as long as one of its calls references it. */
   private final Cache<String, AtomicLong> held = Caffeine.newBuilder().weakValues().build();
 
   @Override
@@ -32,9 +33,9 @@ final class MessageBudgets extends ServerStreamTracer.Factory {
   }
 
   /**
-   * Has what arrives on a call counted from now on.
+   * Starts counting a worker's call against its node's budget.
    *
-   * @param overdrawn ends the call
+   * @param overdrawn ends the call when the budget is exceeded
    */
   void count(ArrivingMessage arriving, Attributes connection, Runnable overdrawn) {
     worker(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION))

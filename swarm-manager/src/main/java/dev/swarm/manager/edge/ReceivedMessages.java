@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guards parsing and handling of received messages. One that cannot be parsed is answered with
- * INVALID_ARGUMENT, which costs its sender's call and a line of log; one that exceeds the bounds
- * likewise, without the line; a fault in handling one is answered with INTERNAL and logged as ours.
- * gRPC alone would take all of them for the same, and print its own stack.
+ * Wraps gRPC services to tell client errors from internal ones. A malformed message ends its call
+ * with INVALID_ARGUMENT and is logged; an oversized field does the same without a log line. An
+ * exception in a handler gives INTERNAL and is logged as a bug. gRPC alone would treat all of these
+ * alike and print a stack trace.
  */
 public final class ReceivedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(ReceivedMessages.class);
@@ -43,13 +43,13 @@ public final class ReceivedMessages {
     this.budgets = budgets;
   }
 
-  /** In place of a message that is none. */
+  /** A placeholder for a message that could not be parsed. */
   private record Malformed(String why) {}
 
   /**
-   * The same service, with its messages guarded.
+   * Wraps a service to reject malformed and oversized messages.
    *
-   * @param bounds of its messages; none where only what bounds a whole message does
+   * @param bounds the limits on message fields; if empty, only the total size limit applies
    */
   public ServerServiceDefinition guard(ServerServiceDefinition service, Optional<Bounds> bounds) {
     ServiceDescriptor.Builder described =
@@ -132,12 +132,12 @@ public final class ReceivedMessages {
     }
   }
 
-  /** A call that can be ended from here while its service, on other threads, still answers it. */
+  /** A call that can be aborted while its service is still responding on other threads. */
   private static final class Cuttable<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private boolean cut;
 
-    @SuppressWarnings("unchecked") // what it is asked for is answered by the method below
+    @SuppressWarnings("unchecked") // safe because getMethodDescriptor is overridden below
     Cuttable(ServerCall<Object, R> wire, MethodDescriptor<Q, R> method) {
       super((ServerCall<Q, R>) wire);
       this.method = method;
@@ -194,7 +194,7 @@ public final class ReceivedMessages {
     }
   }
 
-  /** Hands on what is well formed and within bounds. */
+  /** A listener that delivers only well-formed messages within the limits to the service. */
   private final class Guarded<Q, R> extends ServerCall.Listener<Object> {
     private final Cuttable<Q, R> call;
     private final ServerCall.Listener<Q> service;
@@ -223,7 +223,7 @@ public final class ReceivedMessages {
       }
     }
 
-    @SuppressWarnings("unchecked") // the marshaller makes nothing else
+    @SuppressWarnings("unchecked") // the marshaller produces only Q or Malformed
     private void take(Object message) {
       Optional<String> problem =
           message instanceof Message known

@@ -3,9 +3,9 @@ package dev.swarm.manager.edge;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what remotes did wrong: a line each, as many as the budget admits. */
+/** Logs rate-limited warnings about misbehaving remote clients. */
 public final class RemoteLog {
-  /** Names, in the logging context of a thread, the address whose bytes it is working on. */
+  /** The MDC key for the address of the client whose data the current thread is processing. */
   public static final String REMOTE = "remote";
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLog.class);
@@ -13,7 +13,7 @@ public final class RemoteLog {
   private final LineBudget budget = LineBudget.real(RemoteLog::summary);
 
   /**
-   * @param deed continues "ADDRESS "
+   * @param deed the text that follows "client ADDRESS " in the warning
    */
   public void note(String address, String deed) {
     if (budget.admits(address)) {

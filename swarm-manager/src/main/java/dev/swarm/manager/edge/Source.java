@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.util.Arrays;
 
 /**
- * What counts as one place that calls come from: an IPv4 address, or a /64 of IPv6, whose addresses
- * are all at the disposal of whoever has one.
+ * Maps a client address to its rate-limit key: the IPv4 address, or the IPv6 /64, since one host
+ * controls a whole /64.
  */
 public final class Source {
   private static final int SUBNET_BYTES = 8;
@@ -14,7 +14,7 @@ public final class Source {
   private Source() {}
 
   /**
-   * @param address an IP address, or whatever else names a caller, which stays as it is
+   * @param address an IP address; any other caller name is returned unchanged
    */
   public static String of(String address) {
     if (address.indexOf(':') < 0) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Token bucket that limits a rate: so many at once after a rest, and then so many a second. */
+/** A token bucket rate limiter with a burst size, a rate per second and a maximum wait. */
 final class TokenBucket {
   private final long intervalNanos;
   private final long restNanos;
@@ -12,7 +12,7 @@ final class TokenBucket {
   private long next;
 
   /**
-   * @param waitMax who would have to wait longer is refused
+   * @param waitMax requests that would have to wait longer are rejected
    */
   TokenBucket(int perSecond, int atOnce, Duration waitMax, long nowNanos) {
     intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
@@ -21,7 +21,9 @@ final class TokenBucket {
     next = nowNanos - restNanos;
   }
 
-  /** In how many nanoseconds the next may begin; empty if it is not to wait for it. */
+  /**
+   * Reserves a token and returns the wait in nanoseconds, or empty if the wait would be too long.
+   */
   synchronized OptionalLong begin(long nowNanos) {
     if (next - (nowNanos - restNanos) < 0) {
       next = nowNanos - restNanos;

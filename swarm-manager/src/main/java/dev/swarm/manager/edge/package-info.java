@@ -1,6 +1,6 @@
 /**
- * Protects a manager's port before a call is looked at: limits the connections, handshakes, frames
- * and log lines of a remote, by its certificate and never by what it says itself.
+ * Protects the manager's port from overload by limiting each client's connections, handshakes,
+ * frames and log lines. Limits depend on the client's certificate, never on its own claims.
  */
 @NullMarked
 package dev.swarm.manager.edge;

@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how the cluster is: asks every manager, and the leader for what only it hears. It comes
- * to a report whether or not there is a leader, within some five seconds. Safe for many threads.
+ * Builds the cluster health report by querying every manager, and the leader for node heartbeats.
+ * It completes within about 5 s even without a leader. Thread-safe.
  */
 public final class Checkup {
   private static final long ANSWER_MILLIS_MAX = 5000;
@@ -62,10 +62,10 @@ public final class Checkup {
   private volatile Optional<HealthReport> last = Optional.empty();
 
   /**
-   * @param self this manager's node id
-   * @param dial makes a connection to another manager, which is shut down here
-   * @param leader reaches whoever leads
-   * @param blocking runs what waits, one thread a task
+   * @param self this manager's node ID
+   * @param dial opens a channel to another manager, which this class shuts down
+   * @param leader a channel to the current leader
+   * @param blocking runs blocking work, with one thread per task
    */
   public Checkup(
       ReplicatedLog log,
@@ -86,7 +86,7 @@ public final class Checkup {
     this.blocking = blocking;
   }
 
-  /** The report of now. All who ask while it is made get the same. */
+  /** Returns a fresh report. Concurrent callers share one check. */
   public synchronized CompletionStage<HealthReport> report() {
     CompletableFuture<HealthReport> running = underWay;
     if (running == null || running.isDone()) {
@@ -100,16 +100,17 @@ public final class Checkup {
     try {
       return CompletableFuture.supplyAsync(this::examine, blocking);
     } catch (RejectedExecutionException e) {
-      return new CompletableFuture<>(); // The manager ends: what waits is told so by close.
+      return new CompletableFuture<>(); // The manager is stopping; close() fails the waiting
+      // callers.
     }
   }
 
-  /** Whoever waits for a report, or asks later, is told {@code why} there is none. */
+  /** Fails all pending and future report requests with {@code why}. */
   public void close(Throwable why) {
     promises.close(why);
   }
 
-  /** The one made last, if any was. Never blocks. */
+  /** Returns the most recent report, if any. Never blocks. */
   public Optional<HealthReport> last() {
     return last;
   }
@@ -148,7 +149,7 @@ public final class Checkup {
               .withDeadlineAfter(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
               .listBeats(ListBeatsRequest.getDefaultInstance()));
     } catch (StatusRuntimeException nobody) {
-      return Optional.empty(); // The managers' own trials say why.
+      return Optional.empty(); // The managers' own check results give the reason.
     }
   }
 

@@ -26,9 +26,12 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What only the leader can do or say to find out how the cluster is. */
+/**
+ * Implements the health check calls that only the leader can serve: a quorum read, a test commit
+ * and node heartbeat data.
+ */
 public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheckupImplBase {
-  /** In turn nowhere, so that all managers pass it over. */
+  /** A no-op entry. Its sequence number 0 never matches, so all managers skip it. */
   private static final byte[] NOTHING =
       EntryCodec.encode(FeatureLevel.FIRST, 0, Instant.EPOCH, List.of());
 
@@ -38,9 +41,9 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   private final Supplier<List<String>> setAside;
 
   /**
-   * @param beats the last one of each node
-   * @param silences how long nodes have not been heard, for the manager that leads next
-   * @param setAside what is not looked after for now because of a fault, in words for people
+   * @param beats each node's last heartbeat
+   * @param silences each node's time since its last heartbeat, for the next leader
+   * @param setAside describes the objects that are quarantined after an internal error
    */
   public ClusterCheckupService(
       ReplicatedLog log,

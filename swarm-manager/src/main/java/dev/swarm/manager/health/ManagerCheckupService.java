@@ -9,7 +9,7 @@ import dev.swarm.v1.TellFeatureLevelRequest;
 import dev.swarm.v1.TellFeatureLevelResponse;
 import io.grpc.stub.StreamObserver;
 
-/** Tells other managers how this one is. */
+/** Reports this manager's health and supported feature level to other managers over gRPC. */
 public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheckupImplBase {
   private final OwnCheckup own;
 

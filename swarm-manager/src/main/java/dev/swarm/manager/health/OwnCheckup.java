@@ -28,16 +28,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries through this manager what managers are for: a read that a majority confirms, and an entry.
- * At most once in ten seconds while the same manager leads, whoever asks. Safe for many threads.
+ * Checks this manager's health with a quorum read and a test commit, and measures its disk. A
+ * successful result is cached for 10 s unless the leadership changes. Thread-safe.
  */
 public final class OwnCheckup {
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** What failed commits nothing, so that it may be tried again sooner. */
+  /** A failed check commits nothing, so it may be repeated sooner. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
-  /** Longer than a call is held while nobody leads. */
+  /** Longer than the time that a call waits for a leader to be elected. */
   private static final long TRIAL_MILLIS_MAX = 4000;
 
   private final ReplicatedLog log;
@@ -51,9 +51,9 @@ public final class OwnCheckup {
       CompletableFuture<CheckManagerResponse> answer, Leadership under, long atNanos) {}
 
   /**
-   * @param leader whoever leads, reached as every client of this manager reaches him
-   * @param directory where the log is, if it is on a disk
-   * @param blocking runs what waits
+   * @param leader a channel to the current leader, on the same path as client requests
+   * @param directory the Raft log directory; empty for an in-memory log
+   * @param blocking runs blocking work
    */
   public OwnCheckup(
       ReplicatedLog log, Channel leader, Optional<Path> directory, Clock clock, Executor blocking) {
@@ -64,7 +64,10 @@ public final class OwnCheckup {
     this.blocking = blocking;
   }
 
-  /** Never fails but with the manager. */
+  /**
+   * Returns the cached result or runs a new check. A failed read or commit is reported in the
+   * result, not thrown.
+   */
   public synchronized CompletionStage<CheckManagerResponse> check() {
     Leadership now = log.leadership();
     Tried before = last;
@@ -126,7 +129,7 @@ public final class OwnCheckup {
       answer.setDiskFreeBytes(disk.getUsableSpace()).setDiskSizeBytes(disk.getTotalSpace());
       answer.setLogBytes(bytesIn(directory));
     } catch (IOException e) {
-      // A disk that cannot be asked is one that cannot be written either.
+      // An unreadable disk is assumed to be unwritable too.
       answer.setCommit(
           answer.getCommit().toBuilder()
               .setFailure(
@@ -147,7 +150,7 @@ public final class OwnCheckup {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException gone) {
-            return FileVisitResult.CONTINUE; // The log deletes what a snapshot covers.
+            return FileVisitResult.CONTINUE; // Log compaction deletes files concurrently.
           }
         });
     return sum[0];

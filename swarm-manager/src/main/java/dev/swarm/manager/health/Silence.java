@@ -4,7 +4,7 @@ import dev.swarm.core.port.Reason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** Says why a call to a manager came to nothing. */
+/** Describes and classifies the failures of health check calls to a manager. */
 final class Silence {
   private Silence() {}
 
@@ -22,7 +22,7 @@ final class Silence {
     };
   }
 
-  /** Whether nobody was there who could have answered. */
+  /** Returns whether the failure means that the manager was unreachable. */
   static boolean isNobody(StatusRuntimeException failure) {
     return switch (failure.getStatus().getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> true;

@@ -1,4 +1,4 @@
-/** Managers ask each other how the cluster is; judged in {@code dev.swarm.core.health}. */
+/** Collects health data from all managers, which {@code dev.swarm.core.health} evaluates. */
 @NullMarked
 package dev.swarm.manager.health;
 

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Measures, while this manager leads, how soon tasks run, how soon the death of a node is noticed
- * and how soon what ran there runs elsewhere. Of what began under another leader it says nothing:
- * the last beat was heard there. Called on the log's thread alone.
+ * Measures task scheduling delay, node failure detection time and task replacement time on the
+ * leader. Failovers that began under another leader are not measured, because that leader received
+ * the last heartbeat. Called only on the Raft log's thread.
  */
 public final class Failovers implements CommitListener {
   private final Measures measures;
@@ -31,7 +31,7 @@ public final class Failovers implements CommitListener {
   private boolean leads;
 
   /**
-   * @param silence how long ago a node was last heard, if it was
+   * @param silence returns the time since a node's last heartbeat, if there was one
    */
   public Failovers(Measures measures, Clock clock, Function<NodeId, Optional<Duration>> silence) {
     this.measures = measures;

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Puts stop watches around the parts of a manager. Where nobody measures, each part is given back
- * as it is.
+ * Wraps a manager's components with timers. If metrics are disabled, each component is returned
+ * unchanged.
  */
 public final class Measured {
   private final Measures measures;
@@ -31,7 +31,7 @@ public final class Measured {
     this.clock = clock;
   }
 
-  /** Whether somebody measures. */
+  /** Returns whether metrics are enabled. */
   public boolean isOn() {
     return measures != Measures.NONE;
   }
@@ -40,7 +40,7 @@ public final class Measured {
     measures.took(work, clock.nanoTime() - sinceNanos);
   }
 
-  /** Runs the turns of a control loop. */
+  /** Returns a runner that times each iteration of the control loop. */
   public Consumer<Runnable> turns() {
     return isOn() ? this::turn : Runnable::run;
   }
@@ -51,12 +51,12 @@ public final class Measured {
     took(Work.TURN, start);
   }
 
-  /** Entries on their way through {@code log}. */
+  /** Wraps {@code log} to time its commits. */
   public ReplicatedLog log(ReplicatedLog log) {
     return isOn() ? new MeasuredLog(log, start -> took(Work.COMMIT, start), clock) : log;
   }
 
-  /** What is applied, and the snapshots that are written. */
+  /** Wraps {@code machine} to count applied entries and time snapshots. */
   public StateMachine machine(StateMachine machine) {
     return isOn()
         ? new MeasuredMachine(
@@ -64,7 +64,7 @@ public final class Measured {
         : machine;
   }
 
-  /** Requests that change something. */
+  /** Wraps {@code requests} to time writes. */
   public Requests requests(Requests requests) {
     return isOn() ? new Writes(requests) : requests;
   }
@@ -93,7 +93,7 @@ public final class Measured {
     }
   }
 
-  /** Requests to {@code service} that read. */
+  /** Wraps {@code service} to time its Get and List calls. */
   public BindableService reads(BindableService service) {
     return isOn() ? () -> ServerInterceptors.intercept(service, new Reads()) : service;
   }

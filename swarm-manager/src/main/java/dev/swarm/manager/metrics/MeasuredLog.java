@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
-/** A log whose commits are timed. */
+/** A Raft log wrapper that times successful commits. */
 final class MeasuredLog implements ReplicatedLog {
   private final ReplicatedLog log;
   private final LongConsumer committed;
   private final Clock clock;
 
   /**
-   * @param committed is told when the proposal was made, by {@code clock}
+   * @param committed called after each commit with the time of its proposal, by {@code clock}
    */
   MeasuredLog(ReplicatedLog log, LongConsumer committed, Clock clock) {
     this.log = log;

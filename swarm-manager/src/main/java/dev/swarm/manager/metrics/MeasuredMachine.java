@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** A state machine whose entries are counted and whose snapshots are timed. */
+/** A Raft state machine wrapper that counts applied entries and times snapshot writes. */
 final class MeasuredMachine implements StateMachine {
   private final StateMachine machine;
   private final IntConsumer applied;
@@ -17,8 +17,8 @@ final class MeasuredMachine implements StateMachine {
   private final Clock clock;
 
   /**
-   * @param applied is told the size of each entry
-   * @param written is told when the writing of a snapshot began, by {@code clock}
+   * @param applied receives the size of each entry
+   * @param written called after each snapshot write with its start time, by {@code clock}
    */
   MeasuredMachine(StateMachine machine, IntConsumer applied, LongConsumer written, Clock clock) {
     this.machine = machine;

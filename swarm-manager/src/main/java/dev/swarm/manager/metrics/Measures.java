@@ -1,11 +1,11 @@
 package dev.swarm.manager.metrics;
 
 /**
- * Is told what a manager measures of its work. Called from any thread, also from those that
- * everybody waits for: it must be quick, must not block and must not throw.
+ * Receives a manager's timing and size metrics. Called from any thread, including latency-critical
+ * ones, so it must be fast and must not block or throw.
  */
 public interface Measures {
-  /** For a manager that nobody measures. */
+  /** Discards all metrics. */
   Measures NONE =
       new Measures() {
         @Override
@@ -15,28 +15,28 @@ public interface Measures {
         public void applied(int bytes) {}
       };
 
-  /** Something that takes time. */
+  /** The operations that are timed. */
   enum Work {
-    /** A turn of the control loop: what waits is decided and made one entry. */
+    /** One control loop iteration, which turns the queued work into one Raft entry. */
     TURN,
     /** An entry, from its proposal until it is committed and applied. */
     COMMIT,
-    /** A snapshot of the state, written to disk. */
+    /** Writing a Raft snapshot to disk. */
     SNAPSHOT,
-    /** A request that reads, answered from the state. */
+    /** A read request. */
     READ,
-    /** A request that changes something, until it is committed or refused. */
+    /** A write request, until it is committed or rejected. */
     WRITE,
-    /** A task, from when it was made to when it was known to run. */
+    /** A task, from its creation until it is reported as running. */
     SCHEDULING,
-    /** The death of a node, from its last beat until it was recorded. */
+    /** A node failure, from the last heartbeat until the node is marked Down. */
     DETECTION,
-    /** A task that takes the place of one on a dead node: from that node's last beat to running. */
+    /** A replacement task, from the failed node's last heartbeat until the task runs. */
     REPLACEMENT
   }
 
   void took(Work work, long nanos);
 
-  /** An entry of that size was applied: on every manager, whoever leads. */
+  /** Records that an entry of this size was applied. Called on every manager. */
   void applied(int bytes);
 }

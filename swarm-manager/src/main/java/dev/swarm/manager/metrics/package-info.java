@@ -1,6 +1,6 @@
 /**
- * Measures a manager from outside its parts, for whoever asked for that: wrappers that take the
- * time, and a port that is told it. Nothing here is made while nobody measures.
+ * Timing wrappers for a manager's components, and the interface that receives the measurements. No
+ * wrappers are created if metrics are disabled.
  */
 @NullMarked
 package dev.swarm.manager.metrics;

@@ -21,21 +21,21 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * What a registry shows of the cluster as a manager knows it. Worked out when it is looked at, and
- * zero while there is no manager, as a stock engine has it.
+ * Registers Micrometer gauges for cluster objects and health, computed on each scrape. As in Docker
+ * Engine, the object counts are zero while no manager runs.
  */
 public final class ClusterGauges implements MeterBinder {
   private final Supplier<Optional<Manager>> manager;
   private volatile TaskCounts tasks = TaskCounts.of(Snapshot.EMPTY);
 
   /**
-   * @param manager the one that runs now, if one does
+   * @param manager returns the running manager, if any
    */
   public ClusterGauges(Supplier<Optional<Manager>> manager) {
     this.manager = manager;
   }
 
-  /** Tasks by state, counted once for all the gauges of one look. */
+  /** Task counts by state, cached per snapshot for all task gauges. */
   private record TaskCounts(Snapshot of, long[] byState) {
     static TaskCounts of(Snapshot state) {
       long[] counts = new long[TaskState.values().length];
@@ -143,7 +143,7 @@ public final class ClusterGauges implements MeterBinder {
     return counted.byState()[state.ordinal()];
   }
 
-  /** The figures of the last check-up; not a number before there was one. */
+  /** Registers gauges for the last health report, which are NaN before the first report. */
   private void health(MeterRegistry registry) {
     health(
         registry,

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps what a manager measures in a registry. Names that a stock engine has are as there, once the
- * registry has written them in its way.
+ * Records a manager's timers and counters in a Micrometer registry. Metrics that Docker Engine also
+ * has get the same names after the registry's name conversion.
  */
 public final class MicrometerMeasures implements Measures {
-  /** Those of the stock engine's histograms, and finer ones for what takes no milliseconds. */
+  /** Docker Engine's histogram buckets, plus finer ones for very fast operations. */
   private static final Duration[] USUAL = {
     Duration.ofNanos(100_000),
     Duration.ofMillis(1),
@@ -31,7 +31,7 @@ public final class MicrometerMeasures implements Measures {
     Duration.ofSeconds(10)
   };
 
-  /** For what takes as long as it takes to be sure that a machine is gone. */
+  /** The histogram buckets for failover times. */
   private static final Duration[] LONG = {
     Duration.ofSeconds(1),
     Duration.ofSeconds(2),

@@ -1,6 +1,6 @@
 /**
- * A manager's figures in a registry of Micrometer's. The only package here that needs that library:
- * an embedding that wants figures adds it, and no other has to.
+ * Publishes a manager's metrics to a Micrometer registry. Only this package needs Micrometer, so
+ * embedding programs add that dependency only if they want metrics.
  */
 @NullMarked
 package dev.swarm.manager.micrometer;

@@ -19,10 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Collects the logs of tasks for clients: asks the agents that have them, and passes on what they
- * publish as fast as the client reads. Its methods may be called from any thread; receivers are
- * called on the loop, which no one else should keep busy. gRPC is one way in, an in-JVM link
- * another.
+ * Requests task logs from agents and forwards them to clients with backpressure. Methods may be
+ * called from any thread, through gRPC or in-process. Receivers are called on the event loop, which
+ * other work should not keep busy.
  */
 public final class LogBroker implements CommitListener, AutoCloseable {
   private static final int SUBSCRIPTIONS_MAX = 256;
@@ -37,7 +36,9 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     registry = new SubscriptionRegistry(ids, snapshots);
   }
 
-  /** Tells {@code receiver} what {@code node} is asked for, until cancelled or replaced. */
+  /**
+   * Sends the log subscriptions for {@code node} to {@code receiver}, until cancelled or replaced.
+   */
   public Cancellable listen(NodeId node, StreamReceiver<SubscriptionMessage> receiver) {
     loop.execute(() -> registry.listen(node, receiver));
     return () -> loop.execute(() -> registry.unlisten(node, receiver));
@@ -46,18 +47,19 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   /**
    * Opens one {@code PublishLogs} call of {@code node}.
    *
-   * @param changed run on the loop whenever the publication got ready for another message, or ended
+   * @param changed run on the event loop when the publication is ready for another message or has
+   *     ended
    */
   public Publication publish(NodeId node, Runnable changed) {
     return new Publication(loop, registry, node, changed);
   }
 
   /**
-   * Streams the logs of the selected services, tasks and nodes to {@code reader}: those that are
-   * there, and with {@code follow} those to come, also of tasks and nodes that join later.
+   * Streams the logs of the selected services, tasks and nodes to {@code reader}. With {@code
+   * follow}, it also streams future lines, including those of later tasks and nodes.
    *
-   * @throws Rejection.RejectedException if something selected does not exist, or there are too many
-   *     streams already
+   * @throws Rejection.RejectedException if the selector is invalid or names a missing object, or
+   *     too many streams are open
    */
   public LogSubscription subscribe(
       LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader)
@@ -101,7 +103,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     }
   }
 
-  /** Tasks of followed services join, lost nodes are given up. */
+  /** Adds new tasks to followed subscriptions and stops waiting for failed nodes. */
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     deltas.forEach(this::committed);
@@ -126,8 +128,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   }
 
   /**
-   * Ends every stream while there is still a server to say so, and returns when that is said, after
-   * a second at the latest.
+   * Ends every stream and waits up to a second until the receivers are notified. Call it before the
+   * server stops.
    */
   @Override
   public void close() {

@@ -15,15 +15,19 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The LogBroker service: agents learn from it which logs are wanted, and publish them. */
+/**
+ * Implements the LogBroker gRPC service, through which agents receive log subscriptions and publish
+ * logs.
+ */
 public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
   private final LogBroker broker;
   private final Supplier<NodeId> callerNodeId;
   private final Function<Rejection, Status> statuses;
 
   /**
-   * @param callerNodeId the node that calls, or none; asked while a call is being taken
-   * @param statuses what refusals are on the wire
+   * @param callerNodeId returns the calling node, or {@link NodeId#NONE}; called at the start of a
+   *     call
+   * @param statuses maps rejections to gRPC statuses
    */
   public LogBrokerService(
       LogBroker broker, Supplier<NodeId> callerNodeId, Function<Rejection, Status> statuses) {
@@ -75,7 +79,10 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
     }
   }
 
-  /** Takes one message at a time off the wire, so that a slow client slows down the agent. */
+  /**
+   * A PublishLogs call that requests one message at a time, so that a slow client slows down the
+   * agent.
+   */
   private final class Call implements StreamObserver<PublishLogsMessage> {
     private final ServerCallStreamObserver<PublishLogsResponse> observer;
     private final Publication publication;
@@ -83,7 +90,7 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
     Call(NodeId node, ServerCallStreamObserver<PublishLogsResponse> observer) {
       this.observer = observer;
       observer.disableAutoRequest();
-      observer.setOnCancelHandler(() -> {}); // or answering a caller who left would throw
+      observer.setOnCancelHandler(() -> {}); // otherwise responding to a cancelled call throws
       publication = broker.publish(node, this::changed);
       observer.request(1);
     }

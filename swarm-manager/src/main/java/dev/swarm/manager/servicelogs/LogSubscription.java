@@ -2,12 +2,12 @@ package dev.swarm.manager.servicelogs;
 
 import dev.swarm.core.port.Cancellable;
 
-/** Handle of a client on its log stream. Safe for many threads. */
+/** A client's handle for resuming or cancelling its service log stream. Thread-safe. */
 public interface LogSubscription extends Cancellable {
-  /** The reader is ready again. */
+  /** Resumes delivery because the reader is ready again. */
   void resume();
 
-  /** The client has gone or has read enough; agents are told to stop. */
+  /** Ends the stream and asks the agents to stop sending. */
   @Override
   void cancel();
 }

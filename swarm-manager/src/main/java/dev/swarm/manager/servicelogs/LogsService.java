@@ -10,13 +10,13 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The Logs service: streams logs to clients. */
+/** Implements the Logs gRPC service, which streams service logs to clients. */
 public final class LogsService extends LogsGrpc.LogsImplBase {
   private final LogBroker broker;
   private final Function<Rejection, Status> statuses;
 
   /**
-   * @param statuses what refusals are on the wire
+   * @param statuses maps rejections to gRPC statuses
    */
   public LogsService(LogBroker broker, Function<Rejection, Status> statuses) {
     this.broker = broker;
@@ -40,7 +40,7 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
 
     Call(ServerCallStreamObserver<SubscribeLogsMessage> observer) {
       this.observer = observer;
-      // Both come only after the call was taken, that is with the subscription in place.
+      // gRPC runs both handlers only after subscribeLogs has returned and set the subscription.
       observer.setOnReadyHandler(
           () -> {
             if (subscription != null) {

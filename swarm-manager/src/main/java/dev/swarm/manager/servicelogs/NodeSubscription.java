@@ -8,13 +8,13 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Instant;
 
 /**
- * One node's part in a subscription. Each time the node is asked it gets a new id: an agent ignores
- * one that it knows, even from an earlier connection, and no node can guess another's.
+ * One node's part of a log subscription. Each request to the node gets a new ID, because an agent
+ * ignores IDs that it knows, even from an earlier connection. No node can guess another node's ID.
  */
 final class NodeSubscription {
-  /** How far the node has come. */
+  /** The progress of the log request to the node. */
   enum State {
-    /** It cannot be asked. */
+    /** The node is unavailable and has not been asked. */
     AWAY,
     ASKED,
     DONE
@@ -25,7 +25,7 @@ final class NodeSubscription {
   State state = State.AWAY;
   String id = "";
 
-  /** The newest log line it sent, or {@link Instant#MIN}. */
+  /** The timestamp of the node's newest log line, or {@link Instant#MIN}. */
   Instant newest = Instant.MIN;
 
   NodeSubscription(Subscription subscription, NodeId node) {
@@ -40,7 +40,7 @@ final class NodeSubscription {
     }
   }
 
-  /** Asks for the logs, or after an interruption for what came since. */
+  /** Builds the log request, which resumes after the newest line if one was received. */
   SubscriptionMessage ask() {
     LogSubscriptionOptions options = subscription.options;
     if (newest.isAfter(Instant.MIN)) {
@@ -54,8 +54,7 @@ final class NodeSubscription {
     return message(subscription.options).setClose(true).build();
   }
 
-  // Selector and options are in every message: stock agents read them without looking whether they
-  // are.
+  // Always set the selector and options: Docker Engine reads them without a nil check.
   private SubscriptionMessage.Builder message(LogSubscriptionOptions options) {
     return SubscriptionMessage.newBuilder()
         .setId(id)

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The receiving end of one {@code PublishLogs} call. A sender that only sends while {@link #ready}
- * never has more than one message under way; one that floods is refused. Safe for many threads.
+ * Receives an agent's log messages from one {@code PublishLogs} call. A sender that waits for
+ * {@link #ready} has at most one message in flight; a flooding sender is rejected. Thread-safe.
  */
 public final class Publication implements AgentLink.LogPublication {
   private static final int UNDER_WAY_MAX = 64;
@@ -29,7 +29,7 @@ public final class Publication implements AgentLink.LogPublication {
   private volatile boolean ended;
   private volatile Optional<Rejection> refusal = Optional.empty();
 
-  // On the loop only: what it publishes for, under which id; known from its first message on.
+  // Event loop only: the subscription and its ID, set by the first message.
   private Optional<NodeSubscription> part = Optional.empty();
   private String id = "";
 
@@ -68,7 +68,7 @@ public final class Publication implements AgentLink.LogPublication {
     return ended;
   }
 
-  /** Why the manager ended the call; empty if in good order. */
+  /** Returns the error with which the manager ended the call; empty for a normal end. */
   public Optional<Rejection> refusal() {
     return refusal;
   }
@@ -78,7 +78,7 @@ public final class Publication implements AgentLink.LogPublication {
     loop.execute(() -> finish(Optional.empty()));
   }
 
-  /** The connection of the sender is lost. */
+  /** Ends the call because the sender's connection was lost. */
   public void abort() {
     loop.execute(() -> finish(Optional.of("node " + node + " disconnected unexpectedly")));
   }
@@ -90,7 +90,7 @@ public final class Publication implements AgentLink.LogPublication {
     }
   }
 
-  /** Whether the sender has to wait before it sends more. */
+  /** Handles a message and returns whether the sender must pause. */
   private boolean take(PublishLogsMessage message) {
     String claimed = message.getSubscriptionId();
     if (claimed.isEmpty()) {
@@ -150,7 +150,7 @@ public final class Publication implements AgentLink.LogPublication {
     }
   }
 
-  /** On the loop: the client has read. */
+  /** Resumes a paused sender after the client has read. Event loop only. */
   void wake() {
     if (paused) {
       paused = false;

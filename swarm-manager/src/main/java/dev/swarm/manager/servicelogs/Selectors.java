@@ -10,13 +10,13 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Rules for the selector of a log request. */
+/** Validates the services, tasks and nodes that a log request selects. */
 final class Selectors {
   private static final int IDS_MAX = 1000;
 
   private Selectors() {}
 
-  /** Something must be selected, not too much, and all of it must exist. */
+  /** Returns a rejection if the selector is empty, too large or names a missing object. */
   static Optional<Rejection> check(LogSelector selector, Snapshot snapshot) {
     int count =
         selector.getServiceIdsCount() + selector.getTaskIdsCount() + selector.getNodeIdsCount();

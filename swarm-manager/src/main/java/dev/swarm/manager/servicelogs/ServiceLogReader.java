@@ -4,13 +4,13 @@ import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 
 /**
- * The client's end of a log stream. {@link #closed} with an empty cause means that all logs were
- * delivered; otherwise the cause says which are missing and why.
+ * Receives a service log stream on behalf of a client. {@link #closed} with an empty cause means
+ * that all logs were delivered; otherwise the cause says which are missing and why.
  */
 public interface ServiceLogReader extends StreamReceiver<SubscribeLogsMessage> {
   /**
-   * Whether {@link #next} can pass a message on without keeping it in memory. A reader that says no
-   * calls {@link LogSubscription#resume} when that changes.
+   * Returns whether {@link #next} can forward a message without buffering it. After returning
+   * false, the reader must call {@link LogSubscription#resume} when it is ready.
    */
   default boolean ready() {
     return true;

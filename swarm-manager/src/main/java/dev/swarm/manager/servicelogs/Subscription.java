@@ -23,14 +23,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A client's request for logs: the nodes that are asked, and the messages that wait to be read.
- * Used on the broker's loop only.
+ * The state of one client's log request: the nodes involved and the buffered messages. Confined to
+ * the broker's event loop.
  */
 final class Subscription {
-  /** Agents send nothing more while a client has this much to read. */
+  /** Agents are paused while this many bytes are buffered. */
   static final int BUFFERED_BYTES_HIGH = 256 << 10;
 
-  /** More than this can only come from agents that don't wait; then the client is cut off. */
+  /** Only agents that ignore the pause can exceed this; the client's stream is then closed. */
   static final int BUFFERED_BYTES_MAX = 4 << 20;
 
   private static final int REASONS_MAX = 20;
@@ -64,7 +64,7 @@ final class Subscription {
     return options.getFollow();
   }
 
-  /** Whether it wants nothing more from agents. */
+  /** Returns whether the subscription needs no more messages from agents. */
   boolean isOver() {
     return ending.isPresent();
   }
@@ -73,7 +73,7 @@ final class Subscription {
     return services.contains(task.serviceId().value()) || tasks.contains(task.id().value());
   }
 
-  /** The nodes that have, or had, something of what is selected. */
+  /** Returns the selected nodes and the nodes of the selected tasks. */
   Set<NodeId> match(Snapshot snapshot) {
     Set<NodeId> nodes = new TreeSet<>();
     selector.getNodeIdsList().forEach(id -> nodes.add(new NodeId(id)));
@@ -93,7 +93,9 @@ final class Subscription {
         .flatMap(id -> snapshot.tasks().find(id).stream());
   }
 
-  /** Where a selected task is; one that waits for a node is remembered as not there yet. */
+  /**
+   * Returns a selected task's node, or records the task as unscheduled if it is waiting for one.
+   */
   Optional<NodeId> place(Task task) {
     if (!task.node().isNone()) {
       unscheduled.remove(task.id());
@@ -117,7 +119,7 @@ final class Subscription {
     }
   }
 
-  /** Takes what an agent published; false if the client is so far behind that it must go. */
+  /** Buffers a message from an agent. Returns false if the buffer limit would be exceeded. */
   boolean offer(SubscribeLogsMessage message) {
     int bytes = message.getSerializedSize();
     if (!queue.isEmpty() && queuedBytes + bytes > BUFFERED_BYTES_MAX) {
@@ -133,12 +135,12 @@ final class Subscription {
     return queuedBytes >= BUFFERED_BYTES_HIGH;
   }
 
-  /** To be woken once the client has read half of what waits. */
+  /** Registers a publication to resume once the buffer is down to half the pause threshold. */
   void pause(Publication publication) {
     paused.add(publication);
   }
 
-  /** Hands over what the reader is ready for. */
+  /** Delivers buffered messages while the reader is ready. */
   void drain() {
     while (!closed && reader.ready()) {
       SubscribeLogsMessage message = queue.poll();
@@ -159,7 +161,7 @@ final class Subscription {
     }
   }
 
-  /** Ends once everything that waits has been read. */
+  /** Ends the stream after the buffered messages are delivered. */
   void end() {
     end(incomplete());
   }
@@ -171,13 +173,13 @@ final class Subscription {
     }
   }
 
-  /** Ends now: what waits is dropped. */
+  /** Ends the stream immediately and discards the buffer. */
   void cutOff(String cause) {
     drop();
     end(cause);
   }
 
-  /** The client itself has gone. */
+  /** Discards the buffer without notifying the client, which has cancelled. */
   void abandon() {
     closed = true;
     drop();

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Registry of the clients that read logs, the agents that listen for subscriptions, and the nodes
- * that have been asked. For one loop only.
+ * Tracks log subscriptions, listening agents and the open log requests to nodes. Confined to the
+ * broker's event loop.
  */
 final class SubscriptionRegistry {
   private final IdSource ids;
@@ -29,7 +29,7 @@ final class SubscriptionRegistry {
   private final Map<String, NodeSubscription> asked = new HashMap<>();
   private final Map<NodeId, StreamReceiver<SubscriptionMessage>> listeners = new HashMap<>();
 
-  /** Subscriptions taken and not given back yet; for any thread. */
+  /** The number of open subscriptions. Any thread. */
   final AtomicInteger subscribed = new AtomicInteger();
 
   SubscriptionRegistry(IdSource ids, Supplier<Snapshot> snapshots) {
@@ -51,7 +51,7 @@ final class SubscriptionRegistry {
     endIfDone(subscription);
   }
 
-  /** Asks no agent any more. */
+  /** Removes a subscription and cancels its open requests to agents. */
   void close(Subscription subscription) {
     if (!subscriptions.remove(subscription)) {
       return;
@@ -77,7 +77,7 @@ final class SubscriptionRegistry {
   private void endIfDone(Subscription subscription) {
     boolean done =
         subscription.parts.values().stream().allMatch(s -> s.state == NodeSubscription.State.DONE);
-    // While it is being opened, more nodes are to come.
+    // The subscription is not in the set while open() is still adding nodes.
     if (done && !subscription.isFollowing() && subscriptions.contains(subscription)) {
       close(subscription);
       subscription.end();
@@ -124,7 +124,7 @@ final class SubscriptionRegistry {
       return;
     }
     if (!part.id.isEmpty()) {
-      tell(part, part.close()); // the agent may still be at work for an earlier connection
+      tell(part, part.close()); // the agent may still serve the request of an earlier connection
     }
     part.id = ids.next();
     part.state = NodeSubscription.State.ASKED;
@@ -142,7 +142,7 @@ final class SubscriptionRegistry {
   private void unavailable(NodeSubscription part) {
     String problem = "node " + part.node + " is not available";
     if (part.subscription.isFollowing()) {
-      part.subscription.problem(problem); // it may come back
+      part.subscription.problem(problem); // the node may reconnect
     } else {
       done(part, Optional.of(problem));
     }
@@ -154,12 +154,12 @@ final class SubscriptionRegistry {
     return Optional.ofNullable(asked.get(id));
   }
 
-  /** Whether a node still is to answer under that id. */
+  /** Returns whether {@code id} identifies the open request to that node. */
   boolean isCurrent(String id, NodeSubscription part) {
     return asked.get(id) == part;
   }
 
-  /** The node has sent everything, or something went wrong with it. */
+  /** Records that the node has sent all its logs or has failed. */
   void done(NodeSubscription part, Optional<String> problem) {
     asked.remove(part.id, part);
     part.state = NodeSubscription.State.DONE;

@@ -1,5 +1,5 @@
 /**
- * Task logs on their way from agents, which are asked for them, to clients. Held in memory only.
+ * Requests service logs from agents and streams them to clients. Logs are buffered in memory only.
  */
 @NullMarked
 package dev.swarm.manager.servicelogs;

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** Tests the Control and Health gRPC services over an in-process channel. */
 class ControlServiceTest {
   private final OneThread requests = new OneThread();
   private final HealthService health = new HealthService();
@@ -58,7 +59,7 @@ class ControlServiceTest {
       InProcessChannelBuilder.forName("control-" + hashCode()).directExecutor().build();
   private final ControlGrpc.ControlBlockingStub control = ControlGrpc.newBlockingStub(channel);
 
-  /** Commits at once, as a log would that has only one member. */
+  /** A fake that commits each request synchronously. */
   private static final class OneThread implements Requests {
     private Snapshot snapshot = Snapshot.EMPTY;
     private final AtomicInteger drawn = new AtomicInteger();
@@ -175,7 +176,7 @@ class ControlServiceTest {
     assertFalse(String.valueOf(e.getStatus().getDescription()).contains("secret"));
   }
 
-  /** No method may fall through to the stub's own answer, which says nothing. */
+  /** No method may fall through to the generated stub's uninformative error. */
   @Test
   void everyMethodAnswersWithASentence() {
     for (MethodDescriptor<?, ?> method : ControlGrpc.getServiceDescriptor().getMethods()) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What refusals are called on the wire: stock clients act on these codes. */
+/** Tests the mapping of rejections to gRPC status codes, which Docker clients rely on. */
 class RepliesTest {
   private static final Map<Rejection.Kind, Status.Code> CODES =
       new EnumMap<>(
@@ -51,7 +51,7 @@ class RepliesTest {
     assertEquals(CODES.size(), EnumSet.copyOf(CODES.values()).size());
   }
 
-  /** Anything but a refusal may have been carried out or not; its details stay on this side. */
+  /** After any other failure the outcome is unknown, and the details must not reach the client. */
   @Test
   void whateverElseHappenedIsUnknownAndKeptHere() {
     for (Throwable failure :

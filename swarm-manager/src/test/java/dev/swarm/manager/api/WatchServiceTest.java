@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** Tests the event streams of the Watch gRPC service. */
 class WatchServiceTest {
   private static final int ALL = 7;
 
@@ -62,7 +63,7 @@ class WatchServiceTest {
     server.shutdownNow();
   }
 
-  /** A client that takes as many messages as it says. */
+  /** A watch client that records messages, with optional manual flow control. */
   private static final class Client implements ClientResponseObserver<WatchRequest, WatchMessage> {
     final List<WatchMessage> messages = new ArrayList<>();
     Optional<Status> end = Optional.empty();

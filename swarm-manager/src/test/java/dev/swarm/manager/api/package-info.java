@@ -1,4 +1,4 @@
-/** The operators' services over gRPC. */
+/** Tests of the gRPC services for operators. */
 @NullMarked
 package dev.swarm.manager.api;
 

@@ -12,6 +12,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
+/** Property tests of the per-minute limits on HTTP/2 frames. */
 class FrameMeterProperties {
   private static final long MINUTE = 60_000_000_000L;
   private static final PeerKind.Allowance SMALL =
@@ -33,7 +34,7 @@ class FrameMeterProperties {
     return excess;
   }
 
-  /** However TLS and TCP cut them, frames are counted the same. */
+  /** TLS and TCP may split the stream at any byte. */
   @Property
   void whereTheBytesAreCutDoesNotMatter(
       @ForAll @Size(max = 60) List<@IntRange(max = 10) Integer> types,

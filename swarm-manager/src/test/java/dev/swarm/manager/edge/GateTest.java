@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/** Tests the connection quotas and handshake rate limits. */
 class GateTest {
   private static final Limits LIMITS =
       new Limits(

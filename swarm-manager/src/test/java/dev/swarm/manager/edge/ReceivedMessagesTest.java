@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Log messages from an agent, some of which are none. */
+/** Tests the gRPC statuses for malformed messages, oversized fields and handler exceptions. */
 class ReceivedMessagesTest {
   private static final byte[] GOOD =
       PublishLogsMessage.newBuilder().setSubscriptionId("s").build().toByteArray();
@@ -63,7 +63,7 @@ class ReceivedMessagesTest {
     server.shutdownNow();
   }
 
-  /** Answers a caller who is gone as well, as services on other threads do. */
+  /** A service that responds even after cancellation, as services on other threads can. */
   private final class Logs extends LogBrokerGrpc.LogBrokerImplBase {
     @Override
     public StreamObserver<PublishLogsMessage> publishLogs(StreamObserver<PublishLogsResponse> out) {

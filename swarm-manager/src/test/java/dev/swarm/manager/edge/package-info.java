@@ -1,8 +1,4 @@
-/**
- * What stands at a manager's port before a call is looked at: how many connections, handshakes,
- * frames and lines of log a remote gets, by what its certificate says, and none for what it says
- * itself.
- */
+/** Tests of the limits on connections, handshakes, frames and log lines at the manager's port. */
 @NullMarked
 package dev.swarm.manager.edge;
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An agent that listens, and publishes what a test tells it to. */
+/** A fake agent that records log subscriptions and builds messages for a test to publish. */
 final class FakeAgent implements StreamReceiver<SubscriptionMessage> {
   final NodeId node;
   final List<SubscriptionMessage> asked = new ArrayList<>();

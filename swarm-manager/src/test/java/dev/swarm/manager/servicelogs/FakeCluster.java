@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The state that a broker looks at, changed by commits. */
+/** An in-memory cluster state that tests change through commits. */
 final class FakeCluster {
   Snapshot snapshot = Snapshot.EMPTY;
   Consumer<Delta> commits = delta -> {};

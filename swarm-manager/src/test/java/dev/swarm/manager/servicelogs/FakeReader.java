@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A client that remembers what it read. */
+/** A fake log client that records the lines and the close reason. */
 final class FakeReader implements ServiceLogReader {
   final List<String> lines = new ArrayList<>();
   Optional<String> end = Optional.empty();

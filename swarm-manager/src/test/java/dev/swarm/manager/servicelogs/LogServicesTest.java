@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The broker behind its gRPC services, everything on the test's own thread. */
+/** Tests the log broker through its gRPC services, on a single thread. */
 class LogServicesTest {
   private final VirtualTime loop = new VirtualTime();
   private final FakeCluster cluster = new FakeCluster();

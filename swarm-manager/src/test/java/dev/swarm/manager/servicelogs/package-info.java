@@ -1,4 +1,4 @@
-/** Stories of log streams, on a loop that runs only when told to. */
+/** Tests of service log streams, on a manually driven event loop. */
 @NullMarked
 package dev.swarm.manager.servicelogs;
 
