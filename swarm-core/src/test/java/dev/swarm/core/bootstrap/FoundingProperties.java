@@ -162,7 +162,7 @@ class FoundingProperties {
   }
 
   @Property(tries = 2000)
-  void thereIsNeverASecondSwarm(
+  void atMostOneMachineInitializesSwarm(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int size, @ForAll int more) {
     int least = size / 2 + 1;
     int needed = least + Math.floorMod(more, size - least + 1);
@@ -176,7 +176,7 @@ class FoundingProperties {
   }
 
   @Property(tries = 500)
-  void thereIsOneInTheEndIfNobodyForgets(
+  void exactlyOneSwarmEventuallyFormsWithoutDiskLoss(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 5) int size) {
     World world = new World(seed, size, size, 0);
     for (int i = 0; i < EVENTS; i++) {

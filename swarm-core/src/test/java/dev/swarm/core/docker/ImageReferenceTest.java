@@ -21,7 +21,8 @@ class ImageReferenceTest {
     "r:5000/a/b, r:5000, a/b, '', ''",
     "r:5000/b:1@sha256:ff, r:5000, b, 1, sha256:ff",
   })
-  void isTakenApart(String text, String registry, String path, String tag, String digest) {
+  void parseSplitsRegistryPathTagAndDigest(
+      String text, String registry, String path, String tag, String digest) {
     ImageReference read = ImageReference.parse(text);
     assertEquals(registry, read.registry());
     assertEquals(path, read.path());
@@ -44,7 +45,7 @@ class ImageReferenceTest {
     "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef,"
         + "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
   })
-  void aSpecNamesTheTagItMeans(String text, String normalized) {
+  void normalizationAddsLatestTagAndDropsDockerHubPrefix(String text, String normalized) {
     assertEquals(normalized, ImageReference.normalized(text));
   }
 
@@ -54,18 +55,19 @@ class ImageReferenceTest {
     "docker.io/library/web@sha256:ff, web@sha256:ff",
     "r.example/web:1@sha256:ff, r.example/web:1",
   })
-  void peopleReadTheTag(String text, String shown) {
+  void shortFormOmitsDigestIfTagIsPresent(String text, String shown) {
     assertEquals(shown, ImageReference.parse(text).familiar().shortened().toString());
   }
 
   @ParameterizedTest
   @CsvSource({"web, latest", "web:1, 1", "web:1@sha256:ff, sha256:ff"})
-  void theDigestSaysMoreThanTheTag(String text, String version) {
+  void versionPrefersDigestThenTagThenLatest(String text, String version) {
     assertEquals(version, ImageReference.parse(text).version());
   }
 
   @Property
-  void nothingIsLost(@ForAll @CharRange(from = '-', to = ':') String left, @ForAll String right) {
+  void anyTextRoundTripsThroughParseAndToString(
+      @ForAll @CharRange(from = '-', to = ':') String left, @ForAll String right) {
     for (String text : new String[] {left, left + "@" + right, "a.b/" + left}) {
       assertEquals(text, ImageReference.parse(text).toString());
     }

@@ -29,7 +29,7 @@ class LogFrameTest {
   }
 
   @Test
-  void takesStreamsApart() throws IOException {
+  void readSeparatesStdoutAndStderrFrames() throws IOException {
     InputStream in = stream(1, 0, 0, 0, 0, 0, 0, 2, 'h', 'i', 2, 0, 0, 0, 0, 0, 0, 1, '!');
     LogFrame out = read(in).orElseThrow();
     assertEquals(Stream.OUT, out.stream());
@@ -39,7 +39,7 @@ class LogFrameTest {
   }
 
   @Property
-  void readsWhatItWrites(@ForAll boolean error, @ForAll byte[] bytes) throws IOException {
+  void encodedFrameRoundTrips(@ForAll boolean error, @ForAll byte[] bytes) throws IOException {
     LogFrame frame = new LogFrame(error ? Stream.ERR : Stream.OUT, bytes);
     LogFrame read = read(new ByteArrayInputStream(frame.encoded())).orElseThrow();
     assertEquals(frame.stream(), read.stream());
@@ -47,14 +47,14 @@ class LogFrameTest {
   }
 
   @Test
-  void tellsTheOtherSidesError() {
+  void errorFrameIsThrownAsIoException() {
     Exception e =
         assertThrows(IOException.class, () -> read(stream(3, 0, 0, 0, 0, 0, 0, 2, 'n', 'o')));
     assertEquals("no", e.getMessage());
   }
 
   @Test
-  void refusesAFrameThatIsCutOrAbsurd() {
+  void truncatedOversizedOrMalformedFrameIsRejected() {
     assertThrows(IOException.class, () -> read(stream(1, 0, 0)));
     assertThrows(IOException.class, () -> read(stream(1, 0, 0, 0, 0, 0, 0, 9, 'x')));
     assertThrows(IOException.class, () -> read(stream(1, 0, 0, 0, 0xff, 0, 0, 0)));

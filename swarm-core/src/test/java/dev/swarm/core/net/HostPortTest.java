@@ -29,7 +29,7 @@ class HostPortTest {
     "':2375', '', 2375",
     "' 10.0.0.1:1 ', 10.0.0.1, 1",
   })
-  void isRead(String text, String host, int port) {
+  void validAddressIsParsedAndRoundTrips(String text, String host, int port) {
     HostPort read = HostPort.parse(text, 9);
     assertEquals(new HostPort(host, port), read);
     assertEquals(read, HostPort.parse(read.toString(), 7));
@@ -55,26 +55,26 @@ class HostPortTest {
     "1:2:3:4:5:6:7:8:9, interface",
     "[1:2]:3, brackets",
   })
-  void isRefused(String text, String why) {
+  void invalidAddressIsRejectedWithReason(String text, String why) {
     String message = refusal(() -> HostPort.parse(text, 9));
     assertTrue(message.contains(why), message);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", ":2377", "eth0@if7:1", "[::1", "host:0"})
-  void whatIsDialledHasAHost(String text) {
+  void remoteAddressWithoutValidHostOrPortIsRejected(String text) {
     assertTrue(refusal(() -> HostPort.manager(text)).contains("expected host:port"));
     assertTrue(!refusal(() -> HostPort.exact(text)).isEmpty());
   }
 
   @Test
-  void whereAPortGoesWithoutSaying() {
+  void managerPortDefaultsButExactFormRequiresPort() {
     assertEquals(new HostPort("h", 2377), HostPort.manager("h"));
     assertTrue(refusal(() -> HostPort.exact("h")).contains("port"));
   }
 
   @Test
-  void ofASocket() throws UnknownHostException {
+  void ipv6SocketAddressIsFormattedWithBrackets() throws UnknownHostException {
     InetSocketAddress six = new InetSocketAddress(InetAddress.getByName("::1"), 5);
     assertEquals("[0:0:0:0:0:0:0:1]:5", HostPort.of(six).toString());
   }

@@ -48,7 +48,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void theRootIsWhatEnginesExpect() throws Exception {
+  void rootCertificateHasFieldsThatDockerEngineExpects() throws Exception {
     X509Certificate root = authority.root().certificates().getFirst();
     assertEquals("CN=swarm-ca", root.getSubjectX500Principal().getName());
     assertEquals(root.getSubjectX500Principal(), root.getIssuerX500Principal());
@@ -64,7 +64,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aLeafNamesClusterRoleAndNode() throws Exception {
+  void nodeCertificateContainsClusterRoleAndNodeId() throws Exception {
     NodeIdentity manager = issue(authority, authority.root(), NodeRole.MANAGER);
     X509Certificate leaf = manager.chain().getFirst();
     assertEquals(new PeerIdentity(CLUSTER, NodeRole.MANAGER, NODE), manager.self());
@@ -82,7 +82,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void anIdentityIsRefusedUnderAnotherRootOrKeyAndOutOfDate() throws Exception {
+  void identityWithWrongRootKeyOrDatesIsRejected() throws Exception {
     CertificateAuthority stranger = CertificateAuthority.create(NOW, random);
     assertThrows(
         CredentialException.class, () -> issue(stranger, authority.root(), NodeRole.WORKER));
@@ -101,7 +101,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void anAuthoritySurvivesStorage() throws Exception {
+  void caReloadsFromPemOnlyWithMatchingKey() throws Exception {
     CertificateAuthority loaded =
         CertificateAuthority.load(authority.root().pem(), authority.keyPem());
     assertEquals(authority.root(), loaded.root());
@@ -113,7 +113,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aRotationIsTrustedOnBothSides() throws Exception {
+  void crossSignedChainIsValidUnderOldAndNewRoot() throws Exception {
     CertificateAuthority next = CertificateAuthority.create(NOW, random);
     byte[] cross = authority.crossSign(next.root(), NOW, random);
     CertificateAuthority bridging = next.withIntermediate(cross);
@@ -139,7 +139,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void renewalFallsBetweenHalfAndFourFifths() throws Exception {
+  void renewalIsDueAt50To80PercentOfLifetime() throws Exception {
     NodeIdentity node = issue(authority, authority.root(), NodeRole.WORKER);
     Duration life = Duration.between(node.notBefore(), node.notAfter());
     assertEquals(node.notBefore().plus(life.dividedBy(2)), node.renewAt(0));
@@ -150,7 +150,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void theDigestIsOverExactBytes() throws Exception {
+  void rootDigestDependsOnExactPemBytes() throws Exception {
     byte[] pem = authority.root().pem();
     byte[] noNewline = java.util.Arrays.copyOf(pem, pem.length - 1);
     assertNotEquals(authority.root().digest(), RootCertificate.parse(noNewline).digest());
@@ -160,7 +160,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aLeafIsNoRoot() throws Exception {
+  void nodeCertificateIsRejectedAsRootCa() throws Exception {
     NodeIdentity node = issue(authority, authority.root(), NodeRole.MANAGER);
     assertThrows(CredentialException.class, () -> RootCertificate.parse(node.chainPem()));
     byte[] key = PrivateKeys.encode(node.key());
@@ -168,7 +168,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void openSslAgrees(@TempDir Path directory) throws Exception {
+  void openSslAcceptsGeneratedChainKeyAndCsr(@TempDir Path directory) throws Exception {
     CertificateAuthority next = CertificateAuthority.create(NOW, random);
     CertificateAuthority bridging =
         next.withIntermediate(authority.crossSign(next.root(), NOW, random));

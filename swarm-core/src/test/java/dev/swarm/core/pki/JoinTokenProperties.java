@@ -28,7 +28,7 @@ class JoinTokenProperties {
   }
 
   @Property
-  void aTokenReadsBackAsItWasWritten(@ForAll long seed) throws CredentialException {
+  void formattedTokenParsesToSameToken(@ForAll long seed) throws CredentialException {
     JoinToken token = JoinToken.generate(root, new Seeded(seed));
     assertEquals(token, JoinToken.parse(token.format()));
     assertEquals(token, JoinToken.parse("  " + token.format() + "\n"));
@@ -38,7 +38,7 @@ class JoinTokenProperties {
   }
 
   @Property
-  void onlyTheWholeTokenMatches(@ForAll long seed, @ForAll @IntRange(max = 84) int at) {
+  void alteredOrTruncatedTokenDoesNotMatch(@ForAll long seed, @ForAll @IntRange(max = 84) int at) {
     JoinToken token = JoinToken.generate(root, new Seeded(seed));
     StringBuilder changed = new StringBuilder(token.format());
     changed.setCharAt(at, changed.charAt(at) == '0' ? '1' : '0');
@@ -49,25 +49,26 @@ class JoinTokenProperties {
   }
 
   @Property
-  void aCutOrLengthenedTokenIsRefused(@ForAll long seed, @ForAll @IntRange(max = 84) int length) {
+  void truncatedOrExtendedTokenIsRejected(
+      @ForAll long seed, @ForAll @IntRange(max = 84) int length) {
     String text = JoinToken.generate(root, new Seeded(seed)).format();
     assertThrows(CredentialException.class, () -> JoinToken.parse(text.substring(0, length)));
     assertThrows(CredentialException.class, () -> JoinToken.parse(text + "0"));
   }
 
   @Property
-  void anyTextIsATokenOrAnError(@ForAll String text) {
+  void randomTextIsRejectedWithCredentialException(@ForAll String text) {
     assertThrows(CredentialException.class, () -> JoinToken.parse(text));
   }
 
   @Property
-  void theSecretIsNotPrinted(@ForAll long seed) {
+  void toStringOmitsSecret(@ForAll long seed) {
     JoinToken token = JoinToken.generate(root, new Seeded(seed));
     assertFalse(token.toString().contains(token.secret()));
   }
 
   @Property
-  void base36KeepsTheNumber(@ForAll @Size(32) byte[] bytes) {
+  void base36EncodingRoundTrips(@ForAll @Size(32) byte[] bytes) {
     String text = Base36.encode(bytes, 50);
     assertTrue(Base36.isNumber(text, 50));
     assertEquals(new BigInteger(1, bytes), Base36.decode(text));

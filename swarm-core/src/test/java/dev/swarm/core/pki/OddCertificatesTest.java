@@ -72,13 +72,13 @@ class OddCertificatesTest {
   }
 
   @Test
-  void oneLikeAnyOtherIsBelieved() {
+  void ordinaryCertificateIsAccepted() {
     assertDoesNotThrow(
         () -> present(named().addRDN(BCStyle.CN, "node").build(), "SHA256withECDSA"));
   }
 
   @Test
-  void aWeakSignatureIsNot() {
+  void sha1SignatureIsRejected() {
     X500Name subject = named().addRDN(BCStyle.CN, "node").build();
     var refusal = assertThrows(CertificateException.class, () -> present(subject, "SHA1withECDSA"));
     assertTrue(String.valueOf(refusal.getMessage()).contains("SHA1withECDSA"));
@@ -86,7 +86,7 @@ class OddCertificatesTest {
 
   /** The first value of a multi-valued RDN may have a different type than the requested one. */
   @Test
-  void norIsANameAmongOthers() {
+  void multiValuedRdnIsRejected() {
     var types = new org.bouncycastle.asn1.ASN1ObjectIdentifier[] {BCStyle.SERIALNUMBER, BCStyle.CN};
     X500Name subject = named().addMultiValuedRDN(types, new String[] {"other", "node"}).build();
     assertThrows(CertificateException.class, () -> present(subject, "SHA256withECDSA"));

@@ -16,8 +16,7 @@ import net.jqwik.api.constraints.Size;
 /** Property tests of PEM encoding and parsing. */
 class PemProperties {
   @Property
-  void aBlockReadsBackAsItWasWritten(@ForAll @Size(max = 300) byte[] der)
-      throws CredentialException {
+  void pemBlockRoundTrips(@ForAll @Size(max = 300) byte[] der) throws CredentialException {
     var blocks = Pem.parse(Pem.encode("THING", der), 4096, "it");
     assertEquals(1, blocks.size());
     assertEquals("THING", blocks.getFirst().type());
@@ -25,7 +24,7 @@ class PemProperties {
   }
 
   @Property
-  void anyBytesAreReadOrRefused(@ForAll @Size(max = 300) byte[] bytes) {
+  void randomBytesAreRejectedWithCredentialException(@ForAll @Size(max = 300) byte[] bytes) {
     assertThrows(CredentialException.class, () -> RootCertificate.parse(bytes));
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(bytes));
     assertThrows(CredentialException.class, () -> CertificateRequest.parse(bytes));
@@ -38,7 +37,7 @@ class PemProperties {
   }
 
   @Property(tries = 50)
-  void aKeyReadsBackWithAndWithoutHeaders(@ForAll long seed) throws CredentialException {
+  void privateKeyRoundTripsWithOrWithoutPemHeaders(@ForAll long seed) throws CredentialException {
     KeyPair keys = PrivateKeys.generate(new Seeded(seed));
     String pem = new String(PrivateKeys.encode(keys.getPrivate()), US_ASCII);
     String headed = pem.replaceFirst("-----\n", "-----\nkek-version: 0\n\n");
@@ -50,7 +49,7 @@ class PemProperties {
   }
 
   @Property(tries = 200)
-  void aFlippedBitInARequestIsRefused(@ForAll long seed, @ForAll @IntRange(max = 1600) int bit)
+  void csrWithFlippedBitIsRejected(@ForAll long seed, @ForAll @IntRange(max = 1600) int bit)
       throws CredentialException {
     byte[] pem =
         CertificateRequest.create(PrivateKeys.generate(new Seeded(seed)), new Seeded(seed)).pem();

@@ -24,20 +24,20 @@ class PrivateKeysTest {
   private final byte[] sealed = PrivateKeys.encode(key, PASSPHRASE, random);
 
   @Test
-  void aSealedKeyComesBackByItsPassphrase() throws CredentialException {
+  void encryptedKeyDecryptsWithCorrectPassphrase() throws CredentialException {
     assertTrue(new String(sealed, US_ASCII).startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\n"));
     assertTrue(PrivateKeys.isEncrypted(sealed));
     assertEquals(key, PrivateKeys.decode(sealed, PASSPHRASE));
   }
 
   @Test
-  void anOpenKeyNeedsNone() throws CredentialException {
+  void unencryptedKeyDecodesWithoutPassphrase() throws CredentialException {
     assertFalse(PrivateKeys.isEncrypted(open));
     assertEquals(key, PrivateKeys.decode(open));
   }
 
   @Test
-  void theSealedTextShowsNothingOfTheKey() {
+  void encryptedPemIsSaltedAndContainsNoPlaintext() {
     String body = new String(sealed, US_ASCII).replace("\n", "");
     String plain = Base64.getEncoder().encodeToString(key.getEncoded());
     for (int at = 40; at + 20 <= plain.length(); at++) {
@@ -50,7 +50,7 @@ class PrivateKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "SWMKEY-1-the right on", "SWMKEY-1-the right one "})
-  void anotherPassphraseOpensNothing(String wrong) {
+  void wrongPassphraseIsRejected(String wrong) {
     var refusal = assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed, wrong));
     assertEquals(
         "cannot decrypt the private key with the given encryption key", refusal.getMessage());
@@ -58,7 +58,7 @@ class PrivateKeysTest {
 
   /** About 1 in 256 wrong passphrases gives valid padding; the key must still fail to parse. */
   @Test
-  void manyWrongPassphrasesOpenNothing() {
+  void hundredsOfWrongPassphrasesAreAllRejected() {
     for (int i = 0; i < 600; i++) {
       String wrong = "wrong" + i;
       assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed, wrong));
@@ -66,13 +66,13 @@ class PrivateKeysTest {
   }
 
   @Test
-  void aSealedKeyIsNotReadWithoutAPassphrase() {
+  void encryptedKeyIsRejectedWithoutPassphrase() {
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed));
   }
 
   /** A caller that passes a passphrase relies on the key being encrypted. */
   @Test
-  void anOpenKeyIsNotReadWithAPassphrase() {
+  void unencryptedKeyIsRejectedIfPassphraseIsGiven() {
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(open, PASSPHRASE));
     byte[] both = (new String(sealed, US_ASCII) + new String(open, US_ASCII)).getBytes(US_ASCII);
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(both, PASSPHRASE));
@@ -85,7 +85,7 @@ class PrivateKeysTest {
         "nonsense",
         "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n"
       })
-  void damageIsRefused(String text) {
+  void malformedKeyFileIsRejected(String text) {
     byte[] bytes = text.getBytes(US_ASCII);
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(bytes, PASSPHRASE));
     assertThrows(CredentialException.class, () -> PrivateKeys.decode(bytes));

@@ -17,7 +17,7 @@ class UnlockKeyTextProperties {
   private static final int PREFIX = "SWMKEY-1-".length();
 
   @Property
-  void aKeyReadsBackAsItWasWritten(@ForAll @Size(32) byte[] key) throws CredentialException {
+  void formattedKeyParsesToSameBytes(@ForAll @Size(32) byte[] key) throws CredentialException {
     String text = UnlockKeyText.of(key);
     assertTrue(text.startsWith("SWMKEY-1-"));
     assertEquals(PREFIX + 43, text.length());
@@ -26,13 +26,13 @@ class UnlockKeyTextProperties {
   }
 
   @Property
-  void aKeyOfAnotherLengthIsRefused(@ForAll @Size(max = 70) byte[] key) {
+  void keyOfWrongLengthIsRejected(@ForAll @Size(max = 70) byte[] key) {
     Assume.that(key.length != UnlockKeyText.KEY_BYTES);
     assertRefused(UnlockKeyText.of(key));
   }
 
   @Property
-  void aDamagedTextIsRefusedAndNotShown(
+  void corruptedKeyIsRejectedWithoutBeingQuoted(
       @ForAll @Size(32) byte[] key, @ForAll @IntRange(max = 50) int at) {
     String text = UnlockKeyText.of(key);
     assertRefused(text.substring(0, at));
@@ -42,12 +42,13 @@ class UnlockKeyTextProperties {
   }
 
   @Property
-  void anyTextIsRefused(@ForAll String text) {
+  void randomTextIsRejected(@ForAll String text) {
     assertRefused(text);
   }
 
   @Property(tries = 50)
-  void aLongTextIsRefused(@ForAll @Size(32) byte[] key, @ForAll @IntRange(max = 9) int times) {
+  void keyWithTrailingCharactersIsRejected(
+      @ForAll @Size(32) byte[] key, @ForAll @IntRange(max = 9) int times) {
     assertRefused(UnlockKeyText.of(key) + "A".repeat(1 << times));
   }
 

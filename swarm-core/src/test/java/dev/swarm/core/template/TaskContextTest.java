@@ -49,20 +49,20 @@ class TaskContextTest {
         "{{join \"-\" \"a\" .Task.Slot}} | a-3",
         "no template | no template"
       })
-  void aHostNameMayBe(String template, String expected) {
+  void hostnameTemplateExpandsToExpectedValue(String template, String expected) {
     ContainerSpec spec = ContainerSpec.newBuilder().setHostname(template).build();
     assertEquals(expected, context(TASK).expand(spec).getHostname());
   }
 
   @Test
-  void ofAGlobalServiceTheNodeStandsForTheSlot() {
+  void globalTaskUsesNodeIdAsSlot() {
     Task global = TASK.toBuilder().clearSlot().build();
     assertEquals("n1", context(global).expand("{{.Task.Slot}}", Map.of()));
     assertEquals("web.n1.t1", TaskContext.nameOf(global));
   }
 
   @Test
-  void environmentAndMountsAreTemplatesToo() {
+  void templatesInEnvironmentAndMountsAreExpanded() {
     Mount.Builder mount =
         Mount.newBuilder().setSource("data-{{.Task.Slot}}").setTarget("/d/{{.Node.ID}}");
     mount.getVolumeOptionsBuilder().putLabels("of", "{{.Service.Name}}");
@@ -89,7 +89,7 @@ class TaskContextTest {
   }
 
   @Test
-  void aSpecWithoutTemplatesStaysTheSameObject() {
+  void specWithoutTemplatesIsReturnedUnchanged() {
     ContainerSpec spec = ContainerSpec.newBuilder().setHostname("h").addEnv("A=b").build();
     assertSame(spec, context(TASK).expand(spec));
   }
@@ -104,7 +104,7 @@ class TaskContextTest {
         "{{env \"PATH\"}} | 1:3: function \"env\" not defined",
         "{{.Task.Slot | 1:1: unclosed action"
       })
-  void anErrorNamesThePartAndThePlace(String template, String message) {
+  void errorNamesSpecFieldAndPosition(String template, String message) {
     ContainerSpec spec = ContainerSpec.newBuilder().addEnv("A=" + template).build();
     TemplateError e = assertThrows(TemplateError.class, () -> context(TASK).expand(spec));
     String text = String.valueOf(e.getMessage());
@@ -113,7 +113,7 @@ class TaskContextTest {
   }
 
   @Test
-  void aTemplateThatWouldNeverEndIsStopped() {
+  void templateExceedingStepLimitIsRejected() {
     Annotations.Builder many = Annotations.newBuilder().setName("web");
     for (int i = 0; i < 200; i++) {
       many.putLabels("label" + i, "x");

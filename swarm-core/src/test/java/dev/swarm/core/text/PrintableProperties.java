@@ -11,7 +11,7 @@ import net.jqwik.api.Property;
 /** Property tests of the escaping of control characters for terminals and logs. */
 class PrintableProperties {
   @Property
-  void nothingThatATerminalObeysIsLeft(@ForAll String text) {
+  void outputContainsNoControlCharactersOrLineSeparators(@ForAll String text) {
     String shown = Printable.of(text);
     assertTrue(shown.chars().noneMatch(Character::isISOControl), shown);
     assertTrue(
@@ -24,7 +24,7 @@ class PrintableProperties {
   }
 
   @Example
-  void colourTitlesAndForgedLinesAreSpelledOut() {
+  void ansiCodesLineBreaksAndBidiOverridesAreEscaped() {
     assertEquals("\\x1b[31mred\\x1b[0m", Printable.of("\u001b[31mred\u001b[0m"));
     assertEquals("ok\\r\\n2026 INFO forged", Printable.of("ok\r\n2026 INFO forged"));
     assertEquals("gpj.\\u202eexe \\x9b", Printable.of("gpj.\u202eexe \u009b"));

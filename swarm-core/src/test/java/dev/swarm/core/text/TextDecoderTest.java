@@ -43,7 +43,7 @@ class TextDecoderTest {
   }
 
   @Test
-  void aBlankLineIsAnEmptyAnswer() throws IOException {
+  void blankLineReadsAsEmptyString() throws IOException {
     assertEquals("", TextDecoder.line(stream("\ny\n"), "f", 100));
     assertEquals("y", TextDecoder.line(stream(MARK + "y"), "f", 100));
     assertEquals("", TextDecoder.firstNonBlankLine(stream("\n\n"), "f", 100));

@@ -120,7 +120,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void createsReadsUpdatesAndRemoves() {
+  void serviceCanBeCreatedReadUpdatedAndRemoved() {
     Service made = control.createService(create("web")).getService();
     assertEquals(
         made,
@@ -140,7 +140,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void refusalsHaveTheirStatus() {
+  void rejectedRequestsReturnMatchingStatusCodes() {
     Service made = control.createService(create("web")).getService();
     assertStatus(Status.Code.ALREADY_EXISTS, () -> control.createService(create("web")));
     assertStatus(Status.Code.INVALID_ARGUMENT, () -> control.createService(create("a b")));
@@ -154,7 +154,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void whatIsSetAsideIsToldWithTheCluster() {
+  void listClustersReportsQuarantinedObjects() {
     setAside = List.of("slot 3 of service web");
     assertEquals(
         setAside, control.listClusters(ListClustersRequest.getDefaultInstance()).getSetAsideList());
@@ -162,14 +162,14 @@ class ControlServiceTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyKindOfRefusalHasAStatusAndItsSentence(Rejection.Kind kind) {
+  void everyRejectionKindMapsToErrorWithItsMessage(Rejection.Kind kind) {
     Status status = Replies.status(new Rejection(kind, "because"));
     assertFalse(status.isOk());
     assertEquals("because", status.getDescription());
   }
 
   @Test
-  void anUnknownOutcomeIsSaidToBeUnknown() {
+  void commitFailureReturnsUnknownWithoutInternalDetails() {
     requests.failure = Optional.of(new IOException("disk gone, secret path"));
     StatusRuntimeException e =
         assertStatus(Status.Code.UNKNOWN, () -> control.createService(create("web")));
@@ -178,7 +178,7 @@ class ControlServiceTest {
 
   /** No method may fall through to the generated stub's uninformative error. */
   @Test
-  void everyMethodAnswersWithASentence() {
+  void everyMethodSucceedsOrReturnsDescriptiveError() {
     for (MethodDescriptor<?, ?> method : ControlGrpc.getServiceDescriptor().getMethods()) {
       StatusRuntimeException e = callEmpty(method);
       if (e != null) {
@@ -205,7 +205,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void healthIsKnownOfWhatWasSet() {
+  void healthCheckReturnsConfiguredStatusOrNotFound() {
     health.setServing("Raft", true);
     health.setServing("Other", false);
     HealthGrpc.HealthBlockingStub stub = HealthGrpc.newBlockingStub(channel);

@@ -31,7 +31,7 @@ class RepliesTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyKindHasItsCode(Rejection.Kind kind) {
+  void eachRejectionKindMapsToExpectedStatusCode(Rejection.Kind kind) {
     Rejection rejection = new Rejection(kind, "because");
     RejectedException thrown = new RejectedException(rejection);
     for (Status status :
@@ -46,14 +46,14 @@ class RepliesTest {
   }
 
   @Test
-  void noTwoKindsShareACode() {
+  void rejectionKindsHaveDistinctStatusCodes() {
     assertEquals(EnumSet.allOf(Rejection.Kind.class), CODES.keySet());
     assertEquals(CODES.size(), EnumSet.copyOf(CODES.values()).size());
   }
 
   /** After any other failure the outcome is unknown, and the details must not reach the client. */
   @Test
-  void whateverElseHappenedIsUnknownAndKeptHere() {
+  void otherFailuresMapToUnknownWithoutLeakingDetails() {
     for (Throwable failure :
         new Throwable[] {
           new IOException("/secret/path"),

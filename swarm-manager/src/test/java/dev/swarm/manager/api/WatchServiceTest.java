@@ -142,13 +142,13 @@ class WatchServiceTest {
   }
 
   @Test
-  void itBeginsWithAnEmptyMessage() {
+  void watchStartsWithEmptyMessage() {
     Client client = watch(of("config", ALL));
     assertEquals(List.of(WatchMessage.getDefaultInstance()), client.messages);
   }
 
   @Test
-  void changesComeInOrderWithTheirVersion() {
+  void changesArriveInOrderWithVersion() {
     Client client = watch(of("config", ALL).setIncludeOldObject(true));
     commit(put("c1", "one", "a"), put("c2", "two", "a"));
     commit(put("c1", "one", "b"));
@@ -171,7 +171,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void onlyWhatWasAskedForComes() {
+  void onlyEventsMatchingFilterAreSent() {
     SelectBy one = SelectBy.newBuilder().setName("one").build();
     SelectBy prefix = SelectBy.newBuilder().setIdPrefix("c").build();
     Client named = watch(of("config", ALL, one, prefix));
@@ -186,7 +186,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void secretsDoNotTravel() {
+  void secretDataIsOmittedFromEvents() {
     Client client = watch(of("secret", ALL));
     docker.swarmkit.v1.Secret.Builder secret = docker.swarmkit.v1.Secret.newBuilder();
     secret.getSpecBuilder().setData(ByteString.copyFromUtf8("hush"));
@@ -196,7 +196,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void mistakesAreRefused() {
+  void invalidWatchRequestsAreRejected() {
     SelectBy slot = SelectBy.newBuilder().setServiceId("s").build();
     Stream.of(
             of("", ALL),
@@ -220,7 +220,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void aSlowClientIsToldThatItMissedSomething() {
+  void slowClientStreamEndsWithResourceExhausted() {
     Client slow = new Client(false);
     WatchGrpc.newStub(channel).watch(of("config", ALL).build(), slow);
     Client quick = watch(of("config", ALL));
@@ -237,14 +237,14 @@ class WatchServiceTest {
   }
 
   @Test
-  void whoWatchedAStateThatWasReplacedMissedSomething() {
+  void loadingRaftSnapshotAbortsWatch() {
     Client client = watch(of("config", ALL));
     service.restored(Snapshot.EMPTY);
     assertEquals(Optional.of(Status.Code.ABORTED), client.end.map(Status::getCode));
   }
 
   @Test
-  void itEndsWithTheManagerAndWithTheClient() {
+  void watchEndsOnManagerStopOrClientCancel() {
     Client left = watch(of("config", ALL));
     left.leave();
     Client client = watch(of("config", ALL));

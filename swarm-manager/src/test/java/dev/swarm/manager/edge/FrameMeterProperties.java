@@ -36,7 +36,7 @@ class FrameMeterProperties {
 
   /** TLS and TCP may split the stream at any byte. */
   @Property
-  void whereTheBytesAreCutDoesNotMatter(
+  void resultIsIndependentOfHowInputIsSplit(
       @ForAll @Size(max = 60) List<@IntRange(max = 10) Integer> types,
       @ForAll @IntRange(max = 300) int length,
       @ForAll @IntRange(min = 1, max = 400) int piece) {
@@ -48,7 +48,7 @@ class FrameMeterProperties {
   }
 
   @Example
-  void eachKindHasItsBound() {
+  void eachFrameTypeHasItsOwnLimit() {
     assertEquals(Optional.of("calls"), of(1, 11, 5));
     assertEquals(Optional.empty(), of(1, 10, 5));
     assertEquals(Optional.of("HTTP/2 stream resets"), of(3, 4, 4));
@@ -69,7 +69,7 @@ class FrameMeterProperties {
   }
 
   @Example
-  void aMinuteLaterItBeginsAnew() {
+  void countersResetEveryMinute() {
     FrameMeter meter = new FrameMeter(SMALL, 0);
     assertEquals(Optional.empty(), meter.read(greeting(), 0));
     for (int minute = 0; minute < 5; minute++) {

@@ -59,13 +59,13 @@ class GateTest {
   }
 
   @Test
-  void oneSourceHasARoomOfItsOwnAndLeavesTheOthersTheirs() {
+  void exhaustedSourceQuotaDoesNotAffectOtherSources() {
     assertEquals(20, arrive("10.0.0.1", 1000).size());
     assertEquals(1, arrive("10.0.0.2", 1).size());
   }
 
   @Test
-  void whatIsGivenBackIsThereAgainAndOnlyOnce() {
+  void releasingPermitTwiceFreesOnlyOneConnection() {
     var first = arrive("10.0.0.1", 20);
     assertEquals(20, first.size());
     later(Duration.ofMinutes(1));
@@ -77,7 +77,7 @@ class GateTest {
   }
 
   @Test
-  void handshakesOfStrangersAreSpacedOutWhereverTheyComeFrom() {
+  void handshakesFromUnknownSourcesShareOneRateLimit() {
     List<Gate.Arrival.Admitted> all = new ArrayList<>();
     for (int i = 1; i <= 250; i++) {
       all.addAll(arrive("10.1.0." + i, 1));
@@ -93,7 +93,7 @@ class GateTest {
   }
 
   @Test
-  void aSourceOfMembersDoesNotWaitForStrangers() {
+  void memberAddressIsNotDelayedByUnknownClients() {
     nodes = Set.of("10.0.0.9");
     for (int i = 1; i <= 250; i++) {
       arrive("10.1.0." + i, 1).forEach(in -> in.place().giveBack());
@@ -104,7 +104,7 @@ class GateTest {
   }
 
   @Test
-  void membersComeBackAlthoughStrangersHoldAllTheirPlaces() {
+  void memberConnectsWhileUnauthenticatedQuotaIsFull() {
     nodes = Set.of("10.0.0.9");
     int held = 0;
     for (int second = 0; second < 60; second++) {
@@ -118,7 +118,7 @@ class GateTest {
   }
 
   @Test
-  void manyMembersBehindOneSourceComeBackAtOnce() {
+  void memberAddressHasLargerQuotaThatAuthenticationFrees() {
     nodes = Set.of("10.0.0.9");
     var all = arrive("10.0.0.9", 1000);
     assertEquals(LIMITS.returningOfSource(), all.size());
@@ -128,7 +128,7 @@ class GateTest {
   }
 
   @Test
-  void whoShowedACertificateMakesItsSourceAMembers() {
+  void authenticatedConnectionMarksItsAddressAsMember() {
     var first = arrive("10.0.0.7", 1).getFirst();
     assertTrue(first.place().become("node"));
     for (int i = 1; i <= 250; i++) {
@@ -138,7 +138,7 @@ class GateTest {
   }
 
   @Test
-  void membersCountByNodeAndNotByAddress() {
+  void authenticatedConnectionsAreLimitedPerNodeNotAddress() {
     var connections = arrive("10.0.0.1", 8);
     for (int i = 0; i < 8; i++) {
       assertEquals(i < 6, connections.get(i).place().become("node-" + i % 2), "connection " + i);
@@ -149,7 +149,7 @@ class GateTest {
   }
 
   @Test
-  void aSourceOfSixIsASubnet() {
+  void ipv6AddressesAreGroupedBySlash64() {
     assertEquals("2001:db8:0:1::/64", Source.of(address("2001:db8:0:1:2::3")));
     assertEquals(Source.of(address("2001:db8:0:1::1")), Source.of(address("2001:db8:0:1:ffff::2")));
     assertEquals("10.0.0.1", Source.of(address("10.0.0.1")));

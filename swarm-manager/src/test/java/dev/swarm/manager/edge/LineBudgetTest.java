@@ -32,7 +32,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void ofOneSourceAFewLinesAndTheNumberOfTheRest() {
+  void excessLinesOfOneSourceAreSuppressedAndSummarized() {
     assertEquals(LineBudget.LINES_MAX, admitted("10.0.0.1", 10_000));
     assertEquals(1, admitted("10.0.0.2", 1), "another is heard all the same");
     aWindowLater();
@@ -41,7 +41,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void aNetworkOfAddressesIsOneSource() {
+  void ipv6SubnetSharesOneLimit() {
     long lines = 0;
     for (int i = 0; i < 1000; i++) {
       lines += admitted("2001:db8:0:1::" + Integer.toHexString(i), 1);
@@ -51,7 +51,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void ofManySourcesABoundedNumberOfLines() {
+  void totalLinesFromManySourcesAreLimited() {
     long lines = 0;
     for (int i = 0; i < 50_000; i++) {
       lines += admitted("source-" + i, 10);

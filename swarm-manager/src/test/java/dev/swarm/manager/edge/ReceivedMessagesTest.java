@@ -139,13 +139,13 @@ class ReceivedMessagesTest {
   }
 
   @Test
-  void wellFormedMessagesAreTaken() {
+  void wellFormedMessagesAreAccepted() {
     assertEquals(Status.Code.OK, publish(GOOD, GOOD).getCode());
     assertFalse(cancelled.isDone());
   }
 
   @Test
-  void aMalformedOneIsTheCallersFaultAndEndsTheCall() {
+  void malformedMessageEndsCallWithInvalidArgument() {
     Status status = publish(GOOD, BAD, GOOD);
     assertEquals(Status.Code.INVALID_ARGUMENT, status.getCode(), status.toString());
     assertTrue(String.valueOf(status.getDescription()).startsWith("malformed message"));
@@ -154,7 +154,7 @@ class ReceivedMessagesTest {
   }
 
   @Test
-  void oneThatHoldsTooMuchIsRefusedAndEndsTheCall() {
+  void oversizedFieldEndsCallWithInvalidArgument() {
     byte[] much =
         PublishLogsMessage.newBuilder().setSubscriptionId("s".repeat(5000)).build().toByteArray();
     Status status = publish(GOOD, much, GOOD);
@@ -166,13 +166,13 @@ class ReceivedMessagesTest {
   }
 
   @Test
-  void aFaultOfOursSaysSo() {
+  void handlerExceptionReturnsInternal() {
     byte[] trap = PublishLogsMessage.newBuilder().setSubscriptionId("fault").build().toByteArray();
     assertEquals(Status.Code.INTERNAL, publish(trap).getCode());
   }
 
   @Test
-  void aUnaryCallIsAnsweredTheSame() {
+  void malformedRequestOfServerStreamingCallIsInvalidArgument() {
     var method = LogBrokerGrpc.getListenSubscriptionsMethod().toBuilder(BYTES, BYTES).build();
     var replies =
         ClientCalls.blockingServerStreamingCall(channel, method, CallOptions.DEFAULT, BAD);

@@ -44,7 +44,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void readsWhatIsThereFromEveryNodeAndEnds() {
+  void streamEndsAfterAllNodesSentTheirLogs() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     cluster.task("t2", "web", 2, "n2", TaskState.FAILED);
     cluster.task("t3", "web", 3, "n2", TaskState.STARTING);
@@ -67,7 +67,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void saysWhatIsMissing() {
+  void endMessageListsUnavailableNodesAndUnscheduledTasks() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     cluster.task("t2", "web", 2, "n2", TaskState.RUNNING);
     cluster.task("t3", "web", 3, "", TaskState.PENDING);
@@ -82,7 +82,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aNodeThatGoesDownOrAwayIsNotWaitedFor() {
+  void disconnectedDownOrRemovedNodeIsNotAwaited() {
     cluster.node("n3", Node.State.READY);
     for (int i = 1; i <= 3; i++) {
       cluster.task("t" + i, "web", i, "n" + i, TaskState.RUNNING);
@@ -109,7 +109,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aNodeKnownToBeDownIsNotAsked() {
+  void downNodeGetsNoLogRequest() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     cluster.node("n1", Node.State.DOWN);
@@ -119,7 +119,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aFollowedNodeThatIsUpAgainIsAsked() {
+  void followModeRequestsLogsWhenNodeIsReadyAgain() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     cluster.node("n1", Node.State.DOWN);
@@ -131,13 +131,13 @@ class LogBrokerTest {
   }
 
   @Test
-  void nothingToReadEndsAtOnce() {
+  void streamEndsImmediatelyIfServiceHasNoTasks() {
     subscribe(WEB, ALL);
     assertEquals(Optional.of(""), reader.end);
   }
 
   @Test
-  void aFollowerGetsTasksAsTheyJoin() {
+  void followModeIncludesTasksAssignedLater() {
     cluster.task("t1", "web", 1, "", TaskState.PENDING);
     FakeAgent n1 = agent("n1");
     FakeAgent n2 = agent("n2");
@@ -162,7 +162,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aFollowedNodeThatComesBackIsAskedForWhatCameSince() {
+  void followModeResumesAfterLastLineWhenNodeReconnects() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent before = agent("n1");
     subscribe(WEB, FOLLOW);
@@ -189,7 +189,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aNewerConnectionReplacesTheOlder() {
+  void newAgentConnectionReplacesOldOne() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent older = agent("n1");
     subscribe(WEB, FOLLOW);
@@ -202,7 +202,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void whatIsNotThereIsRefused() {
+  void emptySelectorOrMissingObjectIsRejected() {
     for (LogSelector selector :
         List.of(
             LogSelector.newBuilder().addServiceIds("gone").build(),
@@ -216,7 +216,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void streamsAreCountedAndGivenBack() throws Exception {
+  void streamLimitIsEnforcedAndCancellingFreesStreams() throws Exception {
     List<LogSubscription> open = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
       open.add(broker.subscribe(WEB, FOLLOW, new FakeReader()));
@@ -233,7 +233,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void anAgentPublishesOnlyForItselfAndOnlyWhatItWasAskedFor() {
+  void publishingForWrongNodeOrSubscriptionIsRejected() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     FakeAgent n2 = agent("n2");
@@ -255,7 +255,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aSlowClientSlowsTheAgentDown() {
+  void slowClientPausesAgent() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     LogSubscription subscription = subscribe(WEB, FOLLOW);
@@ -283,7 +283,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void aClientIsCutOffWhenAgentsDoNotWait() {
+  void bufferOverflowClosesClientStream() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     subscribe(WEB, FOLLOW);
@@ -302,7 +302,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void anAgentThatFloodsIsRefused() {
+  void floodingAgentIsRejected() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     subscribe(WEB, FOLLOW);
@@ -316,7 +316,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void whatWaitsIsReadBeforeTheEnd() {
+  void bufferedLinesAreDeliveredBeforeStreamEnds() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     LogSubscription subscription = subscribe(WEB, ALL);
@@ -331,7 +331,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void anAgentLostInTheMiddleIsNoted() {
+  void agentDisconnectIsReportedAsIncompleteStream() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     subscribe(WEB, ALL);
@@ -341,7 +341,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void stoppingEndsEveryone() {
+  void stopClosesClientAndAgentStreams() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     subscribe(WEB, FOLLOW);

@@ -72,7 +72,7 @@ class LogServicesTest {
   }
 
   @Test
-  void linesGoFromTheAgentToTheClient() {
+  void publishedLinesReachClient() {
     Recorder<SubscriptionMessage> asked = new Recorder<>();
     LogBrokerGrpc.newStub(channel)
         .listenSubscriptions(ListenSubscriptionsRequest.getDefaultInstance(), asked);
@@ -102,7 +102,7 @@ class LogServicesTest {
   }
 
   @Test
-  void theAgentIsTakenFromAsFastAsTheClientReads() {
+  void clientThatDoesNotReadAppliesBackpressureToAgent() {
     Recorder<SubscriptionMessage> asked = new Recorder<>();
     LogBrokerGrpc.newStub(channel)
         .listenSubscriptions(ListenSubscriptionsRequest.getDefaultInstance(), asked);
@@ -125,7 +125,7 @@ class LogServicesTest {
   }
 
   @Test
-  void endsWithWhatIsMissing() {
+  void unavailableNodeEndsStreamWithErrorNamingIt() {
     Recorder<SubscribeLogsMessage> read = subscribe(false);
     assertEquals(Optional.of(Status.Code.UNKNOWN), read.end);
     assertTrue(read.description.contains("node n1 is not available"), read.description);
@@ -143,7 +143,7 @@ class LogServicesTest {
   }
 
   @Test
-  void publishingForNothingIsNotFound() {
+  void publishingToUnknownSubscriptionIsNotFound() {
     Recorder<PublishLogsResponse> published = new Recorder<>();
     LogBrokerGrpc.newStub(channel).publishLogs(published).onNext(line("?", "x"));
     loop.run();
@@ -151,7 +151,7 @@ class LogServicesTest {
   }
 
   @Test
-  void whoHasNoCertificateIsSentAway() {
+  void callerWithoutCertificateIsUnauthenticated() {
     caller = NodeId.NONE;
     Recorder<SubscriptionMessage> asked = new Recorder<>();
     LogBrokerGrpc.newStub(channel)
