@@ -42,7 +42,7 @@ public final class TaskContext {
             "Task", Map.of("ID", task.getId(), "Name", nameOf(task), "Slot", slotOf(task))));
   }
 
-  /** What a service's templates are tried on before there is a task. */
+  /** Returns placeholder data for validating a service's templates before a task exists. */
   public static TaskContext sample(Annotations service) {
     Task task =
         Task.newBuilder()
@@ -55,7 +55,10 @@ public final class TaskContext {
     return of(task, "host", Platform.newBuilder().setArchitecture("x86_64").setOs("linux").build());
   }
 
-  /** A task's name: its own, or service, slot (node, if it has no slot) and task id. */
+  /**
+   * Returns the task's own name, or else {@code service.slot.id}, with the node ID if it has no
+   * slot.
+   */
   public static String nameOf(Task task) {
     String own = task.getAnnotations().getName();
     return own.isEmpty()
@@ -75,8 +78,8 @@ public final class TaskContext {
   /**
    * Renders {@code source}.
    *
-   * @param more functions by name, beside the language's own
-   * @throws TemplateError saying where and why
+   * @param more additional functions by name
+   * @throws TemplateError with the position and cause
    */
   public String expand(String source, Map<String, Template.Function> more) {
     return source.contains("{{")
@@ -120,9 +123,9 @@ public final class TaskContext {
   }
 
   /**
-   * {@code spec} with the templates in its host name, environment and mounts rendered.
+   * Returns {@code spec} with the templates in its host name, environment and mounts rendered.
    *
-   * @throws TemplateError naming the part that cannot be
+   * @throws TemplateError naming the field that failed
    */
   public ContainerSpec expand(ContainerSpec spec) {
     if (!isTemplated(spec)) {
@@ -179,7 +182,9 @@ public final class TaskContext {
     return String.join(strings.getFirst(), strings.subList(1, strings.size()));
   }
 
-  /** {@code functions} and {@code join}, as payloads know them. */
+  /**
+   * Returns {@code functions} plus the {@code join} used in specs, for secret and config templates.
+   */
   public static Map<String, Template.Function> withJoin(Map<String, Template.Function> functions) {
     Map<String, Template.Function> all = new HashMap<>(functions);
     all.putAll(JOIN);
