@@ -107,8 +107,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager of a cluster: keeps the specs of services, and assigns tasks to workers so that they
- * are met. Embeddable; the program {@code swarm daemon} is one such embedding.
+ * A swarm manager: stores service specs and assigns their tasks to workers. It can be embedded in
+ * an application, as it is in {@code swarm daemon}.
  *
  * <pre>{@code
  * try (Manager manager = Manager.inMemory()) {
@@ -117,9 +117,8 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>All methods may be called from any thread. Once the manager is closed, or has ended by itself,
- * every stage that is still open has failed, and others fail at once, with an {@link
- * IllegalStateException}; its links have ended.
+ * <p>All methods are thread-safe. Once the manager is closed or has stopped by itself, pending and
+ * new stages fail with an {@link IllegalStateException}, and its agent links are closed.
  */
 public final class Manager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manager.class);
@@ -259,21 +258,21 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Starts a manager: one that founds a cluster, one that goes on with its own log, or one that
-   * enters the log of {@link ManagerOptions#managers}. It serves once there is a leader; see {@link
-   * #ready}. Blocks for at most some 30 seconds, and only where it enters.
+   * Starts a manager that initializes a cluster, restarts from its own Raft log, or joins {@link
+   * ManagerOptions#managers}. It serves once there is a leader; see {@link #ready}. Blocks only
+   * when joining, for up to about 30 s.
    *
-   * @throws IOException if the port is taken, the log cannot be read, or no other manager lets this
-   *     one in, in a sentence for people
+   * @throws IOException with a user-facing message if the port is in use, the Raft log is
+   *     unreadable, or no other manager admits this one
    */
   public static Manager start(ManagerOptions options) throws IOException {
     return start(options, Measures.NONE);
   }
 
   /**
-   * Starts a manager as {@link #start(ManagerOptions)} does, and measures it.
+   * Starts a manager like {@link #start(ManagerOptions)}, with metrics.
    *
-   * @param measures is told what it does, and how long that takes
+   * @param measures receives the manager's operations and their durations
    */
   public static Manager start(ManagerOptions options, Measures measures) throws IOException {
     return new Manager(
@@ -283,8 +282,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * What was lost when the manager in {@code directory} went on alone though its log was damaged,
-   * in words for people; empty if nothing was.
+   * Returns a description of the Raft entries that were lost when a new cluster was forced from a
+   * damaged log; empty if none were lost.
    *
    * @param directory see {@link ManagerOptions#directory}
    */
@@ -293,9 +292,9 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Starts a manager that founds a cluster of its own, with the default settings, in memory and
-   * without network: its workers are in this JVM too, made known by {@link #admitWorker} and
-   * connected by {@link #link}. For anything else there is {@link #start}.
+   * Starts the manager of a new cluster with default settings and without disk or network. Its
+   * workers must run in this JVM: register them with {@link #admitWorker} and connect them with
+   * {@link #link}. For other setups, use {@link #start}.
    */
   public static Manager inMemory() {
     Clock clock = new SystemClock();
@@ -363,93 +362,93 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Completes once this manager serves: it leads a cluster that exists, or is a voter of one and
-   * knows who leads. Fails if it ends before.
+   * Completes once this manager is the leader of an initialized cluster, or is a voter that knows
+   * the leader. Fails if the manager stops first.
    */
   public CompletionStage<Void> ready() {
     return leading.ready().minimalCompletionStage();
   }
 
   /**
-   * Completes once the managers count this one as a voter at its address. Fails if it ends before.
+   * Completes once this manager is a Raft voter at its current address. Fails if it stops first.
    */
   public CompletionStage<Void> entered() {
     return entered.minimalCompletionStage();
   }
 
   /**
-   * Completes when the manager is over: normally after {@link #close}, or because the others took
-   * it out of their log; otherwise with the reason. What it holds is given back by itself; {@link
-   * #close} waits for that.
+   * Completes when the manager stops: normally after {@link #close} or removal from the Raft group,
+   * otherwise exceptionally. Resources are released automatically; {@link #close} waits for that.
    */
   public CompletionStage<Void> ended() {
     return ended.minimalCompletionStage();
   }
 
-  /** Whether this manager leads now. */
+  /** Returns whether this manager is currently the leader. */
   public boolean leads() {
     return leading.serves();
   }
 
-  /** Whether {@link #ready} has completed: this manager serves, or did so and may again. */
+  /** Returns whether {@link #ready} has completed normally. The leader may have been lost since. */
   public boolean isReady() {
     CompletableFuture<Void> ready = leading.ready();
     return ready.isDone() && !ready.isCompletedExceptionally();
   }
 
-  /** The node id and the address of the manager that leads, if that is another one. */
+  /** Returns the leader's node ID and address, if another manager is the leader. */
   public Optional<Peer> otherLeader() {
     return leads() ? Optional.empty() : leader.leader();
   }
 
-  /** The state, and the way to change it, as this manager has it. */
+  /** Returns the interface for reading and changing the cluster state through this manager. */
   public Requests requests() {
     return control;
   }
 
   /**
-   * Completes, with the state as it then was, once the cluster's state satisfies {@code condition}:
-   * now, or after some commit. Fails when the manager is closed before, or with what the condition
-   * throws.
+   * Completes with the first state, current or future, that satisfies {@code condition}. Fails if
+   * the manager closes first or the condition throws.
    *
-   * @param condition is asked after every commit, on the log's thread: it must be quick, must not
-   *     block, and must not change anything
+   * @param condition evaluated after every commit on the Raft log's thread; must be quick,
+   *     non-blocking and free of side effects
    */
   public CompletionStage<Snapshot> when(Predicate<Snapshot> condition) {
     return awaited.when(condition);
   }
 
   /**
-   * Reaches the services of whoever leads, as this manager and without network to itself: Control,
-   * Logs and the rest.
+   * Returns an in-process channel to the leader's gRPC services, such as Control and Logs. Calls
+   * carry this manager's identity.
    */
   public Channel localChannel() {
     return localChannel;
   }
 
-  /** The address the manager listens on, if it does; with port 0 in the options, the one chosen. */
+  /** Returns the port that the manager listens on, if any. Useful if the options specify port 0. */
   public Optional<Integer> port() {
     Servers open = servers;
     return open == null ? Optional.empty() : open.port();
   }
 
-  /** Every method that other machines can call. */
+  /** Returns all gRPC methods that are served over the network. */
   List<MethodDescriptor<?, ?>> portMethods() {
     Servers open = servers;
     return open == null ? List.of() : open.portMethods();
   }
 
-  /** How many streams are open here on the rights of that node. */
+  /** Returns the number of open streams that are authorized as {@code node}. */
   int streamsOf(NodeId node) {
     return calls.of(node.value());
   }
 
-  /** Makes a worker known that will run in this JVM, over {@link #link}. */
+  /** Registers a worker that will run in this JVM and connect through {@link #link}. */
   public CompletionStage<NodeId> admitWorker() {
     return control.submit(NodeAdmission.local(new NodeId(ids.next())));
   }
 
-  /** A link for an agent in this JVM that is node {@code id}, at this manager's address. */
+  /**
+   * Creates an in-process connection for the agent of node {@code id}, at this manager's address.
+   */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
     LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, links::remove);
@@ -460,7 +459,7 @@ public final class Manager implements AutoCloseable {
     return link;
   }
 
-  /** What another manager's program knows. */
+  /** Asks another manager for the highest feature level that it supports. */
   private CompletionStage<Integer> featureLevelOf(Peer peer) {
     try {
       return CompletableFuture.supplyAsync(() -> askFeatureLevel(peer), blocking);
@@ -481,7 +480,7 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  /** What the leader has of {@link Dispatcher#silences}; an older one says nothing. */
+  /** Fetches {@link Dispatcher#silences} from the leader. Older versions do not provide them. */
   private CompletionStage<Map<NodeId, Duration>> silencesOfLeader() {
     if (leader.leader().isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -517,7 +516,7 @@ public final class Manager implements AutoCloseable {
       log.enter(roles::enter);
       entered.complete(null);
     } catch (IOException e) {
-      // Closed while it still waited; nobody is left to be told.
+      // The manager was closed while joining, so there is no caller to notify.
       LOG.debug("this manager stopped before it joined the Raft group", e);
     }
   }
@@ -532,34 +531,33 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  /**
-   * What this manager, while it leads, does not look after for now because of a mistake in the
-   * program, in words for people.
-   */
+  /** Describes the objects that this leader has quarantined (skips) after an internal error. */
   public List<String> setAside() {
     return control.setAside();
   }
 
   /**
-   * Finds out how the cluster is, with a leader or without: asks every manager, which takes up to
-   * some five seconds where one does not answer.
+   * Checks the cluster's health by querying every manager, even without a leader. Takes up to about
+   * 5 s if a manager does not respond.
    */
   public CompletionStage<HealthReport> health() {
     return checkup.report();
   }
 
-  /** What {@link #health} said last, if it was ever asked. */
+  /** Returns the latest result of {@link #health}, if any. */
   public Optional<HealthReport> lastHealth() {
     return checkup.last();
   }
 
-  /** The state at one moment, with all in it that anybody was told before this was asked. */
+  /**
+   * Performs a linearizable read: the state includes every change acknowledged before this call.
+   */
   public CompletionStage<Snapshot> upToDate() {
     try {
       return CompletableFuture.supplyAsync(this::readIndex, blocking)
           .thenCompose(index -> when(snapshot -> snapshot.index() >= index));
     } catch (RejectedExecutionException e) {
-      return when(snapshot -> false); // fails as everything does once this is closed
+      return when(snapshot -> false); // fails because the manager is closed
     }
   }
 
@@ -588,12 +586,12 @@ public final class Manager implements AutoCloseable {
         .getIndex();
   }
 
-  /** How many requests wait here to be decided. */
+  /** Returns the number of queued requests. */
   public int waiting() {
     return control.waiting();
   }
 
-  /** How many mistakes of the program this manager has gone on after. */
+  /** Returns the number of internal errors that this manager has survived. */
   long faults() {
     return control.faults().total();
   }
@@ -617,7 +615,7 @@ public final class Manager implements AutoCloseable {
     return new ThreadEventLoop(name, fault -> contain(name, fault));
   }
 
-  /** One task on an event loop failed; the loop, and the manager, go on if they can. */
+  /** Handles an exception from an event loop task. The manager continues unless it is fatal. */
   private void contain(String loop, Throwable fault) {
     if (Faults.endsTheManager(fault)) {
       fault(fault);
@@ -643,7 +641,7 @@ public final class Manager implements AutoCloseable {
     Thread.ofVirtual().start(this::close);
   }
 
-  /** A leader that goes in order lets another lead first, so that nobody has to miss it. */
+  /** Transfers leadership before a graceful shutdown, so that followers need not time out. */
   private void handOver() {
     if (!leads() || log.log().peers().size() < 2) {
       return;

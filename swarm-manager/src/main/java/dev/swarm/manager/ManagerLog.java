@@ -34,7 +34,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The log that a manager was configured to have, with its connections to other managers' logs. */
+/**
+ * Opens and owns a manager's Raft log, in memory or on disk, and its connections to other managers.
+ */
 final class ManagerLog implements AutoCloseable {
   private static final String KEYS = "log-keys";
   private static final String LEVEL = "feature-level";
@@ -44,7 +46,7 @@ final class ManagerLog implements AutoCloseable {
   private final ReplicatedLog log;
   private final Optional<Shared> shared;
 
-  /** What a log has that other managers take part in. */
+  /** The parts of an on-disk Raft log, which other managers can replicate. */
   private record Shared(
       RatisLog log,
       DataKeys keys,
@@ -111,7 +113,7 @@ final class ManagerLog implements AutoCloseable {
     return new Shared(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
   }
 
-  /** Where the log is in a manager's directory. */
+  /** Returns the Raft log's directory inside a manager's directory. */
   static Path entries(Path directory) {
     return directory.resolve("raft");
   }
@@ -139,7 +141,7 @@ final class ManagerLog implements AutoCloseable {
     if (file.exists()) {
       DataKeys loaded = file.load(options.unlock());
       if (options.unlock().isPresent() && !file.isEncrypted()) {
-        // The node's key was encrypted first, by a renewal while this manager was behind.
+        // A certificate renewal encrypted the node's key while this manager was lagging.
         file.store(loaded, options.unlock());
       }
       return loaded;
@@ -180,17 +182,17 @@ final class ManagerLog implements AutoCloseable {
     return log;
   }
 
-  /** What other managers call, if there can be any. */
+  /** Returns the Raft gRPC service; empty for an in-memory log. */
   Optional<BindableService> service() {
     return shared.map(own -> own.log().service());
   }
 
-  /** A connection to another manager; the caller shuts it down. */
+  /** Opens a connection to another manager; the caller shuts it down. */
   ManagedChannel dial(Peer to) {
     return dial(shared.orElseThrow().channels(), to);
   }
 
-  /** Where the cluster's feature level is noted beside the log, if that is on a disk. */
+  /** Returns the file that records the cluster's feature level; empty for an in-memory log. */
   Optional<Path> levelFile() {
     return shared.map(Shared::level);
   }
@@ -199,15 +201,15 @@ final class ManagerLog implements AutoCloseable {
     return shared.isPresent();
   }
 
-  /** What a new manager needs before its log can start: secret. */
+  /** Returns the secret Raft log encryption keys, which a joining manager needs. */
   ByteString keys() {
     return ByteString.copyFrom(shared.orElseThrow().keys().encode());
   }
 
   /**
-   * Blocks until this manager is a voter at its address.
+   * Blocks until this manager is a Raft voter at its current address.
    *
-   * @param alone makes it one where it is the only manager
+   * @param alone updates the membership locally if this is the only manager
    */
   void enter(Function<Peer, CompletionStage<Void>> alone) throws IOException {
     if (shared.isPresent()) {
@@ -215,14 +217,16 @@ final class ManagerLog implements AutoCloseable {
     }
   }
 
-  /** Completes when the log has ended, exceptionally with what made it stop. */
+  /** Completes when the log stops; exceptionally if it failed. */
   CompletionStage<Void> ended() {
     return shared
         .<CompletionStage<Void>>map(own -> own.log().ended())
         .orElseGet(CompletableFuture::new);
   }
 
-  /** Seals the data keys, and by {@code sealing} what else there is, with another unlock key. */
+  /**
+   * Re-encrypts the data keys, and other secrets through {@code sealing}, with a new unlock key.
+   */
   void seal(Optional<UnlockKey> key, ManagerOptions.Sealing sealing) throws IOException {
     if (shared.isPresent()) {
       shared.get().file().prepare(shared.get().keys(), key);

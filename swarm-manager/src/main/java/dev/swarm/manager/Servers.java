@@ -44,11 +44,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Serves a manager's gRPC services: in its own JVM, and on its one port if it has one. */
+/** Serves a manager's gRPC services in-process and, if configured, on its TCP port. */
 final class Servers implements AutoCloseable {
   private static final int SHUTDOWN_SECONDS_MAX = 3;
 
-  /** The services that a manager calls on behalf of people. */
+  /** The services that a manager calls on behalf of API clients. */
   private static final Set<String> FOR_PEOPLE =
       Set.of(ControlGrpc.SERVICE_NAME, WatchGrpc.SERVICE_NAME, LogsGrpc.SERVICE_NAME);
 
@@ -61,12 +61,12 @@ final class Servers implements AutoCloseable {
   }
 
   /**
-   * @param services what stands behind the gate, in both places
-   * @param log what other managers' logs call, on the port only
-   * @param calls the last word on who may call what, and for how long
-   * @param edge bounds what comes from outside
+   * @param services leader-only services, served in-process and on the port
+   * @param log the Raft service, served on the port only
+   * @param calls authorizes calls and ends them when the caller loses its permission
+   * @param edge limits incoming connections and messages
    * @param portCalls runs the calls that arrive on the port
-   * @throws IOException if the port is taken, in a sentence for people
+   * @throws IOException with a user-facing message if the port is in use
    */
   static Servers open(
       ManagerOptions options,
@@ -81,7 +81,7 @@ final class Servers implements AutoCloseable {
       throws IOException {
     Servers opened = new Servers(edge);
     try {
-      // Whoever calls from this JVM lends its thread: to wake another takes longer than most calls.
+      // In-process calls run on the caller's thread: a handoff costs more than most calls.
       InProcessServerBuilder local =
           InProcessServerBuilder.forName(localName)
               .directExecutor()
@@ -142,7 +142,7 @@ final class Servers implements AutoCloseable {
         : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
   }
 
-  /** Whoever holds the local channel is this manager. */
+  /** Returns an interceptor that authenticates in-process callers as this manager. */
   private static ServerInterceptor asManager(IdentityHolder identity) {
     return new ServerInterceptor() {
       @Override
@@ -155,7 +155,7 @@ final class Servers implements AutoCloseable {
     };
   }
 
-  /** Every method that is to be had on the port listened on. */
+  /** Returns all methods that are served on the TCP port. */
   List<MethodDescriptor<?, ?>> portMethods() {
     return servers.stream()
         .filter(server -> server.getPort() > 0)
@@ -165,17 +165,17 @@ final class Servers implements AutoCloseable {
         .toList();
   }
 
-  /** The port listened on, if one is. */
+  /** Returns the TCP port, if the manager listens on one. */
   Optional<Integer> port() {
     return servers.stream().map(Server::getPort).filter(port -> port > 0).findFirst();
   }
 
-  /** Completes when what had arrived at the port before has been read. */
+  /** Completes when all data that has already arrived at the port has been read. */
   CompletionStage<Void> caughtUp() {
     return loops.map(PortLoops::caughtUp).orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
-  /** Lets calls end for a few seconds, then ends them. */
+  /** Gives open calls a few seconds to finish, then cancels them. */
   @Override
   public void close() {
     servers.forEach(Server::shutdown);

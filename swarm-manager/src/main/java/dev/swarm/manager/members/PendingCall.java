@@ -10,17 +10,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A call that waits until there is a leader to pass it on to. Nothing of it is read before: a
- * caller's messages stay where they are.
+ * A gRPC call that is held until there is a leader to handle it. No request message is read before
+ * then.
  */
 final class PendingCall<Q, R> {
   private final ServerCall<Q, R> call;
   private final Supplier<Optional<ServerCall.Listener<Q>>> begin;
   private final Consumer<PendingCall<Q, R>> over;
   private final Context context = Context.current();
-  private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // under this
-  private Cancellable patience = () -> {}; // under this
-  private boolean done; // under this
+  private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // guarded by this
+  private Cancellable patience = () -> {}; // guarded by this
+  private boolean done; // guarded by this
 
   /**
    * The events that arrived before the call had its listener. An in-process transport delivers the
@@ -29,8 +29,8 @@ final class PendingCall<Q, R> {
   private final Queue<Consumer<ServerCall.Listener<Q>>> early = new ArrayDeque<>();
 
   /**
-   * @param begin starts the call where there is a leader now; runs in the caller's context
-   * @param over told once, when this call is held no longer
+   * @param begin starts the call if there is a leader; runs in the caller's context
+   * @param over notified when the call is no longer held
    */
   PendingCall(
       ServerCall<Q, R> call,
@@ -68,7 +68,7 @@ final class PendingCall<Q, R> {
     over();
   }
 
-  /** Cancels {@code end} when this call is held no longer. */
+  /** Registers the timeout {@code end}, which is cancelled when the call is no longer held. */
   void endsWith(Cancellable end) {
     boolean late;
     synchronized (this) {

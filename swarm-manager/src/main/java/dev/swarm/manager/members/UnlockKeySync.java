@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this manager's secrets on disk sealed with the cluster's present unlock key, or with none.
- * After a start it leaves the seal alone until this manager has caught up: by an older state it
- * would open its disk, or seal it with a key that nobody has any more. Level-triggered, on an event
- * loop that may be blocked for as long as files are written.
+ * Re-encrypts this manager's secrets on disk when the cluster's unlock key (autolock) is set,
+ * rotated or removed. After a start it waits until the manager has caught up, because a stale state
+ * could decrypt the files or encrypt them with a discarded key. Level-triggered; runs on an event
+ * loop, which it blocks while writing.
  */
 public final class UnlockKeySync implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnlockKeySync.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
-  /** Writes the files. */
+  /** Callback that rewrites the secret files with the given unlock key, or unencrypted. */
   @FunctionalInterface
   public interface Seal {
     void with(Optional<UnlockKey> key) throws IOException;
@@ -39,10 +39,10 @@ public final class UnlockKeySync implements CommitListener {
   private long wantedVersion; // on the event loop
   private Cancellable retry = () -> {}; // on the event loop
   private boolean current; // on the event loop
-  private boolean halfDone; // on the event loop; a change of seals has failed somewhere on its way
+  private boolean halfDone; // on the event loop; a re-encryption failed partway
 
   /**
-   * @param inForce what the files are sealed with now
+   * @param inForce the key that currently encrypts the files
    */
   public UnlockKeySync(EventLoop events, Optional<UnlockKey> inForce, Seal seal) {
     this.events = events;

@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The dispatcher's decisions on the state of nodes: registered and ready, down, or unknown. */
+/**
+ * The node state transitions that the dispatcher requests: Ready, Down, Disconnected and Unknown.
+ */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
       "the container engine of this node does not respond: the node gets no new tasks until the"
@@ -34,15 +36,15 @@ public final class NodeDecisions {
 
   private NodeDecisions() {}
 
-  /** What an entry may be asked to hold of nodes that come and go together. */
+  /** The size limit for the node records that one decision writes to a Raft entry. */
   private static final int BYTES_A_DECISION = 512 << 10;
 
-  /** More processors, or memory, than any machine has; sums of it do not overflow. */
+  /** Caps CPU and memory above any real machine, so that sums cannot overflow. */
   private static final long NANO_CPUS_MAX = 1L << 53;
 
   private static final long MEMORY_BYTES_MAX = 1L << 60;
 
-  /** The same nodes, in lots that an entry has room for. */
+  /** Splits the nodes into batches that each fit into a Raft entry. */
   public static List<List<NodeId>> lots(Snapshot snapshot, List<NodeId> ids) {
     List<List<NodeId>> lots = new ArrayList<>();
     List<NodeId> lot = new ArrayList<>();
@@ -70,12 +72,12 @@ public final class NodeDecisions {
         + 100 * node.networks().size();
   }
 
-  /** What a node says of itself, as far as it can be true. */
+  /** Sanitizes a reported description: clamps resources and drops an invalid data path address. */
   private static NodeDescription plausible(NodeDescription told) {
     Resources resources = told.getResources();
     long nanoCpus = Math.clamp(resources.getNanoCpus(), 0, NANO_CPUS_MAX);
     long memoryBytes = Math.clamp(resources.getMemoryBytes(), 0, MEMORY_BYTES_MAX);
-    // Where it is not the address of a machine, the one that the node comes from counts.
+    // Without a valid data path address, the connection's source address is used.
     boolean routable =
         IpAddress.parse(told.getDataPathAddr()).filter(IpAddress::isHost).isPresent()
             || told.getDataPathAddr().isEmpty();
@@ -89,7 +91,7 @@ public final class NodeDecisions {
             .build();
   }
 
-  /** A node came: it is ready, and says what it is. */
+  /** Marks a registering node Ready and stores its description. */
   public static Decision<Node> register(NodeId id, NodeDescription told, String addr) {
     NodeDescription description = plausible(told);
     return (draft, context) -> {
@@ -117,7 +119,7 @@ public final class NodeDecisions {
     return node.withStatus(new Node.Status(Node.State.READY, message, addr, since));
   }
 
-  /** Nodes that were not heard of in time. Those that are gone, or down already, are left. */
+  /** Marks nodes Down after a heartbeat timeout. Skips removed nodes and those already Down. */
   public static Decision<Integer> down(List<NodeId> ids, String why) {
     return down(ids, why, Map.of());
   }
@@ -125,7 +127,7 @@ public final class NodeDecisions {
   /**
    * As {@link #down(List, String)}. Nodes that fail together time out at slightly different
    * moments. If this may be the start of a mass failure, the nodes' tasks are therefore held until
-   * the verdict on the suspects is due.
+   * the suspects' timeouts expire.
    *
    * @param suspects other nodes whose heartbeats are overdue, with the time left until they are
    *     Down
@@ -165,9 +167,10 @@ public final class NodeDecisions {
   }
 
   /**
-   * A node whose program stops in good order. It gets nothing new, and keeps what it has.
+   * Marks a node Disconnected because its daemon is stopping gracefully. The node keeps its tasks
+   * and gets no new ones.
    *
-   * @return decides on the node as it is then; on none if it was not ready
+   * @return a decision that replies with the updated node, or empty if the node was not Ready
    */
   public static Decision<Optional<Node>> takeBreak(NodeId id) {
     return (draft, context) -> {
@@ -189,7 +192,7 @@ public final class NodeDecisions {
     };
   }
 
-  /** Nodes of which a manager that begins to lead knows nothing yet. */
+  /** Marks Ready nodes Unknown until they register with a newly elected leader. */
   public static Decision<Integer> unknown(List<NodeId> ids) {
     return (draft, context) -> {
       List<Change> changes = new ArrayList<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The class is not final only because a deprecated subclass keeps its former name.
  */
 public class UnlockKey {
-  /** There is only one unlock key at a time, so its name says nothing. */
+  /** A fixed key ID, since there is only one unlock key at a time. */
   private static final long ID = 0;
 
   private final DataKey key;
@@ -31,7 +31,7 @@ public class UnlockKey {
     return UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
   }
 
-  /** The key itself: secret. */
+  /** Returns the secret key bytes. */
   public final byte[] bytes() {
     return key.bytes();
   }
