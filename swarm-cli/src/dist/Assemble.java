@@ -24,12 +24,13 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
 /**
- * Completes the distribution around the jars Maven has put into {@code lib}: a Java runtime of the
- * modules we need, the launcher, and the client's start-up cache. Runs on the tool chain's JDK:
- * {@code java Assemble.java <source folder> <distribution> <time of its files> <version> <mode>}.
+ * Builds the distribution around the jars that Maven put into {@code lib}: a minimal Java runtime,
+ * the launcher and the AOT caches. Runs on the toolchain's JDK: {@code java Assemble.java <source
+ * folder> <distribution> <time of its files> <version> <mode>}.
  *
  * <p>The mode is {@code full} or {@code quick}. A quick distribution has only the launcher and a
- * link to this JDK: it runs on this machine only, and starts more slowly without the AOT caches.
+ * link to this JDK: it runs only on the build machine, and starts more slowly without the AOT
+ * caches.
  */
 final class Assemble {
   /**
@@ -38,7 +39,9 @@ final class Assemble {
    */
   private static final String PORTABLE_CACHE = "-XX:-AOTAdapterCaching";
 
-  /** What the client and the daemon with all its libraries reach, reflection included. */
+  /**
+   * The JDK modules that the client, the daemon and their libraries use, including by reflection.
+   */
   private static final String MODULES =
       String.join(
           ",",
@@ -62,10 +65,9 @@ final class Assemble {
           "jdk.zipfs");
 
   /**
-   * How the client's JVM starts fastest: no counters, the cache mapped where it was made,
-   * compilation only of what is really hot, reflection without generated code and, where we know
-   * its name, the selector without a search. Each was measured on {@code node ls}; together they
-   * halve it.
+   * JVM options for fast client startup: no performance counters, no AOT cache relocation, JIT
+   * compilation only of very hot code, reflection without generated code, and no selector provider
+   * lookup on Linux. Each was measured on {@code node ls}; together they halve its time.
    */
   private static final List<String> CLIENT_OPTIONS =
       Stream.of(
@@ -85,11 +87,10 @@ final class Assemble {
           .toList();
 
   /**
-   * What keeps a daemon small and quick, each measured: a heap that does not begin as large as the
-   * machine's memory suggests, small objects, the cache mapped where it was made (elsewhere all of
-   * it is copied), what start-up alone needed given back to the machine. And the quick compiler
-   * alone: with the thorough one, too, the first hundreds of calls take twice as long, and 10 000
-   * tasks are scheduled later, not sooner. What a manager of 100 000 tasks loses is a third.
+   * JVM options that keep the daemon small and fast, each measured: a small initial heap, compact
+   * object headers, no AOT cache relocation (which copies the whole cache), and native heap
+   * trimming. Only the C1 compiler runs: with C2, the first few hundred calls take twice as long,
+   * and 10,000 tasks are scheduled later. The cost is a third of the performance at 100,000 tasks.
    */
   private static final List<String> DAEMON_OPTIONS =
       List.of(
@@ -97,19 +98,19 @@ final class Assemble {
           "-Xms24m",
           "-XX:NewSize=8m",
           "-XX:TieredStopAtLevel=1",
-          // What every call runs through once is compiled after some thirty calls, not 250.
+          // Compiles code that runs once per request after about 30 requests instead of 250.
           "-XX:CompileThresholdScaling=0.125",
-          // Else the heap is collected whole, and doubled, as soon as 7 MB are compiled.
+          // Otherwise 7 MB of compiled code triggers a full GC, which doubles the heap.
           "-XX:ReservedCodeCacheSize=240m",
           "-XX:+UseCompactObjectHeaders",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
           PORTABLE_CACHE,
-          // Profiles in the cache are for the thorough compiler.
+          // Method profiles in the AOT cache only help C2.
           "-XX:-AOTRecordTraining",
           "-XX:-AOTReplayTraining",
           "-XX:TrimNativeHeapInterval=10000",
-          // Counters in a mapped file would have each collection wait for a busy disk.
+          // Memory-mapped counters would make each GC wait for a busy disk.
           "-XX:+PerfDisableSharedMem",
           // Netty's pools grow by 512 KB, not 4 MB, and it does not start the flight recorder.
           "-Dio.netty.allocator.maxOrder=6",
@@ -118,15 +119,15 @@ final class Assemble {
           "--sun-misc-unsafe-memory-access=allow");
 
   /**
-   * Beyond the five of {@code java.base}. One that the runtime lacks is looked for on the class
-   * path, which wakes Bouncy Castle's: 600 classes, before the first handshake.
+   * Matches security providers beyond the five in {@code java.base}. The JVM searches the class
+   * path for a missing one, which loads 600 Bouncy Castle classes before the first handshake.
    */
   private static final String OTHER_PROVIDER = "security\\.provider\\.(?![1-5]=).*";
 
   private static final int SECONDS_MAX = 120;
   private static final String ENGINE = "engine.sock";
 
-  /** A call loads most of its classes the first time, and a few when it comes again. */
+  /** A request loads most of its classes on the first call, and a few more on later calls. */
   private static final int TRAINING_CALLS = 20;
 
   private Assemble() {}
@@ -151,7 +152,7 @@ final class Assemble {
     Documents.changelog(
         source.resolve("deb/changelog"), arguments[3], time, home.resolve("share/doc/swarm"));
     Notices.write(source.resolve("licenses"), home);
-    // A cache fits files of the time it was made with, and a package gives all of them this one.
+    // An AOT cache requires unchanged file times, and packaging sets all files to this time.
     setTimes(home, time);
     train(home);
     trainDaemon(home);
@@ -173,7 +174,7 @@ final class Assemble {
     }
   }
 
-  /** Makes the runtime, unless this JDK has made it already. */
+  /** Builds the runtime with jlink, unless this JDK has already built it. */
   private static void link(Path runtime) throws IOException {
     Path mark = runtime.resolve("made-by");
     String wanted = Runtime.version() + " " + System.getProperty("java.home") + " " + MODULES;
@@ -203,7 +204,9 @@ final class Assemble {
     Files.writeString(mark, wanted);
   }
 
-  /** Every start that opens a socket reads this file; nine tenths of it are comments. */
+  /**
+   * Removes comments (90% of the file) and unused providers, because the file is read at startup.
+   */
   private static void shorten(Path properties) throws IOException {
     List<String> lines = Files.readAllLines(properties, StandardCharsets.ISO_8859_1);
     lines.removeIf(line -> line.isBlank() || line.startsWith("#") || line.matches(OTHER_PROVIDER));
@@ -233,7 +236,7 @@ final class Assemble {
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
-  /** For machines that get this folder and no package. */
+  /** Copies the systemd units, for installations without a package. */
   private static void units(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     for (String unit : List.of("swarm.service", "swarm.socket")) {
@@ -242,10 +245,10 @@ final class Assemble {
   }
 
   /**
-   * A half's jars by name, ours first: a cache only fits the class path it was made with, and the
-   * order in which a folder lists its files is another one where it was copied to.
+   * Returns the class path of the client or daemon: Swarm's jars first, then sorted by name. An AOT
+   * cache requires an identical class path, and directory order can differ between copies.
    *
-   * @param shown how the class path names {@code home}
+   * @param shown the text that stands for {@code home} in the class path
    */
   private static String classPath(Path home, String shown, String half) throws IOException {
     try (Stream<Path> jars = Files.list(home.resolve("lib").resolve(half))) {
@@ -261,9 +264,7 @@ final class Assemble {
     }
   }
 
-  /**
-   * Lets the client run its commands against a daemon made of cardboard and keeps what it loaded.
-   */
+  /** Creates the client's AOT cache by running its commands against a stub daemon. */
   private static void train(Path home) throws Exception {
     Path cache = home.resolve("lib/client.aot");
     Files.deleteIfExists(cache);
@@ -301,9 +302,8 @@ final class Assemble {
   }
 
   /**
-   * Lets a daemon found a swarm, run a process, take in another manager and leave, and keeps what
-   * it loaded: the next one starts in half the time. Where that does not work, daemons start slower
-   * and the build goes on.
+   * Creates the daemon's AOT cache, which halves its startup time. The training daemon initializes
+   * a swarm, runs a process, admits a manager and leaves. If that fails, the build continues.
    */
   private static void trainDaemon(Path home) throws Exception {
     Path cache = home.resolve("lib/daemon.aot");
@@ -351,14 +351,14 @@ final class Assemble {
       System.out.println("Daemons will start slower: " + e.getMessage());
     } finally {
       daemon.destroy();
-      // The cache is written at the end.
+      // The JVM writes the cache on exit.
       if (!daemon.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
         daemon.destroyForcibly().waitFor();
       }
     }
   }
 
-  /** Has the usual calls answered, so that the first ones after a start find their classes. */
+  /** Sends common API requests, so that their classes are in the AOT cache. */
   private static void calls(Path home, Path socket) throws Exception {
     List<String> command =
         List.of(
@@ -371,7 +371,7 @@ final class Assemble {
     run(command, socket);
   }
 
-  /** Takes in another manager, and then joins that one's swarm as a manager itself. */
+  /** Admits a second manager, then joins that daemon's new swarm as a manager. */
   private static void trainManagers(Path home, Path folder, Path socket, String address)
       throws Exception {
     Process other = daemon(home, folder, "second", "-Dswarm.home=" + home);
@@ -389,7 +389,7 @@ final class Assemble {
     }
   }
 
-  /** Makes a daemon a manager of another's swarm. */
+  /** Joins a daemon to another daemon's swarm as a manager. */
   private static void join(Path home, Path socket, String own, Path other, String address)
       throws Exception {
     client(home, other, "join-token", "-q", "manager");
@@ -416,7 +416,7 @@ final class Assemble {
     return socket;
   }
 
-  /** A daemon as the launcher starts it, with one word more for the JVM. */
+  /** Starts a daemon with the launcher's JVM options plus one more. */
   private static Process daemon(Path home, Path folder, String name, String word)
       throws IOException {
     List<String> command = new ArrayList<>();
@@ -508,7 +508,9 @@ final class Assemble {
     }
   }
 
-  /** A request's head, its body read and dropped; empty at the end. */
+  /**
+   * Reads a request's head and discards its body. Returns an empty string at the end of the stream.
+   */
   private static String head(SocketChannel channel) throws IOException {
     ByteArrayOutputStream head = new ByteArrayOutputStream();
     ByteBuffer one = ByteBuffer.allocate(1);
@@ -564,7 +566,7 @@ final class Assemble {
     answers.put("/services/s1/update", "{}");
     answers.put("/tasks", "[" + task + "," + task + "]");
     answers.put("/tasks/t1", task);
-    // As an engine: a node that cannot learn that it has nothing left takes a minute to leave.
+    // Engine routes: a node that cannot list its leftovers takes a minute to leave.
     answers.put("/containers/json", "[]");
     answers.put("/networks", "[]");
 

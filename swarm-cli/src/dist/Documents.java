@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/** What a system's shells and its manual have of a program, written by the program itself. */
+/** Generates the distribution's man pages, shell completion scripts and Debian changelog. */
 final class Documents {
   private static final Map<String, String> COMPLETIONS =
       Map.of(
@@ -21,7 +21,7 @@ final class Documents {
           "zsh", "zsh/vendor-completions/_swarm",
           "fish", "fish/vendor_completions.d/swarm.fish");
 
-  /** Where a gzip header says how hard it was compressed, and the word for "as well as it can". */
+  /** The offset of the gzip header's XFL field, and its value for maximum compression. */
   private static final int EXTRA_FLAGS_AT = 8;
 
   private static final byte SLOWEST = 2;
@@ -29,8 +29,10 @@ final class Documents {
   private Documents() {}
 
   /**
-   * @param manual starts the class that writes manual pages into the folder named next
-   * @param share gets them all, as in {@code /usr/share}
+   * Writes the man pages and completion scripts.
+   *
+   * @param manual the command that writes man pages into the folder given as its last argument
+   * @param share the output folder, laid out like {@code /usr/share}
    */
   static void write(List<String> manual, Path launcher, Path share) throws Exception {
     Path pages = Files.createDirectories(share.resolve("man/man1"));
@@ -50,7 +52,7 @@ final class Documents {
     }
   }
 
-  /** The list of versions that Debian wants in every package: this one. */
+  /** Writes the changelog that Debian requires, listing only this version. */
   static void changelog(Path template, String version, Instant time, Path folder)
       throws IOException {
     String written = DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));
@@ -63,7 +65,7 @@ final class Documents {
   }
 
   /**
-   * @param out gets what the command prints, unless it is a folder
+   * @param out the file for the command's output; ignored if it is a folder
    */
   private static void run(List<String> command, Path out) throws Exception {
     ProcessBuilder process =
@@ -77,7 +79,7 @@ final class Documents {
     }
   }
 
-  /** Without a time, so that the same text gives the same bytes. */
+  /** Compresses without a timestamp, so that the output is reproducible. */
   static byte[] gzip(byte[] text) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (GZIPOutputStream zip =

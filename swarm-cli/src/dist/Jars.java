@@ -20,21 +20,21 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Takes out of libraries what this distribution never uses. */
+/** Shrinks the bundled jars by removing unused classes, native code, signatures and debug data. */
 final class Jars {
   /**
-   * Code for other machines, and OpenSSL for this one: the JDK's own TLS is used. A third of what
-   * the largest libraries weigh.
+   * Native libraries, which make up a third of the largest jars. They are for other platforms or
+   * for OpenSSL, and the daemon uses the JDK's TLS.
    */
   private static final Pattern NATIVE = Pattern.compile(".*\\.(?:dll|a|so|jnilib|dylib)");
 
   /**
-   * A signed library is checked class by class, keeps a line of its manifest for each in memory,
-   * and none of it goes into the start-up cache. Maven has checked what it fetched.
+   * Jar signatures. The JVM verifies each signed class, keeps its manifest entry in memory, and
+   * excludes it from the AOT cache. Maven has already verified the downloads.
    */
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]+\\.(?:SF|RSA|DSA|EC)");
 
-  /** The start-up cache takes no class that is older than stack maps, as picocli's are. */
+  /** Upgrades class files older than Java 6, such as picocli's, which the AOT cache would skip. */
   private static final ClassTransform MODERN =
       (builder, element) ->
           builder.with(
@@ -47,11 +47,11 @@ final class Jars {
   private final Unreached unreached;
 
   /**
-   * @param loader finds the classes that those of the jars refer to
+   * @param loader resolves the classes that the jars refer to
    */
   private Jars(ClassLoader loader, Unreached unreached) {
     this.unreached = unreached;
-    // Names of local variables are for debuggers; lines stay, for stack traces.
+    // Drop local variable names, but keep line numbers for stack traces.
     classes =
         ClassFile.of(
             ClassFile.DebugElementsOption.DROP_DEBUG,
@@ -105,7 +105,7 @@ final class Jars {
     try {
       return classes.transformClass(classes.parse(bytes), MODERN);
     } catch (IllegalArgumentException e) {
-      // It refers to a library that is not here, so nobody can use it; or the API does not know it.
+      // The class needs a missing library and is unusable, or the ClassFile API cannot parse it.
       return bytes;
     }
   }

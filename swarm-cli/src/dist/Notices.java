@@ -38,7 +38,7 @@ final class Notices {
             .toList();
   }
 
-  /** The client's libraries are a subset of the daemon's. */
+  /** Writes the notices for the daemon's libraries, which include all of the client's. */
   static void write(Path licenses, Path home) throws IOException {
     Notices notices = new Notices(licenses);
     try (Stream<Path> jars = Files.list(home.resolve("lib/daemon"))) {

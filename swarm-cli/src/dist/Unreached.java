@@ -17,13 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The classes of large libraries that nothing on the class path leads to. A class leads to every
- * class whose name is anywhere in it, in a string too, and a service to its providers.
+ * Finds the unreachable classes of large libraries. A class reaches every class named in its
+ * constant pool, including in strings, and a service interface reaches its providers.
  */
 final class Unreached {
   /**
-   * Libraries of which little is used. None may be here that puts names of classes together as it
-   * runs, as Caffeine and Bouncy Castle's provider do.
+   * Large libraries that are mostly unused. Do not list one that builds class names at run time,
+   * such as Caffeine or Bouncy Castle's provider.
    */
   private static final Pattern LARGE =
       Pattern.compile(
@@ -33,10 +33,10 @@ final class Unreached {
   private static final String SERVICES = "META-INF/services/";
   private static final Pattern CLASS = Pattern.compile("(?:META-INF/versions/\\d+/)?(.*)\\.class");
 
-  /** Packages begin in lower case, and what a descriptor puts before them does not. */
+  /** Matches a class name. Packages start in lower case, unlike a descriptor's prefix. */
   private static final Pattern NAME = Pattern.compile("[a-z][\\w$/.-]+");
 
-  /** By name, with a file for each version of Java that has its own. */
+  /** The classes not yet reached, by name. A multi-release jar can have several files per class. */
   private final Map<String, List<byte[]>> left = new HashMap<>();
 
   private final Map<String, String> providers = new HashMap<>();

@@ -7,7 +7,10 @@ import net.jqwik.api.Example;
 import net.jqwik.api.lifecycle.PerProperty;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 
-/** Runs in every module, so a module that loses the hook's registration fails. */
+/**
+ * Tests that jqwik properties get the fixed seed. It runs in every module, to detect a missing hook
+ * registration.
+ */
 class FixedPropertySeedTest {
   @Example
   @PerProperty(CheckSeed.class)

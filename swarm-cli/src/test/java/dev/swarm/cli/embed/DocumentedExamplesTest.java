@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The docs show the code that {@code ExampleProjectIT} builds and runs. */
+/**
+ * Tests that the Java examples in the docs match the example project, which is built and run by an
+ * integration test.
+ */
 class DocumentedExamplesTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern JAVA_BLOCK = Pattern.compile("(?ms)^```java\\n(.*?)^```$");

@@ -19,20 +19,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 
-/** A manager whose cluster is in a directory, and outlives it. */
+/** An embedding example: a manager that stores its cluster in a directory and survives restarts. */
 final class DurableManager {
   private final Path directory;
   private final HostPort address;
 
   /**
-   * @param address where other nodes reach this manager; they may join it
+   * @param address the address at which other nodes reach and join this manager
    */
   DurableManager(Path directory, HostPort address) {
     this.directory = directory;
     this.address = address;
   }
 
-  /** Founds the cluster, or goes on with the one that is there. */
+  /** Initializes a new cluster, or resumes the one in the directory. */
   Manager start() throws IOException, CredentialException {
     if (Files.exists(file("node.crt"))) {
       return Manager.start(options(loaded()));
@@ -64,7 +64,7 @@ final class DurableManager {
         PrivateKeys.decode(Files.readAllBytes(file("node.key"))));
   }
 
-  /** The certificate last: where it is, the rest is. */
+  /** Writes the node certificate last, so its presence implies that the other files exist. */
   private void store(NodeIdentity identity) throws IOException {
     DurableFiles.createDirectory(directory);
     DurableFiles.replace(file("root.crt"), identity.root().pem());

@@ -19,11 +19,11 @@ import docker.swarmkit.v1.UpdateServiceRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A manager, two workers and a service, all in this JVM. */
+/** An embedding example that runs a manager, two workers and a service in one JVM. */
 final class EmbeddedSwarm {
   private EmbeddedSwarm() {}
 
-  /** Runs {@code program} in two tasks, then in five. */
+  /** Runs {@code program} as a service with two replicas, then scales it to five. */
   static void run(Runnable program) {
     try (Manager manager = Manager.inMemory()) {
       manager.ready().toCompletableFuture().join();

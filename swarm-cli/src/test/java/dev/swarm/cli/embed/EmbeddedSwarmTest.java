@@ -99,7 +99,9 @@ class EmbeddedSwarmTest {
     }
   }
 
-  /** What gRPC shares between all its users ends by itself a while after the last of them. */
+  /**
+   * Returns the new threads, except library daemon threads: gRPC's shared pools stop after a delay.
+   */
   private static Set<Thread> remaining(Set<Thread> before) {
     Set<Thread> now = new HashSet<>(Thread.getAllStackTraces().keySet());
     now.removeAll(before);

@@ -35,7 +35,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A program's own registry has the figures of the swarm inside it, and of the death of a node. */
+/**
+ * Tests that an embedded manager reports its metrics, including failover times, to the
+ * application's Micrometer registry.
+ */
 @Timeout(120)
 class MeasuredSwarmTest {
   private static final int REPLICAS = 4;
@@ -67,7 +70,7 @@ class MeasuredSwarmTest {
       assertEquals(REPLICAS, count("swarm.dispatcher.scheduling.delay"));
 
       workers.removeFirst().close();
-      // Those of the dead node are still said to run, for nobody has heard otherwise.
+      // The dead node's tasks still have the state Running, because it cannot report otherwise.
       awaitRunning(manager, REPLICAS + REPLICAS / 2, REPLICAS);
       assertEquals(1, count("swarm.failover.detection"));
       assertEquals(REPLICAS / 2, count("swarm.failover.replacement"));

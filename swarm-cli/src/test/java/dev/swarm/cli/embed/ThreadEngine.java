@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An engine of one's own: each task is a thread of this JVM that runs one program. */
+/** An example of a custom {@link Engine} that runs each task as a thread in this JVM. */
 final class ThreadEngine implements Engine {
   static final String KIND = "thread";
 
@@ -28,7 +28,7 @@ final class ThreadEngine implements Engine {
   private final Runnable program;
 
   /**
-   * @param program ends when its thread is interrupted
+   * @param program the code of each task; it must return when its thread is interrupted
    */
   ThreadEngine(Runnable program) {
     this.program = program;

@@ -2,9 +2,9 @@ package dev.swarm.cli.history;
 
 import java.util.Optional;
 
-/** What a client asks of one object with a version, and what it is told. */
+/** A client's create, update or read of a versioned object, together with its result. */
 sealed interface Call {
-  /** What became of a change. */
+  /** The outcome of a write. */
   enum Answer {
     DONE,
     REFUSED,
@@ -12,17 +12,17 @@ sealed interface Call {
   }
 
   /**
-   * @param value nobody else writes
+   * @param value unique among all writes
    */
   record Create(String value, Answer answer) implements Call {}
 
   /**
-   * @param version that it was to be, as the client had read it
+   * @param version the expected current version, which the client read earlier
    */
   record Update(long version, String value, Answer answer) implements Call {}
 
   /**
-   * @param seen empty if there was no such object
+   * @param seen empty if the object did not exist
    */
   record Read(Optional<Seen> seen) implements Call {}
 }

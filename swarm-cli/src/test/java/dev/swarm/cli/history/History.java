@@ -10,10 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * All that clients asked of objects with versions, by name, and what they were told. Any thread.
+ * Records client operations on named, versioned objects, and checks that they are linearizable.
+ * Thread-safe.
  *
- * <p>A history is linearizable if that of each object is, so each is looked at alone. A list counts
- * as one read of every object there ever was.
+ * <p>A history is linearizable if each object's history is, so objects are checked separately. A
+ * list request counts as one read of every object.
  */
 public final class History {
   private final Map<String, List<Operation<Call>>> calls = new TreeMap<>();
@@ -21,7 +22,7 @@ public final class History {
   private long acknowledged;
 
   /**
-   * @param answer empty if nobody knows what became of it; otherwise whether it was carried out
+   * @param answer whether the write succeeded; empty if the outcome is unknown
    */
   public synchronized void created(
       String name, String value, long called, long returned, Optional<Boolean> answer) {
@@ -29,8 +30,8 @@ public final class History {
   }
 
   /**
-   * @param version that the client had read
-   * @param answer as of {@link #created}
+   * @param version the version that the client had read
+   * @param answer as in {@link #created}
    */
   public synchronized void updated(
       String name,
@@ -54,12 +55,12 @@ public final class History {
     return answer.map(done -> done ? Answer.DONE : Answer.REFUSED).orElse(Answer.UNKNOWN);
   }
 
-  /** An object was read; {@code seen} is empty if there was none of that name. */
+  /** Records a read; {@code seen} is empty if the object did not exist. */
   public synchronized void read(String name, long called, long returned, Optional<Seen> seen) {
     of(name).add(new Operation<>(called, returned, new Call.Read(seen)));
   }
 
-  /** All objects were read at once. */
+  /** Records a request that listed all objects. */
   public synchronized void listed(long called, long returned, Map<String, Seen> seen) {
     lists.add(new Operation<>(called, returned, Map.copyOf(seen)));
   }
@@ -68,12 +69,12 @@ public final class History {
     return calls.computeIfAbsent(name, any -> new ArrayList<>());
   }
 
-  /** How many changes were acknowledged. */
+  /** Returns the number of acknowledged writes. */
   public synchronized long acknowledged() {
     return acknowledged;
   }
 
-  /** Each object that no single copy of the state could have shown so, with all that was asked. */
+  /** Describes each object whose history is not linearizable, with all its operations. */
   public synchronized List<String> violations() {
     lists.forEach(list -> list.what().keySet().forEach(this::of));
     return calls.keySet().stream().flatMap(name -> violation(name).stream()).toList();

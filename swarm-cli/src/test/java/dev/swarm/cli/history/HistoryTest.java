@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Faults that a cluster could have, planted in what its clients were told. */
+/** Tests that the linearizability checker detects anomalies such as lost writes and stale reads. */
 class HistoryTest {
   private static final Optional<Boolean> DONE = Optional.of(true);
   private static final Optional<Boolean> REFUSED = Optional.of(false);
@@ -54,7 +54,7 @@ class HistoryTest {
     history.read("a", 14, 20, seen(9, "2"));
     assertSound();
     history.read("a", 15, 30, seen(5, "1"));
-    assertSound(); // it was asked before the newer one was answered
+    assertSound(); // this read began before the newer read returned
     history.read("a", 21, 30, seen(5, "1"));
     assertFound();
   }

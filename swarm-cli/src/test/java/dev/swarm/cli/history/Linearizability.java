@@ -11,19 +11,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Whether a history is linearizable (Herlihy and Wing, 1990): each call can be given one moment
- * between its question and its answer so that all answers are right in that order.
+ * Checks whether a history is linearizable (Herlihy and Wing, 1990): each call must appear to take
+ * effect at one instant between its invocation and its response.
  *
- * <p>The search is that of Wing and Gong, "Testing and Verifying Concurrent Objects" (1993), with
- * Lowe's memory of what was tried before, "Testing for Linearizability" (2017): the calls that
- * could come next are tried in turn, and a set of calls that left the same state is not looked at
- * twice.
+ * <p>It uses the backtracking search of Wing and Gong, "Testing and Verifying Concurrent Objects"
+ * (1993), with Lowe's memoization, "Testing for Linearizability" (2017): a set of calls that led to
+ * the same state is explored only once.
  */
 final class Linearizability<S, O> {
   private final Model<S, O> model;
   private final List<Operation<O>> calls;
 
-  /** Moments still to be ordered, as a ring: 2i is call i's question, 2i + 1 its answer. */
+  /** A circular list of the remaining events: 2i is call i's invocation, 2i + 1 its response. */
   private final int[] next;
 
   private final int[] previous;
@@ -35,7 +34,7 @@ final class Linearizability<S, O> {
   private int unordered;
   private S state;
 
-  /** These calls, in some order, left this state. */
+  /** A memoization key: a set of linearized calls and the state that they produced. */
   private record Reached<S>(BitSet done, S state) {}
 
   private record Step<S>(int call, S before) {}
@@ -62,7 +61,7 @@ final class Linearizability<S, O> {
     return new Linearizability<>(model, initial, calls).search();
   }
 
-  /** In time; of two at one time the question is first, as nobody can tell. */
+  /** Returns the events in time order. At equal times, invocations come before responses. */
   private int[] moments() {
     return IntStream.range(0, start)
         .filter(moment -> isQuestion(moment) || calls.get(moment / 2).isAnswered())
@@ -91,14 +90,16 @@ final class Linearizability<S, O> {
       } else if (path.isEmpty()) {
         return false;
       } else {
-        // This answer came before anything that is left: something earlier was put wrongly.
+        // This call returned before any remaining call began, so backtrack.
         at = next[2 * giveBack()];
       }
     }
     return true;
   }
 
-  /** Puts that call next, unless its answer would be wrong or all that follows was tried. */
+  /**
+   * Linearizes the call next, unless its result is impossible or that state was already explored.
+   */
   private boolean take(int call) {
     Optional<S> after = model.after(state, calls.get(call).what());
     if (after.isEmpty()) {

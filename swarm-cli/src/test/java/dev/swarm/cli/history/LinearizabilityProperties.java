@@ -11,7 +11,10 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** The search says what trying every order says, and takes what one copy of the state has told. */
+/**
+ * Tests that the linearizability checker accepts valid histories and agrees with a brute-force
+ * search.
+ */
 class LinearizabilityProperties {
   private static final Versioned NOTHING = new Versioned.Absent();
   private static final int LONGEST = 12;
@@ -26,7 +29,7 @@ class LinearizabilityProperties {
   void itSaysWhatTryingEveryOrderSays(@ForAll long seed) {
     Random random = new Random(seed);
     List<Operation<Call>> history = new ArrayList<>(toldByOne(random, 6));
-    // Another answer than the true one, which now and then could have been given as well.
+    // Replace one call with a random one; the history sometimes stays linearizable.
     int changed = random.nextInt(history.size());
     Operation<Call> old = history.get(changed);
     Call other = history.get(random.nextInt(history.size())).what();
@@ -37,7 +40,7 @@ class LinearizabilityProperties {
         history::toString);
   }
 
-  /** Each call is carried out at a moment of its own, and is asked and answered around that. */
+  /** Generates a valid history: calls take effect in sequence, with overlapping time intervals. */
   private static List<Operation<Call>> toldByOne(Random random, int length) {
     List<Operation<Call>> history = new ArrayList<>();
     Optional<Seen> now = Optional.empty();

@@ -2,9 +2,9 @@ package dev.swarm.cli.history;
 
 import java.util.Optional;
 
-/** An object as its users are told that it behaves, when they come one after another. */
+/** The sequential specification of an object, against which linearizability is checked. */
 @FunctionalInterface
 interface Model<S, O> {
-  /** The state that {@code what} leaves behind; empty if it could not have been answered so. */
+  /** Returns the state after the operation, or empty if its result is impossible in this state. */
   Optional<S> after(S before, O what);
 }

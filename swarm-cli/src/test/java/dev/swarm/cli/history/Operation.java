@@ -1,12 +1,12 @@
 package dev.swarm.cli.history;
 
 /**
- * One call of a client.
+ * One client call in a recorded history, with its start and end times.
  *
- * @param called when it was sent, on a clock that all clients share
- * @param returned when its answer came; {@link #NEVER} if none did: it may then have been carried
- *     out at any time since, or not at all
- * @param what was asked, and answered
+ * @param called when the request was sent, on a clock that all clients share
+ * @param returned when the response arrived, or {@link #NEVER}: the call may then take effect at
+ *     any later time, or not at all
+ * @param what the request and its result
  */
 record Operation<O>(long called, long returned, O what) {
   static final long NEVER = Long.MAX_VALUE;

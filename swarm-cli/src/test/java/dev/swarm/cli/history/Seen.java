@@ -1,4 +1,4 @@
 package dev.swarm.cli.history;
 
-/** An object as a client read it. */
+/** The version and value of an object, as returned to a client by a read. */
 public record Seen(long version, String value) {}

@@ -3,16 +3,16 @@ package dev.swarm.cli.history;
 import java.util.Optional;
 
 /**
- * One object as the Engine API promises it: made once, changed only by who has read its newest
- * version. Versions rise; a writer is not told which its change got, so that is learned from what
- * is read next.
+ * Models an Engine API object for the linearizability check: it is created once, and an update
+ * succeeds only with the current version. Versions increase. A write does not return the new
+ * version, so the model learns it from the next read.
  */
 sealed interface Versioned {
   record Absent() implements Versioned {}
 
   /**
-   * @param version 0 until somebody read it
-   * @param above the version is higher than that
+   * @param version 0 until a read reveals it
+   * @param above an exclusive lower bound for a version that is still unknown
    */
   record Present(String value, long version, long above) implements Versioned {
     private boolean canBe(long seen) {

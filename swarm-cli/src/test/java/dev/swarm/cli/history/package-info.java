@@ -1,6 +1,6 @@
 /**
- * What clients did and were told, and whether one copy of the state that answers one call at a time
- * could have told them so. Used by the simulator and by tests of real processes.
+ * Records client requests and responses, and checks them for linearizability. Both the simulator
+ * and the tests with real processes use it.
  */
 @NullMarked
 package dev.swarm.cli.history;

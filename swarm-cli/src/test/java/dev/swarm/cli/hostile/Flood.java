@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A program that attacks one manager in one way for a bounded time: {@code Flood KIND ADDRESS
- * SECONDS}. A few threads, each one connection after the other.
+ * A test program that floods a manager's port with one kind of abusive traffic for a limited time:
+ * {@code Flood KIND ADDRESS SECONDS}. Each of its threads opens one connection at a time.
  */
 public final class Flood {
   private static final String ROOT = "/docker.swarmkit.v1.CA/GetRootCACertificate";
@@ -19,26 +19,26 @@ public final class Flood {
   private static final int THREADS = 4;
   private static final int FRAMES_MAX = 20_000;
 
-  /** Of each thread; a stranger's machine is not this one's two processors. */
+  /** Each thread's pause between connections, because the flood shares the manager's CPUs. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  /** What is done to a manager. */
+  /** The kinds of abusive traffic. */
   enum Kind {
-    /** Connections that say nothing, and are left. */
+    /** TCP connections that close without sending data. */
     CONNECTIONS {
       @Override
       void attack(InetAddress manager) throws IOException {
         new Socket(manager, PORT).close();
       }
     },
-    /** Handshakes, and then nothing. */
+    /** TLS handshakes without any call. */
     HANDSHAKES {
       @Override
       void attack(InetAddress manager) throws IOException {
         RawPeer.connect(manager, PORT, new byte[0]).close();
       }
     },
-    /** Calls taken back as soon as they are made. */
+    /** Calls that are reset immediately (HTTP/2 rapid reset). */
     RESETS {
       @Override
       void attack(InetAddress manager) throws IOException {
@@ -51,7 +51,7 @@ public final class Flood {
         }
       }
     },
-    /** Settings that change nothing and want to be answered. */
+    /** Empty SETTINGS frames, each of which requires an acknowledgement. */
     SETTINGS {
       @Override
       void attack(InetAddress manager) throws IOException {
@@ -62,7 +62,7 @@ public final class Flood {
         }
       }
     },
-    /** Messages that are none. */
+    /** Malformed protobuf messages. */
     NOISE {
       @Override
       void attack(InetAddress manager) throws IOException {
@@ -76,7 +76,7 @@ public final class Flood {
         }
       }
     },
-    /** Calls that are never ended, with headers as long as they may be. */
+    /** Calls with large headers that are never completed. */
     STREAMS {
       @Override
       void attack(InetAddress manager) throws IOException {
@@ -96,7 +96,7 @@ public final class Flood {
 
   private Flood() {}
 
-  /** Prints how many attempts there were, and how many of them were cut off. */
+  /** Runs the flood, then prints the number of attempts and how many failed with an I/O error. */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Kind kind = Kind.valueOf(arguments[0]);

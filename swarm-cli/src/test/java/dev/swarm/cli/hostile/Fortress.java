@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 
-/** A manager that leads a cluster of one, on a port of the loopback. */
+/** A test fixture that runs a single-manager cluster on a loopback port. */
 final class Fortress implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final RandomIds ids = new RandomIds(random);
@@ -49,7 +49,7 @@ final class Fortress implements AutoCloseable {
     return manager.port().orElseThrow();
   }
 
-  /** It leads, and what is written is committed. */
+  /** Asserts that the manager is still the leader and commits a write. */
   void stands() {
     assertTrue(manager.leads());
     var created =

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /**
- * Each thing a stranger may try costs it the connection or the call, and the log a few lines; the
- * manager leads on and takes writes.
+ * Tests that abusive traffic from an unauthenticated client only ends that client's connection or
+ * call. The manager must log only a few lines, stay the leader and accept writes.
  */
 @ResourceLock(Resources.SYSTEM_ERR)
 class HostileStrangerTest {
@@ -54,14 +54,14 @@ class HostileStrangerTest {
     }
   }
 
-  /** Goes on until the other side has had enough, and a bound of its own. */
+  /** Repeats the attack up to {@code times} times, and expects the server to disconnect. */
   private void until(RawPeer peer, int times, Attack attack) {
     try {
       for (int i = 0; i < times; i++) {
         attack.once(2 * i + 1);
       }
     } catch (IOException ended) {
-      return; // cut off while it wrote
+      return; // disconnected while writing
     }
     peer.expectEnd();
   }
@@ -148,7 +148,7 @@ class HostileStrangerTest {
     }
   }
 
-  /** Each on a connection of its own, as often as one address may in a second, and more. */
+  /** Uses one connection per message, which may exceed the per-address connection rate limit. */
   @Test
   void malformedMessagesAndLengths() throws IOException {
     byte[] noise = {(byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07, 0x12};
@@ -163,7 +163,7 @@ class HostileStrangerTest {
         }
         answered += isAnswered(peer, 1) ? 1 : 0;
       } catch (IOException refused) {
-        // Too many a second.
+        // Rejected by the rate limit.
       }
     }
     assertTrue(answered > 20, "so many were heard: " + answered);
@@ -191,7 +191,7 @@ class HostileStrangerTest {
     }
   }
 
-  /** Answers that can never be sent. */
+  /** A flow-control window of zero keeps the server from sending its responses. */
   @Test
   void windowsOfNothing() throws IOException {
     byte[] noWindow = ByteBuffer.allocate(6).putShort((short) 4).putInt(0).array();
@@ -206,7 +206,7 @@ class HostileStrangerTest {
     }
   }
 
-  /** Nobody waits for those who say nothing: another stranger is served meanwhile. */
+  /** Idle connections must not block writes, and other clients are served afterwards. */
   @Test
   void handshakesThatStayHalfOpen() throws IOException {
     List<Socket> silent = new ArrayList<>();
@@ -251,7 +251,7 @@ class HostileStrangerTest {
             .write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         assertTrue(isEnded(socket));
       } catch (IOException reset) {
-        // As well.
+        // A reset also counts as closed.
       }
     }
   }

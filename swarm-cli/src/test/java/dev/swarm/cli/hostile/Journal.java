@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** What the program would write to its log, as it is configured to, from now until it is closed. */
+/** Captures the daemon's log output, with the production logging configuration, until closed. */
 final class Journal implements AutoCloseable {
   private final PrintStream before = System.err;
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();

@@ -13,7 +13,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** A client that writes HTTP/2 frames as it likes, over TLS without a certificate. */
+/** A test client that sends arbitrary HTTP/2 frames over TLS, without a client certificate. */
 final class RawPeer implements AutoCloseable {
   static final int DATA = 0;
   static final int HEADERS = 1;
@@ -36,7 +36,7 @@ final class RawPeer implements AutoCloseable {
   private final OutputStream out;
   private final DataInputStream in;
 
-  /** What the other side sent. */
+  /** An HTTP/2 frame received from the server. */
   record Frame(int type, int flags, int stream, byte[] payload) {}
 
   private RawPeer(SSLSocket socket) throws IOException {
@@ -45,7 +45,7 @@ final class RawPeer implements AutoCloseable {
     this.in = new DataInputStream(socket.getInputStream());
   }
 
-  /** Connected and greeted, with the given settings of the connection's own. */
+  /** Connects, and sends the HTTP/2 preface and a SETTINGS frame with the given payload. */
   static RawPeer connect(InetAddress manager, int port, byte[] settings) throws IOException {
     SSLSocket socket =
         (SSLSocket) TlsContexts.unverified().getSocketFactory().createSocket(manager, port);
@@ -65,7 +65,7 @@ final class RawPeer implements AutoCloseable {
     }
   }
 
-  /** The same on this machine. */
+  /** Connects to a port on the loopback address. */
   static RawPeer connect(int port, byte[] settings) throws IOException {
     return connect(InetAddress.getLoopbackAddress(), port, settings);
   }
@@ -74,7 +74,7 @@ final class RawPeer implements AutoCloseable {
     return connect(port, new byte[0]);
   }
 
-  /** A connection on which nothing is said, not even a greeting. */
+  /** Opens a TCP connection without starting a TLS handshake. */
   static Socket silent(int port) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(READ_MILLIS_MAX);
@@ -86,18 +86,18 @@ final class RawPeer implements AutoCloseable {
     out.write(payload);
   }
 
-  /** A frame's header alone, whatever follows. */
+  /** Writes only a frame header. */
   void header(int length, int type, int flags, int stream) throws IOException {
     out.write(
         ByteBuffer.allocate(9).putInt(length << 8 | type).put((byte) flags).putInt(stream).array());
   }
 
-  /** Begins a call of a method. */
+  /** Starts a gRPC call by sending its headers. */
   void call(int stream, String path) throws IOException {
     frame(HEADERS, END_HEADERS, stream, headers(path));
   }
 
-  /** One gRPC message, whose length may be a lie. */
+  /** Sends a gRPC message whose declared length may differ from its real length. */
   void message(int stream, int length, byte[] bytes, boolean last) throws IOException {
     byte[] framed =
         ByteBuffer.allocate(5 + bytes.length).put((byte) 0).putInt(length).put(bytes).array();
@@ -115,7 +115,7 @@ final class RawPeer implements AutoCloseable {
     return block.toByteArray();
   }
 
-  /** A header field, not indexed and not compressed. */
+  /** Appends an HPACK literal header field, without indexing or Huffman coding. */
   static void literal(ByteArrayOutputStream block, String name, String value) {
     block.write(0);
     string(block, name);
@@ -136,7 +136,7 @@ final class RawPeer implements AutoCloseable {
     block.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** The next frame; empty at the end of the connection, however it comes. */
+  /** Returns the next frame, or empty if the connection was closed or reset. */
   Optional<Frame> next() {
     try {
       int head = in.readInt();
@@ -152,10 +152,10 @@ final class RawPeer implements AutoCloseable {
     }
   }
 
-  /** Reads until the other side ends the connection; fails if it stays open. */
+  /** Reads until the server closes the connection; fails if it stays open. */
   void expectEnd() {
     while (next().isPresent()) {
-      // Whatever it still has to say.
+      // Discard the frame.
     }
   }
 

@@ -1,4 +1,4 @@
-/** A stranger on the network who means harm, against a manager on a real port. */
+/** Tests of a manager's port against malicious, unauthenticated clients. */
 @NullMarked
 package dev.swarm.cli.hostile;
 

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Joining, renewing, calling and being refused, over real connections. */
+/** Tests joining, certificate renewal, CA rotation and authorization over real TLS connections. */
 class IdentityRoundTripTest {
   private final MovableClock clock = new MovableClock();
   private final ExecutorService executor = Executors.newCachedThreadPool();
@@ -156,7 +156,7 @@ class IdentityRoundTripTest {
     assertEquals(JoinException.Kind.TIMEOUT, failedJoinWithHurry(town.workerToken).kind());
   }
 
-  /** Each pause between polls takes five seconds of the client's steady clock. */
+  /** Expects a join to fail, advancing the clock by 5 s per poll instead of sleeping. */
   private JoinException failedJoinWithHurry(JoinToken token) {
     return assertThrows(
         JoinException.class,
@@ -192,7 +192,7 @@ class IdentityRoundTripTest {
     assertEquals(NodeRole.MANAGER, after.role());
     assertNotEquals(before.key(), after.key());
     holder.replace(after);
-    // The connection made before still counts for what it was made with.
+    // An existing connection keeps the role of the certificate that it was opened with.
     assertThrows(StatusRuntimeException.class, () -> health(standing));
     standing.enterIdle();
     standing.shutdownNow();
@@ -226,7 +226,7 @@ class IdentityRoundTripTest {
     try (Town elsewhere = new Town(clock)) {
       NodeIdentity stranger = elsewhere.node(NodeRole.WORKER);
       assertEquals(Status.Code.UNAVAILABLE, refusedBeat(stranger));
-      // Its certificate is fine for its own town, and believed by a manager that shows ours.
+      // The node now trusts this manager, but its certificate is still from the other cluster.
       NodeIdentity believing = stranger.withRoot(stranger.root().and(town.served));
       assertEquals(Status.Code.UNAVAILABLE, refusedBeat(believing));
     }
@@ -283,14 +283,14 @@ class IdentityRoundTripTest {
     town.authority =
         second.withIntermediate(first.crossSign(second.root(), clock.now(), town.random));
 
-    // The manager serves by the new key, bridged, and believes both; nodes trust the old root.
+    // The manager has a cross-signed certificate and trusts both roots; nodes trust the old root.
     town.manager.replace(town.node(NodeRole.MANAGER).withRoot(both));
     beatAs(old);
     NodeIdentity moved = renewed(old);
     assertEquals(2, moved.chain().size());
     beatAs(moved);
 
-    // Done: everyone trusts the new root alone, and no cross certificate is sent any more.
+    // The rotation is complete: all nodes trust only the new root, and nothing is cross-signed.
     town.authority = second;
     town.served = second.root();
     town.manager.replace(town.node(NodeRole.MANAGER));

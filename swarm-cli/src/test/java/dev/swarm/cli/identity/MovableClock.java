@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A time of day that a test sets; durations are real, with what the test adds. */
+/**
+ * A test clock whose wall time is set by the test. Its monotonic time is real, plus any skipped
+ * time.
+ */
 final class MovableClock implements Clock {
   volatile Instant now = Instant.parse("2026-03-01T12:00:00Z");
   private final AtomicLong skippedNanos = new AtomicLong();

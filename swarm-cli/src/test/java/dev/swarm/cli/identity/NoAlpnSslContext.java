@@ -10,7 +10,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** TLS as a stock peer does it after its first renewal: without a word of ALPN. */
+/** A TLS context that does not use ALPN, like Docker Engine after its first certificate renewal. */
 final class NoAlpnSslContext extends SslContext {
   private static final ApplicationProtocolNegotiator NEGOTIATOR = () -> Arrays.asList("h2", null);
 

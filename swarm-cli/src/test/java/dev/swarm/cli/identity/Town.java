@@ -50,7 +50,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
-/** One manager with the services of identity and nothing else, on a port of its own. */
+/**
+ * A fake manager on a loopback port, with real TLS and authorization but stub CA, health and
+ * heartbeat services.
+ */
 final class Town implements AutoCloseable {
   static final String CLUSTER = "cluster0000000000000000aa";
 
@@ -76,7 +79,7 @@ final class Town implements AutoCloseable {
     server = start(ManagerPort.sslContext(manager));
   }
 
-  /** A second server of the same town, with TLS of the test's choosing. */
+  /** Starts a server for this cluster with the given TLS context. */
   Server start(SslContext sslContext) throws IOException {
     Authority rights = new Authority(CLUSTER, this::standing, Map.of());
     OpenCalls calls = new OpenCalls(rights, Runnable::run);
@@ -106,7 +109,7 @@ final class Town implements AutoCloseable {
     return server.getPort();
   }
 
-  /** An identity as this town's authority gives it out now, known to the cluster. */
+  /** Issues a certificate for a new node from the current CA, and registers the node. */
   NodeIdentity node(NodeRole role) throws CredentialException {
     KeyPair keys = PrivateKeys.generate(random);
     String id = new RandomIds(random).next();

@@ -1,4 +1,4 @@
-/** Stories of managers and workers that meet over real TLS, in one JVM. */
+/** Tests of node certificates and authorization over real TLS connections, in one JVM. */
 @NullMarked
 package dev.swarm.cli.identity;
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Embedding code written for release 414014ca still compiles and runs. */
+/** Tests that embedding code written for the first release (414014ca) still compiles and runs. */
 @SuppressWarnings("deprecation")
 class FirstReleaseProgramTest {
   private final SecureRandom random = new SecureRandom();

@@ -14,9 +14,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The objects that a release reported through the Engine API when it wrote its data.
+ * The Engine API objects recorded from an earlier release, for comparison with those that the
+ * current version reports from the same data directory.
  *
- * @param kinds the objects by route and id
+ * @param kinds the objects by route and ID
  */
 record RecordedObjects(Map<String, Map<String, JsonNode>> kinds) {
   private static final List<String> ROUTES =

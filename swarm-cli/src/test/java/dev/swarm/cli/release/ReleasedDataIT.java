@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The packaged daemon opens the data directories and backups that each release wrote. The script
- * {@code src/test/releases/record-data} made them. Their certificates have expired, so the daemons
+ * Tests that the packaged daemon opens the data directories and backups of each release, which
+ * {@code src/test/releases/record-data} recorded. Their certificates have expired, so the daemons
  * run with the clock set to the time of the recording.
  */
 @NeedsFaketime
@@ -78,7 +78,7 @@ class ReleasedDataIT {
     if (Files.exists(directory.resolve("unlock-key"))) {
       unlock(manager);
     }
-    // Compare before the worker is missed, because the leader then changes its tasks.
+    // Compare before the worker is marked Down, because the leader then changes its tasks.
     Until.holds("the manager leads", LIMIT, () -> manager.ask("swarm").has("ID"));
     assertEquals(List.of(), recorded().differences(manager));
     assertArrayEquals(SECRET, storedSecret(manager));
@@ -110,7 +110,7 @@ class ReleasedDataIT {
     assertArrayEquals(SECRET, storedSecret(manager));
   }
 
-  /** The worker keeps its identity, reports its recorded processes as lost, and runs new ones. */
+  /** Asserts that the restarted worker keeps its node ID and runs four new tasks. */
   private void assertTheWorkerResumes(LoopbackNode manager) throws IOException {
     Set<String> before = recorded().ids("tasks");
     LoopbackNode worker = start("worker", MANAGER_PORT + 1);

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Everything that a release offered to programs is still offered. Additions are allowed.
+ * Tests that no API, command, option, route or metric of an earlier release was removed or changed.
+ * Additions are allowed.
  *
  * <p>{@code -Drelease.record=NAME} records the current interfaces as release NAME. The files of an
  * existing release are never rewritten.

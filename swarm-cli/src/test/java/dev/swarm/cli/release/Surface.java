@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The interfaces that programs are written against. */
+/** The kinds of public interface that must stay backward compatible between releases. */
 enum Surface {
   JAVA,
   PROTOBUF,
@@ -32,12 +32,12 @@ enum Surface {
 
   static final Path RELEASES = Path.of("src/test/releases");
 
-  /** The file in which {@code release} recorded this interface. */
+  /** Returns the file in which {@code release} recorded this interface. */
   Path file(Path release) {
     return release.resolve(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt");
   }
 
-  /** This interface as it is now, one fact per line. */
+  /** Lists the current state of this interface, one signature per line. */
   SortedSet<String> current() throws IOException, ReflectiveOperationException {
     return switch (this) {
       case JAVA -> JavaSignatures.of(documentedTypes());
@@ -88,7 +88,7 @@ enum Surface {
     return lines;
   }
 
-  /** No route is called, so the table needs no node behind it. */
+  /** Lists the Engine API routes. None is called, so their dependencies can be null. */
   private static SortedSet<String> routes() {
     SortedSet<String> lines = new TreeSet<>();
     for (Route route :

@@ -1,2 +1,4 @@
-/** Guards for the two compatibility promises: released interfaces remain, and stored data opens. */
+/**
+ * Backward compatibility tests: released interfaces keep working, and stored data stays readable.
+ */
 package dev.swarm.cli.release;

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An address of a network has one owner: a task, a service or a node. Counted from scratch. */
+/** Checks that each IP address of a network belongs to only one task, service or node. */
 final class AddressLaw implements Laws.Law {
   private final World world;
 

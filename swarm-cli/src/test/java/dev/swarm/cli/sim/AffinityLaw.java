@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A task with a node-local volume goes to the node on which its slot last ran, if that node can
- * take it. Otherwise the task's reason says that the volume stayed behind.
+ * Checks that a task with a node-local volume is assigned to the node where its slot last ran, if
+ * that node can take it. Otherwise the task's reason must say that the volume stayed behind.
  */
 final class AffinityLaw implements Laws.Law {
   static final String LEFT_VOLUME = "although the node with its volume can take it";

@@ -8,11 +8,14 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 
-/** No program of a task that is to run alone begins while that of another in its slot runs. */
+/**
+ * Checks that a task of a service with {@code --on-disconnect} never starts while another task of
+ * the same slot is still running on any node.
+ */
 record AloneLaw(World world) {
   private static final String LIMIT = "stop=15s";
 
-  /** Every other service is to have that. */
+  /** Adds the on-disconnect label to every second service. */
   static ServiceSpec asked(ServiceSpec spec) {
     String name = spec.getAnnotations().getName();
     if (Integer.parseInt(name.substring(1)) % 2 == 1) {
@@ -23,7 +26,7 @@ record AloneLaw(World world) {
     return asked.build();
   }
 
-  /** The program of {@code task} runs from now on. */
+  /** Checks a task whose container has just started. */
   void started(Task task, SimHost host) {
     if (!isAlone(task) || task.getSlot() == 0) {
       return;
@@ -47,8 +50,8 @@ record AloneLaw(World world) {
   }
 
   /**
-   * Not of what was scaled away or removed, nor where the user wants the new one first, or wanted
-   * it so when that was made.
+   * Returns whether the guarantee covers this task. It does not after a scale-down or removal, or
+   * if the current or previous spec uses start-first.
    */
   private boolean isPromised(TaskId beside) {
     Snapshot now = world.laws().newest();

@@ -20,29 +20,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Mistakes planted on purpose, to see that the laws catch them. */
+/** Deliberate bugs that are injected into the simulation to verify that its checks detect them. */
 enum Bug {
-  /** Whoever replaces a task leaves the old one wanted. */
+  /** A replaced task is not marked for shutdown. */
   DOUBLE_RUN,
-  /** A running task is stored anew, so that its state goes back. */
+  /** A running task is recreated, so its state moves backward. */
   STATE_GOES_BACK,
-  /** Now and then an agent is not sent one message of its assignments. */
+  /** An agent misses every fourth assignment message. */
   SKIPPED_ASSIGNMENT,
-  /** The scheduler sends all to the first node there is, whatever that has left. */
+  /** The scheduler assigns all tasks to the first node, regardless of its free resources. */
   CROWDED_NODE,
-  /** Nobody is woken when a delay is over. */
+  /** Controller timers never fire. */
   LOST_ALARM,
-  /** The log acknowledges what is not on disk yet. */
+  /** The Raft log acknowledges entries before they are synced to disk. */
   LOST_WRITE,
-  /** A manager that believes to lead answers what it has, and asks no majority. */
+  /** A leader answers reads without confirming its leadership with a majority. */
   UNCONFIRMED_READ,
-  /** A manager whose log has ended is taken for one that runs. */
+  /** A manager keeps running after its removal from the Raft group. */
   DEAD_MANAGER,
-  /** A new root replaces the old one though nodes that are down have not heard of it. */
+  /** A root CA rotation completes without waiting for nodes that are not Ready. */
   HASTY_ROTATION,
-  /** What is to wait until its predecessor has ended starts at once. */
+  /** A replacement task starts without waiting for the previous task to stop. */
   HASTY_SUCCESSOR,
-  /** An agent does not hear that a program ended. */
+  /** The engine does not notify the agent when a container exits. */
   UNHEARD_END,
   /** The engine reports a container as stopped while it is still shutting down. */
   EARLY_STOP_REPLY(OverlapLaw.SAME_VOLUME),
@@ -82,7 +82,7 @@ enum Bug {
     return violation;
   }
 
-  /** A simulation run of the kind in which this bug can show. */
+  /** Creates the kind of simulation run that can expose this bug. */
   World world(long seed) {
     if (!violation.isEmpty()) {
       return World.stateful(seed, this);
@@ -90,12 +90,12 @@ enum Bug {
     return needsClients() ? World.withClients(seed, this) : new World(seed, this);
   }
 
-  /** Whether it shows only where clients compare, or tasks are to run alone. */
+  /** Returns whether only a run with concurrent clients (and on-disconnect services) exposes it. */
   private boolean needsClients() {
     return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
   }
 
-  /** The rules of a manager that has this bug. */
+  /** Returns the given rules with this bug injected. */
   Rules in(Rules sound) {
     return switch (this) {
       case DOUBLE_RUN ->
@@ -137,7 +137,7 @@ enum Bug {
     };
   }
 
-  /** Requests of a keeper of roots that passes over whoever is down. */
+  /** Wraps the root CA rotation's requests so that they do not see nodes that are not Ready. */
   static Requests passingOverSilent(Requests sound) {
     return new Requests() {
       @Override

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/**
- * Everything in a world that could as well be otherwise. Each part of it has a stream of its own.
- */
+/** A seeded random number generator. Each part of the simulation splits off its own stream. */
 final class Chance {
   private final SplittableRandom random;
 
@@ -26,7 +24,7 @@ final class Chance {
     return random;
   }
 
-  /** From 0 up to but without {@code bound}. */
+  /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). */
   long below(long bound) {
     return random.nextLong(bound);
   }

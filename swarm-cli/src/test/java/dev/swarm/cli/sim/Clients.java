@@ -24,15 +24,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that contend for a few configs at a time, and note what they are told. All of it together
- * must be linearizable. Some stay with the manager that let them in as long as it does, as whoever
- * has a connection; so they are there when it leads no longer and does not know yet. Others come to
- * any that lets them in.
+ * Simulated clients that concurrently create, update and read a few configs, and record the results
+ * for a linearizability check. Half of them stay with one manager while it accepts requests, so
+ * they can reach a stale leader. The others pick any manager that believes it leads.
  */
 final class Clients {
   private static final int COUNT = 6;
 
-  /** Of all clients together, so many turns are about one name. */
+  /** The number of turns, over all clients, before they move on to a new config name. */
   private static final int TURNS_A_NAME = 30;
 
   private static final int OLD_NAME_ONE_IN = 5;
@@ -45,7 +44,6 @@ final class Clients {
   private int turns;
   private boolean over;
 
-  /** One of them. */
   private static final class Client {
     private final boolean stays;
     private Optional<SimManager.Process> manager = Optional.empty();
@@ -55,7 +53,7 @@ final class Clients {
     }
   }
 
-  /** How an answer to a change is noted. */
+  /** Records the outcome of a write in the history. */
   @FunctionalInterface
   private interface Note {
     void write(long called, long returned, Optional<Boolean> answer);
@@ -76,7 +74,7 @@ final class Clients {
     over = true;
   }
 
-  /** Looks at all that was told from beginning to end. */
+  /** Fails if the recorded history is not linearizable. */
   void check() {
     List<String> violations = history.violations();
     if (!violations.isEmpty()) {
@@ -146,7 +144,7 @@ final class Clients {
         manager.control()::read,
         (told, error) -> {
           if (told == null) {
-            next(client); // whoever is told nothing has nothing to note
+            next(client); // a failed read is not recorded
           } else {
             then.accept(told);
           }
@@ -199,7 +197,7 @@ final class Clients {
         });
   }
 
-  /** Empty where nobody knows what became of it. */
+  /** Returns false if the write was rejected as a conflict, or empty if its outcome is unknown. */
   private Optional<Boolean> refusal(@Nullable Throwable error) {
     if (error instanceof RejectedException refused) {
       Rejection.Kind kind = refused.rejection().kind();
@@ -210,7 +208,7 @@ final class Clients {
     return Optional.empty();
   }
 
-  /** The answer, or none if the manager dies before. */
+  /** Sends a request and passes on its result, or two nulls if the manager dies first. */
   private static <R> void hear(
       SimManager.Process manager,
       Supplier<CompletionStage<R>> request,

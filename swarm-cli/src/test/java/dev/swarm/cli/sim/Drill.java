@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Applies one fault to a cluster that has settled. With nothing else going on, the outcome and its
- * timing can be checked exactly.
+ * Applies a single fault to an otherwise idle, converged cluster, and checks the exact outcome and
+ * its timing.
  */
 final class Drill {
   static final String FALSE_DOWN = "is marked Down although its agent is alive";
@@ -103,7 +103,7 @@ final class Drill {
             () -> world.pass(length));
   }
 
-  /** Just over a third of the nodes are partitioned, not quite together, and return one by one. */
+  /** Partitions just over a third of the nodes within 1.5 s, each for a different time. */
   private void partitionMany() {
     int count = Math.max(2, world.laws().newest().nodes().size() / 3 + 1);
     if (count > world.hosts().size()) {
@@ -117,7 +117,9 @@ final class Drill {
     world.pass(Duration.ofSeconds(45));
   }
 
-  /** A node that was starved some minutes ago fails, and stays off for longer than any delay. */
+  /**
+   * Starves a node, lets its timeout recover, then powers it off for longer than any finite delay.
+   */
   private void losePower() {
     SimHost host = chance.of(world.hosts());
     Starvation.begin(world, chance, host::stall);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 
-/** The implementation of the planted {@link Bug}s that concern failover. */
+/** Implements the deliberately injected failover bugs that {@link Bug} lists. */
 final class FailoverBug {
   private FailoverBug() {}
 
@@ -53,7 +53,7 @@ final class FailoverBug {
         .anyMatch(node -> AffinityLaw.canTake(snapshot, node, task));
   }
 
-  /** Whether the task's node is the last one still Down of a mass failure. */
+  /** Returns whether the task's node is the last node of a mass failure that is still Down. */
   static boolean isLastOfMass(Snapshot snapshot, Task task) {
     return snapshot.down().size() == 1
         && snapshot

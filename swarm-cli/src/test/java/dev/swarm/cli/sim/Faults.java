@@ -1,6 +1,9 @@
 package dev.swarm.cli.sim;
 
-/** Which faults exist in a world. Some worlds have few, so that one does not hide another. */
+/**
+ * The kinds of fault that are enabled in one simulation run. Some runs enable only a few, so that
+ * one fault does not mask another.
+ */
 record Faults(
     boolean tasksFail,
     boolean enginesFail,
@@ -23,7 +26,7 @@ record Faults(
     boolean starvation,
     boolean periodChanges) {
 
-  /** Whether there are none of workers, of their machines, or of the way to whoever leads. */
+  /** Returns whether no enabled fault affects the workers or their connection to the leader. */
   boolean spareWorkers() {
     return !(enginesFail
         || agentsDie
@@ -43,7 +46,9 @@ record Faults(
   }
 
   /**
-   * @param percent of all faults there are
+   * Chooses the faults at random.
+   *
+   * @param percent the probability with which each general fault is enabled
    * @param stateful whether to include the faults that endanger the data of stateful services
    */
   static Faults draw(Chance chance, int percent, boolean stateful) {
@@ -70,7 +75,10 @@ record Faults(
         stateful && chance.percent(30));
   }
 
-  /** Not where managers are nodes: they have no agents here that would renew a certificate. */
+  /**
+   * Returns false if roles change: managers are then nodes, but have no agent to renew a
+   * certificate.
+   */
   @Override
   public boolean rootsRotate() {
     return rootsRotate && !rolesChange;

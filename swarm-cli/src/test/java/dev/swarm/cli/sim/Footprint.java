@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much each collection of some programs holds, by the field that it is in. Found by looking at
- * all that can be reached, so that a new collection needs no line here.
+ * Measures the sizes of all collections reachable from given objects, grouped by field, to detect
+ * memory leaks. It uses reflection, so new collections are covered automatically.
  */
 final class Footprint {
   private static final String OURS = "dev.swarm.";
@@ -35,7 +35,7 @@ final class Footprint {
 
   private Footprint() {}
 
-  /** Of all that {@code programs} can reach, but for {@code idle} and the simulator itself. */
+  /** Returns the sizes reachable from {@code programs}, skipping {@code idle} and the simulator. */
   static Map<String, Integer> of(List<Object> programs, List<Object> idle) {
     Footprint footprint = new Footprint();
     footprint.seen.addAll(idle);
@@ -47,7 +47,7 @@ final class Footprint {
     return footprint.sizes;
   }
 
-  /** What holds more than it did, and more than a few things that may just be under way. */
+  /** Describes each field whose collections grew by more than {@code slack} elements. */
   static List<String> grown(Map<String, Integer> before, Map<String, Integer> after, int slack) {
     List<String> grown = new ArrayList<>();
     after.forEach(
@@ -118,7 +118,7 @@ final class Footprint {
     }
   }
 
-  /** Classes that the JVM makes are numbered. */
+  /** Returns the class name without the numbered suffix of a lambda class. */
   private static String withoutNumber(Class<?> type) {
     String name = type.getName();
     int made = name.indexOf("$$");

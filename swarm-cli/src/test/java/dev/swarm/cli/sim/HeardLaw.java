@@ -3,7 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.store.Snapshot;
 
-/** Where nothing ails workers, their machines or their network, none of them is ever down. */
+/** Checks that no worker is marked Down in a run without worker or network faults. */
 final class HeardLaw implements Laws.Law {
   private final World world;
 

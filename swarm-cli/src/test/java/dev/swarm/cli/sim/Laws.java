@@ -18,15 +18,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks at every step of the history, on whichever manager comes to it first, and compares copies.
+ * Checks all invariants after each Raft entry, when the first manager applies it, and verifies that
+ * all managers reach the same state.
  */
 final class Laws {
   private static final int COMPARE_EVERY = 16;
 
-  /** No agent is told of a state so long ago. */
+  /** The number of past snapshots kept. No agent receives an older state. */
   private static final int HISTORY_MAX = 5000;
 
-  /** One law of the history: {@code after} is {@code before} and one entry. */
+  /** An invariant that is checked on the cluster state before and after each Raft entry. */
   interface Law {
     void check(Snapshot before, Snapshot after);
   }
@@ -69,12 +70,12 @@ final class Laws {
     laws.removeLast();
   }
 
-  /** The newest state that any manager came to. */
+  /** Returns the newest state that any manager has reached. */
   Snapshot newest() {
     return newest;
   }
 
-  /** What was to be known on a node of its networks at that index. */
+  /** Returns the network view that the node should have at that index. */
   NetworkView networksOf(NodeId node, long index) {
     Snapshot at = history.getOrDefault(index, Snapshot.EMPTY);
     return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
@@ -84,7 +85,7 @@ final class Laws {
     return lastEntryNanos;
   }
 
-  /** {@code manager} has applied the entry at {@code position}, counted from 1. */
+  /** Runs the checks after {@code manager} applied the entry at the 1-based {@code position}. */
   void applied(int manager, int position, StateMachine machine) {
     SimManager.Process process = world.manager(manager).process().orElseThrow();
     Snapshot snapshot = process.control().snapshot();
@@ -111,11 +112,11 @@ final class Laws {
       votersAreManagers();
       world.workload().check(snapshot);
     } else if (process.leads() && world.raft().leads(manager)) {
-      world.workload().check(snapshot); // one that was deposed may lag before it hears of it
+      world.workload().check(snapshot); // a deposed leader may lag before it notices
     }
   }
 
-  /** No voter is ever without the rights of one. */
+  /** Checks that every Raft voter has the manager role. */
   private void votersAreManagers() {
     for (SimManager manager : world.managers()) {
       Node node = newest.nodes().get(manager.nodeId());
@@ -144,12 +145,12 @@ final class Laws {
     }
   }
 
-  /** What must hold when nothing happens any more. */
+  /** Checks that all managers have the same final state, and that it survives serialization. */
   void atRest() {
     byte[] first = {};
     for (SimManager manager : world.managers()) {
       if (manager.process().isEmpty()) {
-        continue; // a worker by now
+        continue; // demoted to a worker
       }
       SimManager.Process process = manager.process().get();
       try {

@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One manager's copy of the log, and the disk under it. What was written is there for the next
- * process; only what was synced is there after a loss of power, which cuts the rest off anywhere,
- * within an entry, too.
+ * One manager's copy of the Raft log on a simulated disk. Written entries survive a process crash.
+ * Only synced entries are sure to survive a power loss, which truncates the rest at a random byte.
  */
 final class LogCopy {
   private final World world;
@@ -15,10 +14,10 @@ final class LogCopy {
   private final Runnable onSynced;
   private final List<Entry> entries = new ArrayList<>();
   private int synced;
-  private int syncing; // up to there; 0 if nothing is under way
+  private int syncing; // the size that the running sync covers; 0 if none is running
   private int life;
 
-  /** An entry is itself and no other that looks the same. Where a term is opened it is empty. */
+  /** A Raft log entry, compared by identity. The no-op entry that opens a term is empty. */
   static final class Entry {
     private final byte[] bytes;
     private final long term;
@@ -55,7 +54,7 @@ final class LogCopy {
     return entries.get(index);
   }
 
-  /** So many entries outlast whatever happens to the machine. */
+  /** Returns the number of entries that are synced to disk. */
   int synced() {
     return synced;
   }
@@ -64,12 +63,14 @@ final class LogCopy {
     return entries.isEmpty() ? 0 : entries.getLast().term;
   }
 
-  /** Whether it would vote for {@code other}. */
+  /**
+   * Returns whether {@code other} is at least as up to date, which is Raft's condition for a vote.
+   */
   boolean isNoNewerThan(LogCopy other) {
     return lastTerm() != other.lastTerm() ? lastTerm() < other.lastTerm() : size() <= other.size();
   }
 
-  /** As many entries as both have in common from the beginning. */
+  /** Returns the length of the prefix that both logs share. */
   int sharedWith(LogCopy other) {
     int shared = Math.min(size(), other.size());
     while (shared > 0 && entries.get(shared - 1) != other.entries.get(shared - 1)) {
@@ -83,7 +84,7 @@ final class LogCopy {
     sync();
   }
 
-  /** Becomes what {@code leader} has, from the first entry on in which they differ. */
+  /** Replaces everything after the shared prefix with the leader's entries. */
   void follow(LogCopy leader) {
     int shared = sharedWith(leader);
     keep(shared);
@@ -91,7 +92,7 @@ final class LogCopy {
     sync();
   }
 
-  /** An image that is on disk stands for the first {@code count} entries of {@code leader}. */
+  /** Installs a durable Raft snapshot that covers the leader's first {@code count} entries. */
   void replace(LogCopy leader, int count) {
     keep(0);
     entries.addAll(leader.entries.subList(0, count));
@@ -104,7 +105,7 @@ final class LogCopy {
     syncing = Math.min(syncing, count);
   }
 
-  /** One sync at a time takes all that was written before it began. */
+  /** Starts a sync of all entries written so far, unless one is running (group commit). */
   private void sync() {
     if (syncing > 0 || synced == size()) {
       return;
@@ -125,7 +126,7 @@ final class LogCopy {
             });
   }
 
-  /** How long the disk takes for what it is asked now. */
+  /** Returns a random duration for one disk operation. */
   Duration takes() {
     if (!world.faults().slowDisks() || !world.faultsAreOn()) {
       return chance.millis(0, 4);
@@ -133,7 +134,7 @@ final class LogCopy {
     return chance.percent(92) ? chance.millis(1, 100) : chance.millis(100, 3000);
   }
 
-  /** The process is gone, and what it wrote is not. */
+  /** Reopens the log after a process restart, keeping unsynced entries. */
   void reopen() {
     life++;
     syncing = 0;
@@ -141,7 +142,9 @@ final class LogCopy {
   }
 
   /**
-   * @param imaged an image on disk stands for so many entries
+   * Drops a random suffix of the unsynced entries.
+   *
+   * @param imaged the number of entries that the Raft snapshot on disk covers
    */
   void losePower(int imaged) {
     int safe = Math.max(synced, imaged);

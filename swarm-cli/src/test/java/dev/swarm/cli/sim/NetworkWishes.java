@@ -11,7 +11,10 @@ import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 
-/** What users wish of networks: drawn apart, so that all else is as in a world without them. */
+/**
+ * Adds random overlay networks and published ports to the simulated services. It has its own random
+ * stream, so it does not change the run's other choices.
+ */
 final class NetworkWishes {
   private static final int PORT_FIRST = 9000;
 
@@ -21,7 +24,7 @@ final class NetworkWishes {
     this.chance = chance;
   }
 
-  /** The networks that there are from the beginning. */
+  /** Returns the changes that create the initial networks. */
   static List<Change> networks(Snapshot snapshot) {
     return List.of(
         made("ingress", NetworkPlan.ingress().toBuilder(), 0, snapshot),
@@ -40,7 +43,7 @@ final class NetworkWishes {
         new Network(name, Meta.NONE, NetworkPlan.of(spec.build(), snapshot).object()));
   }
 
-  /** The spec on some networks, and perhaps with a port that all nodes answer. */
+  /** Returns the spec with random network attachments, and sometimes a routing mesh port. */
   ServiceSpec on(ServiceSpec wished) {
     ServiceSpec.Builder spec = wished.toBuilder();
     if (chance.percent(70)) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Invariants on the containers of one node. No container starts while a stopping one writes the
- * same volume. Under stop-first, two tasks of one slot never run together.
+ * Checks the containers of each node: none starts while a stopping container writes the same
+ * volume, and with stop-first updates two tasks of one slot never run together.
  */
 final class OverlapLaw implements Laws.Law {
   static final String SAME_VOLUME = "still writes its volume";

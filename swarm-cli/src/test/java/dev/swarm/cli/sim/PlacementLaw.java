@@ -10,7 +10,10 @@ import docker.swarmkit.v1.Placement;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A task is given only to a node that is there, takes tasks, and is as the service asks. */
+/**
+ * Checks that a task is assigned only to a Ready, active node that satisfies the service's
+ * placement constraints and per-node replica limit.
+ */
 final class PlacementLaw implements Laws.Law {
   private final World world;
 
@@ -85,7 +88,7 @@ final class PlacementLaw implements Laws.Law {
         && meets(node, service.spec().getTask().getPlacement());
   }
 
-  /** The few kinds of constraints that the workload uses, read by other code than the product's. */
+  /** Evaluates the constraints that the workload uses, independently of the production code. */
   static boolean meets(Node node, Placement placement) {
     return placement.getConstraintsList().stream()
         .allMatch(

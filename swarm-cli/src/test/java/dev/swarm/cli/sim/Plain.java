@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Snapshots as plain lists and maps, which compare by what is in them. */
+/** Converts cluster snapshots to nested maps, so that tests can compare them by content. */
 final class Plain {
   private Plain() {}
 
@@ -33,7 +33,7 @@ final class Plain {
     return value;
   }
 
-  /** Where two of them differ, for people. */
+  /** Describes the differences between two converted values. */
   static String difference(Object a, Object b) {
     if (a instanceof Map<?, ?> left && b instanceof Map<?, ?> right) {
       List<String> found = new ArrayList<>();

@@ -15,9 +15,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A mistake of the program that throws, in one of its rules, until it is healed. */
+/** Injects exceptions into one part of the manager's control loop until the test disables it. */
 final class Planted {
-  /** Of decisions, and of drafts that are added to, one in so many fails. */
+  /** One in this many request decisions or draft updates throws. */
   private static final int ONE_IN = 4;
 
   private final String where;
@@ -36,17 +36,17 @@ final class Planted {
     this.inApply = inApply;
   }
 
-  /** In the controller of these keys: of services, it fails for every other one. */
+  /** Throws in the controller for these keys; for per-service keys, for about half the services. */
   static Planted in(Class<? extends Key> keys) {
     return new Planted(keys.getSimpleName(), Optional.of(keys), false, false);
   }
 
-  /** In what decides requests of people, of nodes and of the manager itself. */
+  /** Throws while a request from a user, a node or the manager itself is decided. */
   static Planted inDecisions() {
     return new Planted("decisions", Optional.empty(), true, false);
   }
 
-  /** In applying changes to a draft, whoever made them. */
+  /** Throws while changes are applied to the draft (the uncommitted state). */
   static Planted inApply() {
     return new Planted("apply", Optional.empty(), false, true);
   }
@@ -59,7 +59,7 @@ final class Planted {
     return thrown;
   }
 
-  /** Whether this may keep that service from being as it is asked for. */
+  /** Returns whether the injected exception may keep that service from converging. */
   boolean concerns(ServiceId service) {
     return keys.isPresent() && Math.floorMod(service.value().hashCode(), 2) == 0;
   }
@@ -87,7 +87,7 @@ final class Planted {
     };
   }
 
-  /** The rules of a manager that makes this mistake. */
+  /** Returns the given rules with the exception injected. */
   Rules in(Rules sound) {
     return new RulesBetween(sound) {
       @Override

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mistakes of the program stay small, wherever they are: other services come to be as they were
- * asked for, the leader stays, and what is healed converges by itself.
+ * Tests that an exception in the control loop is contained: other services converge, the leader
+ * does not change, and the affected objects converge once the exception stops.
  */
 class PlantedFaultsTest {
   private static final int SEEDS = 6;
@@ -34,7 +34,7 @@ class PlantedFaultsTest {
     LOG.setLevel(levelBefore);
   }
 
-  /** One in every controller there is, and in what all of them have in common. */
+  /** Returns one injection per controller, plus request decisions and draft updates. */
   static Stream<Named<Supplier<Planted>>> everywhere() {
     return Stream.concat(
         Controllers.ALL.list().stream()

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A task is shut down because its node is Down only after its reschedule delay, only after the hold
- * that follows a mass failure, and only if another node takes its place.
+ * Checks that a task on a Down node is shut down only after its reschedule delay, after the hold
+ * that follows a mass failure, and if a replacement has a node (unless it uses on-disconnect).
  */
 final class RescheduleLaw implements Laws.Law {
   static final String TOO_EARLY = "before its reschedule delay";
@@ -86,7 +86,7 @@ final class RescheduleLaw implements Laws.Law {
     }
   }
 
-  /** Whether the task was wanted at some point of this entry. */
+  /** Returns whether the task was runnable before this entry, or was created by it. */
   private static boolean isLive(Snapshot before, Task task) {
     return before.tasks().find(task.id()).map(Task::isRunnable).orElse(true);
   }

@@ -11,7 +11,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What tasks reserve fits their node, and a port of a node has one owner. Counted from scratch. */
+/**
+ * Checks that the CPU and memory reservations of tasks fit their node, and that no two tasks on a
+ * node publish the same host port.
+ */
 final class RoomLaw implements Laws.Law {
   private final World world;
 
@@ -54,7 +57,7 @@ final class RoomLaw implements Laws.Law {
         });
   }
 
-  /** Whether a task has it for itself on its node. */
+  /** Returns whether this is a fixed host-mode port, which only one task per node can use. */
   static boolean isOfNode(PortConfig port) {
     return port.getPublishedPort() != 0 && port.getPublishMode() == PortConfig.PublishMode.HOST;
   }

@@ -3,7 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.RootCA;
 
-/** While roots are rotated, no node is ever left with a certificate that managers don't trust. */
+/** Checks that a root CA rotation never leaves a node with a certificate that managers reject. */
 record RootLaw(World world) implements Laws.Law {
   @Override
   public void check(Snapshot before, Snapshot after) {

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The roots that a cluster may come to have, one after the other. Nothing is signed here: whose
- * certificate a node has is all that is looked at.
+ * A fake certificate authority that supplies a fixed sequence of root CA certificates for
+ * rotations. It signs nothing: the simulation only tracks which root issued a node's certificate.
  */
 final class Roots implements ClusterSecrets {
   private static final String END = "-----END CERTIFICATE-----\n";
@@ -44,7 +44,7 @@ final class Roots implements ClusterSecrets {
     }
   }
 
-  /** The root that a cluster begins with. */
+  /** Returns the cluster's initial root CA. */
   static RootCA first() {
     return RootCA.newBuilder().setCaCert(pem(ALL.getFirst())).build();
   }
@@ -53,7 +53,7 @@ final class Roots implements ClusterSecrets {
     return ByteString.copyFrom(root.pem());
   }
 
-  /** What a node has that a root signed for, during a rotation with the old root's word for it. */
+  /** Returns a fake node certificate, with the cross-signed root appended during a rotation. */
   static Certificate issued(RootCA by) {
     return Certificate.newBuilder()
         .setStatus(IssuanceStatus.newBuilder().setState(IssuanceStatus.State.ISSUED))
@@ -63,7 +63,9 @@ final class Roots implements ClusterSecrets {
         .build();
   }
 
-  /** How a node describes a certificate of the root in {@code pem}. */
+  /**
+   * Returns the TLS info that a node reports for a certificate issued by the root in {@code pem}.
+   */
   static NodeTLSInfo described(ByteString pem) {
     return ALL.stream()
         .filter(root -> pem(root).equals(pem))
@@ -76,7 +78,7 @@ final class Roots implements ClusterSecrets {
         .orElseThrow();
   }
 
-  /** Whether there is one that was not used yet: as real ones, none comes back. */
+  /** Returns whether an unused root remains. As in a real cluster, roots are never reused. */
   boolean areLeft() {
     return made < ALL.size() - 1;
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The rules that others are, but for what a subclass makes of one of them. */
+/** Delegates all control loop {@link Rules} to another instance, so a subclass can override one. */
 class RulesBetween implements Rules {
   private final Rules sound;
 

@@ -30,20 +30,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Says what is still missing until the cluster is as its users asked. Counts everything itself. */
+/**
+ * Checks whether the simulated cluster has converged to its desired state, and describes the first
+ * difference. It does not rely on the production code's indexes.
+ */
 final class Settled {
   private final World world;
   private final Predicate<ServiceId> exempt;
 
   /**
-   * @param exempt services of which nothing is asked
+   * @param exempt the services that need not converge
    */
   Settled(World world, Predicate<ServiceId> exempt) {
     this.world = world;
     this.exempt = exempt;
   }
 
-  /** The first thing that is not as it should be, or nothing. */
+  /** Describes the first deviation from the desired state, or returns an empty string. */
   String missing() {
     Snapshot now = world.laws().newest();
     for (SimManager manager : world.managers()) {
@@ -79,7 +82,7 @@ final class Settled {
     return missingOnHosts(now);
   }
 
-  /** Managers are those that are wished to be, and each of them is up to date. */
+  /** Checks that the manager has its desired role and, if it runs, has applied all entries. */
   private String missing(Snapshot now, SimManager manager) {
     Node node = now.nodes().get(manager.nodeId());
     boolean wanted = node == null || node.spec().getDesiredRole() == NodeRole.MANAGER;
@@ -193,7 +196,7 @@ final class Settled {
                 Comparator.comparingLong((Task t) -> t.meta().createdAtMillis())
                     .thenComparingLong(t -> t.meta().version()))
             .toList();
-    // Where an update was taken back, the old task that outlived it says how it ended.
+    // After a rollback, the old task that outlived the update determines the outcome.
     Task last =
         newestLast.reversed().stream()
             .filter(
@@ -219,7 +222,7 @@ final class Settled {
     return never || done || policy.getMaxAttempts() > 0;
   }
 
-  /** What was done under an old spec is to be done again under the new one. */
+  /** Returns whether the task has the service's current spec, ignoring placement. */
   private static boolean runsAsAsked(Service service, Task task) {
     return placedAnywhere(task.template().spec()).equals(placedAnywhere(service.spec().getTask()))
         && task.template().endpoint().getSpec().equals(service.spec().getEndpoint());
@@ -229,7 +232,7 @@ final class Settled {
     return spec.toBuilder().clearPlacement().build();
   }
 
-  /** Whether a task waits for a node, and there is none for it. */
+  /** Returns whether the task is pending and no node can take it. */
   private static boolean waits(Snapshot now, Service service, Task task) {
     return task.state() == TaskState.PENDING
         && now.nodes().stream()
@@ -237,7 +240,7 @@ final class Settled {
             .noneMatch(node -> isFor(service, node) && hasRoom(now, service, task, node));
   }
 
-  /** Whether what the task itself takes is free; how many may be there is the service's word. */
+  /** Returns whether the node has the task's resources and ports free, within the replica limit. */
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
     long nanoCpus = 0;
     long memoryBytes = 0;
@@ -267,7 +270,7 @@ final class Settled {
             .noneMatch(ports::contains);
   }
 
-  /** What really runs is what is said to run. */
+  /** Checks that each engine runs exactly the tasks that the cluster state lists as running. */
   private String missingOnHosts(Snapshot now) {
     for (SimHost host : world.hosts()) {
       Set<String> wanted = new TreeSet<>();
@@ -287,7 +290,7 @@ final class Settled {
     return "";
   }
 
-  /** Every kernel has what was committed last, and sends nothing to whom is not there. */
+  /** Checks that the host has the latest network state and routes only to running tasks. */
   private String missingNetworks(Snapshot now, SimHost host) {
     NetworkView wanted = world.laws().networksOf(host.nodeId(), now.index());
     NetworkView applied = host.dataPlane().applied();

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What a manager's process hears each second of whoever leads. */
+/**
+ * Simulates the call by which a manager polls the leader for the age of each node's last heartbeat.
+ */
 final class SilencesHeard implements EventLoop {
   private static final Duration WAY = Duration.ofMillis(5);
 

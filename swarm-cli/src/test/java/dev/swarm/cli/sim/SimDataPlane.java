@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The networks in one machine's kernel, which follow a little later. They outlive the agent's
- * process; of a crash of the machine only what is on disk remains.
+ * Simulates a worker's kernel network state, which applies changes after a random delay. The state
+ * survives an agent restart. After a machine crash, only the desired state remains.
  */
 final class SimDataPlane implements DataPlane {
   private final World world;
@@ -28,7 +28,7 @@ final class SimDataPlane implements DataPlane {
     this.chance = chance;
   }
 
-  /** What is in the kernel. */
+  /** Returns the state that the simulated kernel has now. */
   NetworkView applied() {
     return applied;
   }
@@ -76,7 +76,7 @@ final class SimDataPlane implements DataPlane {
             });
   }
 
-  /** The machine lost its power. */
+  /** Simulates a power loss. */
   void crash() {
     life++;
     busy = false;

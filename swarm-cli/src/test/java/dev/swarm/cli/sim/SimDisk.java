@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A node's disk: outlives its processes, may be slow, and may refuse to be written to. */
+/** A simulated worker disk that survives agent restarts, and can be slow or full. */
 final class SimDisk implements Disk {
   private final World world;
   private final Chance chance;
@@ -16,7 +16,7 @@ final class SimDisk implements Disk {
   private boolean full;
 
   /**
-   * @param wait holds up whoever writes for so long
+   * @param wait stalls the writing process for the given time
    */
   SimDisk(World world, Chance chance, Consumer<Duration> wait) {
     this.world = world;

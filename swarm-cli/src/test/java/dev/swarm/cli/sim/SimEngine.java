@@ -31,8 +31,8 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of one machine. What it runs outlives the agent's process, not a crash of the machine.
- * It watches that what really runs never takes more than the machine has.
+ * A simulated container engine. Its containers survive an agent restart but not a machine crash. It
+ * also checks that running containers never exceed the machine's resources.
  */
 final class SimEngine implements Engine {
   private final World world;
@@ -108,7 +108,7 @@ final class SimEngine implements Engine {
     return namesRuntime;
   }
 
-  /** The ids of the tasks whose programs run. */
+  /** Returns the IDs of the tasks whose containers are running. */
   Set<String> running() {
     Set<String> ids = new java.util.TreeSet<>();
     containers.forEach(
@@ -120,7 +120,7 @@ final class SimEngine implements Engine {
     return ids;
   }
 
-  /** Whether the program of another task of that slot runs here. */
+  /** Returns another task of the same slot that is running on this engine, if any. */
   Optional<Task> inSlotOf(Task task) {
     return containers.values().stream()
         .filter(container -> container.phase == Phase.RUNNING)
@@ -130,7 +130,7 @@ final class SimEngine implements Engine {
         .findFirst();
   }
 
-  /** The machine lost its power. */
+  /** Simulates a power loss. */
   void crash() {
     for (Container container : containers.values()) {
       container.operation++;
@@ -216,7 +216,7 @@ final class SimEngine implements Engine {
         });
   }
 
-  // A stage of Void has nothing to hold.
+  // Null is the only value of Void.
   @SuppressWarnings("NullAway")
   private static final @Nullable Void VOID = null;
 
@@ -276,7 +276,7 @@ final class SimEngine implements Engine {
     }
   }
 
-  /** What runs fits into the machine, and no two programs have one port. */
+  /** Checks that the running containers fit the machine and do not share a host port. */
   private void checkRoom() {
     long nanoCpus = 0;
     long memoryBytes = 0;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A machine with a worker on it: the real agent, one process after another. */
+/** A simulated worker machine that runs the real agent, and can crash and restart it. */
 final class SimHost {
   private final World world;
   private final int index;
@@ -29,8 +29,9 @@ final class SimHost {
   private final List<SimLink> links = new ArrayList<>();
   private Optional<SimLoop> loop = Optional.empty();
   private Optional<Worker> agent = Optional.empty();
-  private List<String> known; // managers; on disk
-  private RootCA signer = Roots.first(); // of its certificate, as it was then; on disk
+  private List<String> known; // manager addresses; survives restarts
+  private RootCA signer =
+      Roots.first(); // the CA state when its certificate was issued; survives restarts
   private boolean powered = true;
   private boolean hasSession;
 
@@ -69,20 +70,20 @@ final class SimHost {
     return disk;
   }
 
-  /** The program that runs, if it does. */
+  /** Returns the agent, if it is running. */
   Optional<Worker> agent() {
     return agent;
   }
 
-  /** Whether managers with that root take the certificate that it has. */
+  /** Returns whether managers with that root CA accept this node's certificate. */
   boolean isTrustedBy(RootCA root) {
-    // During a rotation a certificate comes with the old root's word for the new one.
+    // During a rotation, a certificate includes the new root, cross-signed by the old one.
     return Stream.of(signer.getCaCert(), RootRotations.signing(signer))
         .anyMatch(
             known -> known.equals(root.getCaCert()) || known.equals(RootRotations.signing(root)));
   }
 
-  /** Asks for another certificate until it has one, or its process ends. */
+  /** Requests a new certificate, and retries until it succeeds or the agent stops. */
   private void renew(SimLoop mine, Runnable renewed) {
     if (loop.filter(now -> now == mine).isEmpty()) {
       return;
@@ -95,7 +96,7 @@ final class SimHost {
     }
     Snapshot now = leader.get().control().snapshot();
     RootCA root = now.cluster().orElseThrow().object().getRootCa();
-    leader.get().atDeath(again); // a real call ends with its connection
+    leader.get().atDeath(again); // a real call fails when the leader dies
     leader
         .get()
         .control()
@@ -211,8 +212,9 @@ final class SimHost {
   }
 
   /**
-   * Has the agent told where managers are today, if all that it knows were replaced while it heard
-   * nothing. It can do nothing about that itself: whoever was a manager once is not to be trusted.
+   * Restarts the agent with the current manager addresses if all managers it knows were replaced
+   * while it was disconnected. The agent cannot recover alone, because it distrusts former
+   * managers.
    */
   void tellIfStranded() {
     boolean stranded =
@@ -225,7 +227,7 @@ final class SimHost {
     }
   }
 
-  /** The machine is lost for good. */
+  /** Fails the machine permanently. */
   void retire() {
     crash();
     retired = true;
@@ -235,7 +237,7 @@ final class SimHost {
     return retired;
   }
 
-  /** Another machine has joined in its place, of which nobody knows anything. */
+  /** Replaces the failed machine with an empty one that has joined as a new node. */
   void begin(NodeId joined, RootCA root) {
     retired = false;
     nodeId = joined;
@@ -247,7 +249,7 @@ final class SimHost {
     start();
   }
 
-  /** The agent's process dies; its tasks keep running. */
+  /** Kills the agent's process; its tasks keep running. */
   void killAgent() {
     world.note(this + ": its agent dies");
     stop();
@@ -255,7 +257,7 @@ final class SimHost {
     links.clear();
   }
 
-  /** Everything on the machine ends. */
+  /** Simulates a power loss, which stops the agent and all containers. */
   void crash() {
     world.note(this + " loses its power");
     stop();

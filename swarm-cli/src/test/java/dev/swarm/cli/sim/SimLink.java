@@ -35,23 +35,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A connection between an agent and a manager's dispatcher. Messages arrive in order and late, wait
- * while the network is cut, and go nowhere once the connection is broken.
+ * A simulated connection between an agent and a manager's dispatcher. Messages arrive in order
+ * after a delay, wait during a partition, and are dropped once the connection breaks.
  *
- * <p>Where roles change or nothing ails anybody, a manager that does not lead passes calls on to
- * the one that does, as the real ones do. Elsewhere it refuses, as one does that does not reach the
- * leader itself.
+ * <p>In runs with role changes or without worker faults, a follower forwards calls to the leader.
+ * In other runs it rejects them, like a follower that cannot reach the leader.
  */
 final class SimLink implements AgentLink {
   private static final String REFUSED = "UNAVAILABLE: this manager does not lead the cluster now";
   private static final String LEADER_GONE = "UNAVAILABLE: the leader is gone";
 
-  /** A call is held for so long while nobody leads. */
+  /** How long a call waits while there is no leader. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-  /** So many messages are on their way before the transport asks for a pause. */
+  /** The number of messages in flight at which the transport applies backpressure. */
   private static final int ROOM = 3;
 
   private final World world;
@@ -75,7 +74,7 @@ final class SimLink implements AgentLink {
     node = host.nodeId();
   }
 
-  /** One direction. */
+  /** The message queue for one direction of the connection. */
   private final class Pipe {
     private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
     private boolean pumping;
@@ -131,7 +130,7 @@ final class SimLink implements AgentLink {
     private Cancellable atManager = () -> {};
     private Runnable resume = () -> {};
     private boolean over;
-    private boolean cancelled; // at the manager
+    private boolean cancelled; // on the manager's side
 
     private Stream(StreamReceiver<T> receiver) {
       this.receiver = receiver;
@@ -192,7 +191,9 @@ final class SimLink implements AgentLink {
     }
   }
 
-  /** Lets a call in where somebody leads, at the latest after a while; connects first. */
+  /**
+   * Connects if needed, then passes the call to the leader, or rejects it if none appears in time.
+   */
   private void admit(Duration patience, Consumer<SimManager.Process> in, Runnable refuse) {
     if (peer.isEmpty()) {
       peer = world.manager(pair.manager()).process();
@@ -220,7 +221,7 @@ final class SimLink implements AgentLink {
     }
   }
 
-  /** Whom the manager at the other end passes calls on to. */
+  /** Returns the leader to which the connected manager forwards calls, if any. */
   private Optional<SimManager.Process> leader() {
     if (!passesOn() || !peer.filter(SimManager.Process::isAlive).isPresent()) {
       return Optional.empty();
@@ -374,7 +375,7 @@ final class SimLink implements AgentLink {
   @Override
   public Cancellable listenSubscriptions(
       ListenSubscriptionsRequest request, StreamReceiver<SubscriptionMessage> receiver) {
-    return open(receiver, process -> stream -> () -> {}); // nobody reads logs here
+    return open(receiver, process -> stream -> () -> {}); // service logs are not simulated
   }
 
   @Override
@@ -410,7 +411,7 @@ final class SimLink implements AgentLink {
     }
   }
 
-  /** Both ends find out, each in its time. */
+  /** Breaks the connection, and fails its open streams and calls. */
   private void breakDown(String why) {
     if (broken) {
       return;
@@ -425,7 +426,7 @@ final class SimLink implements AgentLink {
     calls.clear();
   }
 
-  /** The agent lets go of the connection, or its process dies. */
+  /** Closes the connection from the agent's side, which also happens when its process dies. */
   @Override
   public void close() {
     if (broken || closed) {
@@ -444,7 +445,7 @@ final class SimLink implements AgentLink {
         });
   }
 
-  /** The agent's machine lost its power: the manager hears nothing, not even that. */
+  /** Drops the connection without notifying the manager, as in a power loss. */
   void drop() {
     closed = true;
     broken = true;

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as one manager has it: its copy, the newest image, and the machine that is fed. It keeps
- * the promises of the port and no others: what fails may be committed later or never, a deposed
- * leader hears of it late, followers are behind. Only one process of the manager uses it at a time.
+ * One manager's simulated Raft server: its log copy, latest snapshot and state machine. It gives
+ * only the guarantees of {@link ReplicatedLog}: a failed proposal may still commit, a deposed
+ * leader finds out late, and followers lag. One manager process uses it at a time.
  */
 final class SimLog implements ReplicatedLog {
   private static final Duration A_MOMENT = Duration.ofMillis(1);
@@ -33,17 +33,17 @@ final class SimLog implements ReplicatedLog {
 
   private @Nullable StateMachine machine;
   private int life;
-  private int known; // to be committed
+  private int known; // the commit index, as far as this manager knows
   private int applied;
   private int imageAt;
-  private int keptFrom; // entries before are only in the image
+  private int keptFrom; // earlier entries exist only in the snapshot
   private byte[] image = new byte[0];
   private boolean imaging;
   private boolean hearing;
   private boolean pumping;
 
-  private long term; // the newest that it has heard of; on disk
-  private int acknowledged; // entries on disk, as told to the leader of the term below
+  private long term; // the highest term seen; survives restarts
+  private int acknowledged; // synced entries reported to the leader of acknowledgedTerm
   private long acknowledgedTerm;
   private int knownAtStart;
   private boolean current;
@@ -54,7 +54,7 @@ final class SimLog implements ReplicatedLog {
   private boolean doubting;
   private long standsStillUntilNanos;
 
-  /** What somebody waits for. */
+  /** A proposed entry and the future that completes when it is applied. */
   private record Proposal(LogCopy.Entry entry, CompletableFuture<Void> reply) {}
 
   SimLog(World world, SimRaft raft, int manager, Chance chance) {
@@ -99,7 +99,7 @@ final class SimLog implements ReplicatedLog {
     if (imageAt > 0) {
       started.restore(new ByteArrayInputStream(image));
     }
-    // How far the history was committed is not on disk, only the entries are.
+    // The commit index is not stored on disk; only the entries are.
     known = imageAt + (reached > imageAt ? chance.below(reached - imageAt + 1) : 0);
     while (applied < known) {
       apply(started);
@@ -109,7 +109,7 @@ final class SimLog implements ReplicatedLog {
     follow();
   }
 
-  /** The process is gone; its disk stays. */
+  /** Simulates a process crash or, if {@code powerless}, a power loss. */
   void crash(boolean powerless) {
     machine = null;
     life++;
@@ -122,7 +122,7 @@ final class SimLog implements ReplicatedLog {
     raft.look();
   }
 
-  /** What it has is void: it begins anew. */
+  /** Deletes the log and the snapshot. */
   void forget() {
     copy.clear();
     applied = 0;
@@ -132,12 +132,12 @@ final class SimLog implements ReplicatedLog {
     image = new byte[0];
   }
 
-  /** Its threads do nothing for so long. */
+  /** Suspends the Raft threads for {@code length}, which delays stepping down. */
   void standStill(Duration length) {
     standsStillUntilNanos = world.time().nanoTime() + length.toNanos();
   }
 
-  /** So many entries of the leader in {@code asked} it has told that leader to have on disk. */
+  /** Returns the number of entries acknowledged to the leader of term {@code asked}. */
   int acknowledged(long asked) {
     return acknowledgedTerm == asked ? acknowledged : 0;
   }
@@ -153,7 +153,9 @@ final class SimLog implements ReplicatedLog {
     raft.acknowledged();
   }
 
-  /** Hears from the leader soon, if that reaches it. */
+  /**
+   * Schedules replication from the leader, which takes place if the leader can reach this manager.
+   */
   void follow() {
     if (machine == null || hearing || !raft.follows(manager) || raft.leads(manager)) {
       return;
@@ -199,7 +201,7 @@ final class SimLog implements ReplicatedLog {
     }
   }
 
-  /** The leader no longer has the entries that are missing here, but what came of them. */
+  /** Installs the leader's snapshot, because the leader has compacted the missing entries. */
   private void install(StateMachine running, SimLog leader) throws IOException {
     world.note("m%d is given an image of entry %d".formatted(manager, leader.imageAt));
     copy.replace(leader.copy, leader.imageAt);
@@ -210,7 +212,7 @@ final class SimLog implements ReplicatedLog {
     applied = imageAt;
   }
 
-  /** What another leader's entries have taken the place of is lost. */
+  /** Fails the proposals whose entries a new leader has overwritten. */
   private void giveUpReplaced() {
     awaited
         .entrySet()
@@ -232,7 +234,7 @@ final class SimLog implements ReplicatedLog {
     }
   }
 
-  /** So many entries are committed. */
+  /** Advances the commit index to {@code count}, and schedules the new entries to be applied. */
   void learn(int count) {
     known = Math.max(known, count);
     pump();
@@ -289,7 +291,7 @@ final class SimLog implements ReplicatedLog {
     }
   }
 
-  /** It was elected: what it has becomes the history once it has opened its term. */
+  /** Starts a term as the elected leader by appending a no-op entry. */
   void begin(long elected) {
     if (machine != null && believesToLead) {
       tell(machine, new Leadership("", term, false));
@@ -326,7 +328,7 @@ final class SimLog implements ReplicatedLog {
     return out.toByteArray();
   }
 
-  /** No majority answers it any more, which it finds out in its time. */
+  /** Steps down after a random delay, unless a majority confirms its leadership by then. */
   void doubt() {
     if (doubting || !believesToLead) {
       return;
@@ -383,7 +385,7 @@ final class SimLog implements ReplicatedLog {
       fail(reply, chance.millis(1, 300));
       long made = ledTerm;
       int mine = life;
-      if (chance.percent(70)) { // otherwise it is lost on its way to the log
+      if (chance.percent(70)) { // otherwise the proposal never reaches the log
         world
             .time()
             .after(

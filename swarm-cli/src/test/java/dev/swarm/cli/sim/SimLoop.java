@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A thread of a simulated process: runs its tasks in order, a little later than asked, and not at
- * all once the process is dead. It may stand still for a while, as a thread of a busy machine does.
+ * A simulated thread: it runs tasks in order with a small random delay, and drops them once its
+ * process is dead. It can be stalled, like a thread on an overloaded machine.
  */
 final class SimLoop implements EventLoop {
   private static final long JITTER_NANOS_MAX = 200_000;
@@ -16,7 +16,7 @@ final class SimLoop implements EventLoop {
   private final World world;
   private final Chance chance;
   private long lastNanos;
-  private final Deque<Runnable> held = new ArrayDeque<>(); // until it stands still no longer
+  private final Deque<Runnable> held = new ArrayDeque<>(); // tasks that wait for a stall to end
   private long stalledUntilNanos;
   private boolean dead;
   private int timers;
@@ -74,7 +74,7 @@ final class SimLoop implements EventLoop {
     }
   }
 
-  /** So many timers are set. */
+  /** Returns the number of pending timers. */
   int timers() {
     return dead ? 0 : timers;
   }
@@ -87,14 +87,14 @@ final class SimLoop implements EventLoop {
       held.add(task);
       return;
     }
-    // What waits has come before, even if the stall ends at this very moment.
+    // Held tasks run first, even if the stall ends at this exact time.
     runHeld();
     runNow(task);
   }
 
   private void goOn() {
     if (stalledUntilNanos > world.time().nanoTime()) {
-      world.time().at(stalledUntilNanos, this::goOn); // held up again meanwhile
+      world.time().at(stalledUntilNanos, this::goOn); // the stall was extended
       return;
     }
     runHeld();

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A machine with a manager on it: the real control loop and dispatcher, one process after another.
+ * A simulated manager machine that runs the real control loop and dispatcher, and can crash and
+ * restart them.
  */
 final class SimManager {
   private final World world;
@@ -34,10 +35,10 @@ final class SimManager {
   private final SimLog log;
   private final Chance chance;
   private final Clock clock;
-  private Duration ahead; // of the true time
+  private Duration ahead; // clock offset from the true time
   private Optional<Process> process = Optional.empty();
   private boolean up;
-  private boolean certified = true; // as a manager, for all that it knows itself
+  private boolean certified = true; // whether it believes it has the manager role
   private boolean entering;
 
   SimManager(World world, int index, SimLog log, Chance chance) {
@@ -87,7 +88,7 @@ final class SimManager {
     return new NodeId(log.id());
   }
 
-  /** Where roles change: looks now and then whether this is to be a manager, and makes it so. */
+  /** Periodically starts or stops the manager to match its node's role. */
   void followRole() {
     world
         .time()
@@ -99,7 +100,7 @@ final class SimManager {
             });
   }
 
-  /** What the daemon does of whose manager the log has ended, or that was told of another role. */
+  /** Acts like the daemon after a role change or a removal from the Raft group. */
   private void followLog() {
     if (!up) {
       return;
@@ -143,7 +144,7 @@ final class SimManager {
   }
 
   /**
-   * @param powerless whether what is not on disk is lost
+   * @param powerless whether unsynced log entries can be lost
    */
   void crash(boolean powerless) {
     process.ifPresent(
@@ -156,24 +157,27 @@ final class SimManager {
         });
   }
 
-  /** Somebody sets its clock. */
+  /** Sets the wall clock's offset from the true time. */
   void setClock(Duration aheadOfTrueTime) {
     ahead = aheadOfTrueTime;
   }
 
-  /** Its threads stand still for so long. */
+  /** Suspends all of the manager's threads, including Raft, for {@code length}. */
   void stall(Duration length) {
     starve(length);
     log.standStill(length);
     cutOff(length, false, false);
   }
 
-  /** Its event loops get no CPU time for {@code length}, while its Raft log keeps working. */
+  /** Stalls the event loops for {@code length}, while the Raft log keeps working. */
   void starve(Duration length) {
     process.ifPresent(running -> running.loops.forEach(loop -> loop.stall(length)));
   }
 
-  /** Other managers do not hear it, or it does not hear them, for so long. */
+  /**
+   * Partitions this manager from the others for {@code length}. {@code isHeard} keeps the outgoing
+   * direction open, and {@code hears} the incoming one.
+   */
   void cutOff(Duration length, boolean isHeard, boolean hears) {
     for (SimManager other : world.managers()) {
       if (other != this && !isHeard) {
@@ -185,7 +189,7 @@ final class SimManager {
     }
   }
 
-  /** What a crash ends. */
+  /** One run of the manager process, holding all the state that a crash loses. */
   final class Process {
     private final List<SimLoop> loops = new ArrayList<>();
     private final List<Runnable> deathbed = new ArrayList<>();
@@ -246,7 +250,7 @@ final class SimManager {
       roles.ifPresent(keeper -> keeper.enter(peer));
     }
 
-    /** What has arrived is heard within a moment, however busy the machine. */
+    /** Simulates waiting for received messages to be handled, which takes at most 50 ms. */
     private CompletionStage<Void> caughtUp() {
       CompletableFuture<Void> heard = new CompletableFuture<>();
       world.time().after(chance.millis(0, 50), () -> heard.complete(null));
@@ -285,7 +289,7 @@ final class SimManager {
       deathbed.clear();
     }
 
-    /** A client's request is taken in, once its threads run. */
+    /** Queues a client request on the process's own event loop, so that a stall delays it. */
     void arrives(Runnable request) {
       port.execute(request);
     }
@@ -299,14 +303,14 @@ final class SimManager {
       deathbed.remove(task);
     }
 
-    /** All that it is made of and that keeps something. */
+    /** Returns the stateful components, for the memory leak check. */
     List<Object> parts() {
       return List.of(control, dispatcher, keepers);
     }
 
     /**
-     * What of it is not to be counted: a dispatcher that led keeps the state of that time until it
-     * leads again, which is one more, and never two.
+     * Returns the components that the leak check skips. A former leader's dispatcher keeps one old
+     * state until it leads again, which is not a leak.
      */
     List<Object> idle() {
       return leads ? List.of() : List.of(dispatcher);
@@ -320,7 +324,7 @@ final class SimManager {
       return alive;
     }
 
-    /** Whether it would let anybody in: the gate before a manager's services. */
+    /** Returns whether this process believes it is the leader, and so accepts requests. */
     boolean leads() {
       return leads;
     }

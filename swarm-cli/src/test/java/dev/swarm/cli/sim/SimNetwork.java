@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Who reaches which manager, and how long a message takes. */
+/** Simulates message latency, and network partitions that cut off workers or managers. */
 final class SimNetwork {
   private final World world;
   private final Chance chance;
@@ -24,7 +24,7 @@ final class SimNetwork {
     }
   }
 
-  /** From one manager to another. */
+  /** One direction of the link between two managers. */
   record Way(int from, int to) {}
 
   SimNetwork(World world, Chance chance) {
@@ -40,12 +40,12 @@ final class SimNetwork {
     return cuts.containsKey(pair);
   }
 
-  /** Whether a connection that lived through a cut goes on afterwards, or is found broken. */
+  /** Decides at random whether a connection survives a partition or is reset. */
   boolean survivesCut() {
     return chance.percent(60);
   }
 
-  /** Nothing passes between the two for so long. Cuts may overlap. */
+  /** Partitions a worker from a manager for {@code length}. Partitions may overlap. */
   void cut(Pair pair, Duration length) {
     cuts.merge(pair, 1, Integer::sum);
     world.time().after(length, () -> heal(pair));
@@ -61,7 +61,7 @@ final class SimNetwork {
     return silent.containsKey(way);
   }
 
-  /** What the one manager says does not come to the other for so long. */
+  /** Drops messages from one manager to another for {@code length}. */
   void cut(Way way, Duration length) {
     silent.merge(way, 1, Integer::sum);
     world.raft().look();

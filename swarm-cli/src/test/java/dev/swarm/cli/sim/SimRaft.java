@@ -16,12 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What makes one log of the managers' copies, after Raft's rules: a leader a term, whom a majority
- * has voted for that has nothing newer; what a majority has on disk is committed. Who votes for
- * whom is worked out here from all copies at once, and not by messages.
+ * Simulates Raft elections, commits and membership changes over the managers' log copies. It
+ * computes votes directly from all copies instead of exchanging messages.
  */
 final class SimRaft {
-  /** A manager that enters is given so long to come by what all others have. */
+  /** How long a joining manager may take to catch up. */
   private static final Duration CATCHES_UP_WITHIN = Duration.ofSeconds(5);
 
   private static final Duration LOOK_EVERY = Duration.ofMillis(50);
@@ -60,7 +59,7 @@ final class SimRaft {
     return voters.contains(manager);
   }
 
-  /** Whether the leader sends it entries. */
+  /** Returns whether the leader replicates entries to {@code manager}. */
   boolean follows(int manager) {
     return votes(manager) || manager == entering;
   }
@@ -77,19 +76,19 @@ final class SimRaft {
     return leader == manager;
   }
 
-  /** Who leads, to one whom it reaches. */
+  /** Returns the leader, if it is alive and its messages reach {@code manager}. */
   Optional<SimLog> leaderOf(int manager) {
     return leader >= 0 && members.get(leader).isAlive() && reaches(leader, manager)
         ? Optional.of(members.get(leader))
         : Optional.empty();
   }
 
-  /** Whether what {@code manager} says comes to the leader. */
+  /** Returns whether messages from {@code manager} reach a live leader. */
   boolean isHeard(int manager) {
     return leader >= 0 && members.get(leader).isAlive() && reaches(manager, leader);
   }
 
-  /** It has found out that no majority answers it. */
+  /** Starts an election if {@code manager}, which stepped down or crashed, was the leader. */
   void resigned(int manager) {
     if (leader == manager) {
       leader = -1;
@@ -97,12 +96,12 @@ final class SimRaft {
     }
   }
 
-  /** So many entries are committed. */
+  /** Returns the number of committed entries. */
   int size() {
     return committed.size();
   }
 
-  /** The entry that was committed as number {@code index}, counted from 0. */
+  /** Returns the committed entry at the 0-based {@code index}. */
   byte[] entry(int index) {
     return committed.get(index).bytes();
   }
@@ -126,7 +125,7 @@ final class SimRaft {
     return count * 2 > of;
   }
 
-  /** Whether a majority hears the leader and is heard by it. */
+  /** Returns whether the leader can exchange messages with a majority. */
   private boolean isLed() {
     if (leader < 0 || !votes(leader)) {
       return false;
@@ -136,12 +135,12 @@ final class SimRaft {
         voting().stream().filter(m -> reachesBothWays(leading, m)).count(), voters.size());
   }
 
-  /** Whether a majority confirms that {@code manager} leads in that term. */
+  /** Returns whether a majority confirms that {@code manager} leads in that term. */
   boolean confirms(int manager, long asked) {
     return leader == manager && term == asked && isLed();
   }
 
-  /** Somebody came, went or was cut off: where there is no leader, one is to be found. */
+  /** Schedules an election unless there is a leader with a quorum. */
   void look() {
     if (isLed()) {
       return;
@@ -184,12 +183,12 @@ final class SimRaft {
     return isMajority(votes, voters.size());
   }
 
-  /** The leader has something new to tell. */
+  /** Schedules replication from the leader to all followers. */
   void tellAll() {
     members.forEach(SimLog::follow);
   }
 
-  /** A copy has come further on its disk. */
+  /** Advances the commit index after a manager has acknowledged more entries. */
   void acknowledged() {
     if (leader < 0) {
       return;
@@ -210,13 +209,13 @@ final class SimRaft {
     tellAll();
   }
 
-  /** So many entries of the leader a majority of {@code those} has acknowledged in its term. */
+  /** Returns how many entries a majority of {@code those} has acknowledged in this term. */
   private int commonTo(List<SimLog> those) {
     List<Integer> reached = those.stream().map(m -> m.acknowledged(term)).sorted().toList();
     return reached.isEmpty() ? 0 : reached.get((reached.size() - 1) / 2);
   }
 
-  /** The leader, if any, leads no more; what it had under way may or may not be in the history. */
+  /** Deposes the leader, if any. Its pending entries may or may not be committed. */
   void depose() {
     if (leader >= 0) {
       members.get(leader).doubt();
@@ -225,7 +224,7 @@ final class SimRaft {
     look();
   }
 
-  /** Another is to lead, if there is one. */
+  /** Transfers leadership to another manager, or fails if no other voter is alive. */
   CompletionStage<Void> transfer(int from) {
     if (leader != from) {
       return CompletableFuture.failedFuture(new NotLeaderException(leaderId()));
@@ -238,7 +237,7 @@ final class SimRaft {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** A change of who votes, which like any entry may take effect though its answer is lost. */
+  /** Adds or removes a voter. The change may take effect even if the reply is a failure. */
   CompletionStage<Void> change(int from, int manager, boolean in) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
     if (leader != from) {
@@ -285,7 +284,7 @@ final class SimRaft {
     acknowledged();
   }
 
-  /** All that is committed is on disk at a majority of those who vote then. */
+  /** Returns whether a majority of the new voters, and any added one, has all committed entries. */
   private boolean isSafe(Change change) {
     List<SimLog> then =
         members.stream()
@@ -296,7 +295,7 @@ final class SimRaft {
     return !then.isEmpty() && isThere && commonTo(then) >= committed.size();
   }
 
-  /** For requests, as the leader sees it. */
+  /** Returns the leader's view of the voters, for validating requests. */
   Voters asVoters() {
     return new Voters() {
       @Override

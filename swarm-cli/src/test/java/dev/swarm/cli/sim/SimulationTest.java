@@ -19,19 +19,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Many worlds, each built by a seed, on all processors. All that fail are listed: {@code
- * -Dsim.seed=N} runs one alone, {@code -Dsim.notes=N} shows more of what happened, {@code
- * -Dsim.seeds=N} runs more worlds, {@code -Dsim.first=N} begins with another than 1.
+ * Runs many seeded cluster simulations in parallel, and lists all that fail. {@code -Dsim.seed=N}
+ * runs one seed, {@code -Dsim.notes=N} shows N trace events, {@code -Dsim.seeds=N} sets the number
+ * of runs, and {@code -Dsim.first=N} sets the first seed.
  */
 class SimulationTest {
   private static final int SEEDS = 500;
 
-  /** So many more worlds have no clients that compare. */
+  /** The linearizability test uses the number of seeds divided by this. */
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
   private static final int STATEFUL_SEEDS = 100;
 
-  /** A planted bug must be found by one of so many worlds. */
+  /** An injected bug must be detected within this many runs. */
   private static final int SEEDS_A_BUG = 80;
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");
@@ -96,12 +96,12 @@ class SimulationTest {
       world.live();
       return Optional.empty();
     } catch (AssertionError failure) {
-      System.out.println(headOf(failure)); // a run that is cut short has told what it knew
+      System.out.println(headOf(failure)); // print now, in case the test run is aborted
       return Optional.of(failure);
     }
   }
 
-  /** Each in a line, and of the first all that happened. */
+  /** Combines the failures into one error: a line for each, and the trace of the first. */
   private static AssertionError all(List<AssertionError> failures) {
     String heads =
         failures.stream().map(SimulationTest::headOf).collect(Collectors.joining("\n", "", "\n"));

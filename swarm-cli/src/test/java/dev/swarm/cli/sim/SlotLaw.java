@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** One task a slot is wanted running; two while a start-first update replaces it. */
+/**
+ * Checks that each slot has at most one task with desired state Running, or two if the service uses
+ * start-first updates.
+ */
 final class SlotLaw implements Laws.Law {
   private final World world;
   private Map<Place, Integer> known = new HashMap<>();

@@ -15,14 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Services come and go, machines fail and come back, and in the end nothing runs: then managers and
- * agents hold what they held before. {@code -Dsim.soak=PT1H} says how long it goes on.
+ * Tests for memory leaks: after a long simulation with faults, once all services are removed, the
+ * collections of managers and agents must not have grown. {@code -Dsim.soak=PT1H} sets the length.
  */
 class SoakTest {
-  /** Caches are filled by then. */
+  /** The warm-up time, after which caches are full. */
   private static final Duration AT_FIRST = Duration.ofMinutes(4);
 
-  /** What a moment may bring: a timer more, a session that begins anew. */
+  /** The tolerated growth, for transient items such as a timer or a restarting session. */
   private static final int SLACK = 12;
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");

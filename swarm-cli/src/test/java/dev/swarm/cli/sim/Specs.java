@@ -23,7 +23,7 @@ import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.List;
 
-/** What users may come to wish for. */
+/** Generates random service and node specs for the simulated workload. */
 final class Specs {
   private static final int REPLICAS_MAX = 7;
 
@@ -56,7 +56,7 @@ final class Specs {
     return spec.build();
   }
 
-  /** A spec like {@code old} with something else in it. */
+  /** Returns {@code old} with a random change. */
   ServiceSpec changed(ServiceSpec old) {
     ServiceSpec.Builder spec = old.toBuilder();
     switch (chance.below(8)) {
@@ -106,7 +106,7 @@ final class Specs {
     }
     if (task.getContainer().getCommand(0).equals("finish")
         && (!task.hasRestart() || task.getRestart().getCondition() == RestartCondition.ANY)) {
-      // Started over and over it would never come to rest.
+      // A task that exits and is always restarted would never converge.
       task.getRestartBuilder().setCondition(RestartCondition.ON_FAILURE);
     }
     return task.build();

@@ -3,7 +3,9 @@ package dev.swarm.cli.sim;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** CPU starvation: a process runs only in short bursts, and the gaps between them grow. */
+/**
+ * Simulates CPU starvation: a process runs only in short bursts, and the gaps between them grow.
+ */
 final class Starvation {
   private static final Duration BURST = Duration.ofMillis(400);
   private static final int STALLS = 8;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds mounts and {@code --reschedule-after} to the workload's specs, and derives what they promise
- * independently of the product's code.
+ * Adds random mounts and {@code --reschedule-after} settings to the simulated services, and
+ * computes their expected reschedule delays independently of the production code.
  */
 final class StatefulSpecs {
   static final Duration STOP_GRACE = Duration.ofSeconds(90);
@@ -20,7 +20,10 @@ final class StatefulSpecs {
   private static final String LABEL = "dev.swarm.reschedule-after";
   private static final Duration NEVER = Duration.ofDays(10_000);
 
-  /** A service keeps its kind for life. The kind is the target of its only mount. */
+  /**
+   * The kind of storage that a service mounts. It never changes, and is encoded in the mount's
+   * target.
+   */
   enum Kind {
     NO_MOUNT(0),
     SOCKET(0),
@@ -111,7 +114,7 @@ final class StatefulSpecs {
     };
   }
 
-  /** How long a task of {@code service} must wait for its Down node. */
+  /** Returns how long a task of {@code service} must wait for its Down node. */
   static Duration rescheduleDelay(ServiceSpec service) {
     String label = service.getAnnotations().getLabelsOrDefault(LABEL, "");
     return switch (label) {

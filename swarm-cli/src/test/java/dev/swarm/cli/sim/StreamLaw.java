@@ -5,7 +5,8 @@ import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.AssignmentsMessage;
 
 /**
- * Assignments of one stream are a chain: a complete message, then each builds on the one before.
+ * Checks that an agent's assignment stream has no gaps: it starts with a complete message, and each
+ * incremental message applies to the previous one.
  */
 final class StreamLaw implements StreamReceiver<AssignmentsMessage> {
   private final World world;

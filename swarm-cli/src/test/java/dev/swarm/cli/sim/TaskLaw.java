@@ -8,7 +8,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A task's state and desired state never go back, it never changes node, and it dies once. */
+/**
+ * Checks that a task's state and desired state never move backward, that its node and slot never
+ * change, and that a removed task never reappears.
+ */
 final class TaskLaw implements Laws.Law {
   private final World world;
   private final Map<TaskId, Task> alive = new HashMap<>();

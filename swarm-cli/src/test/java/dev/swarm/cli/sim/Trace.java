@@ -3,7 +3,10 @@ package dev.swarm.cli.sim;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 
-/** What happened, as a hash of all of it and the last notes for people to read. */
+/**
+ * Records a simulation run as a hash of all events, plus the latest events as text for failure
+ * reports.
+ */
 final class Trace {
   private static final int NOTES_MAX = Math.max(400, Integer.getInteger("sim.notes", 60));
   private static final long PRIME = 0x100000001b3L;
@@ -13,13 +16,13 @@ final class Trace {
 
   private record Note(long atNanos, Supplier<String> text) {}
 
-  /** Takes {@code value} into the hash. */
+  /** Adds {@code value} to the hash. */
   void mix(long value) {
     hash = (hash ^ value) * PRIME;
   }
 
   /**
-   * @param text is made only if somebody reads it; it must not change until then
+   * @param text evaluated only when the trace is printed; its result must not change until then
    */
   void note(long atNanos, long value, Supplier<String> text) {
     mix(atNanos);

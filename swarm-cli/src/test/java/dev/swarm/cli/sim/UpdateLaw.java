@@ -9,8 +9,8 @@ import dev.swarm.v1.NodeUpdate;
 import docker.swarmkit.v1.AssignmentsMessage;
 
 /**
- * What a node is told of its networks is, whenever it is complete, what was committed at the index
- * it names, and never goes back; assignments between are a chain.
+ * Checks the update stream to a node: each complete network view must match the state committed at
+ * its index, indexes must not decrease, and assignments must have no gaps.
  */
 final class UpdateLaw implements StreamReceiver<NodeUpdate> {
   private final World world;

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Brings the faults of a world, each for a while, until all heals. */
+/** Injects a simulation run's enabled faults at random times, until it is told to stop. */
 final class Weather {
   private final World world;
   private final Chance chance;
-  private int spell; // of trouble; what began in one ends with it
+  private int spell; // numbers the fault phases; pending faults of an older phase are skipped
 
   Weather(World world, Chance chance) {
     this.world = world;
@@ -28,7 +28,7 @@ final class Weather {
     nowAndThen(faults.disksFill(), 20, this::fillDisk);
     nowAndThen(faults.rolesChange(), 10, this::changeRole);
     nowAndThen(faults.clocksJump(), 20, this::setClock);
-    // Where clients compare, some are to be with a leader that another has replaced.
+    // The linearizability check needs clients that reach a stale leader.
     nowAndThen(faults.managersPart() || world.hasClients(), 12, this::part);
     nowAndThen(faults.rootsRotate(), 20, world.workload()::rotateRoot);
     nowAndThen(faults.nodesLeave(), 25, this::replaceMachine);
@@ -54,7 +54,9 @@ final class Weather {
     }
   }
 
-  /** Everything that is down comes back; cuts that are under way end by themselves soon. */
+  /**
+   * Stops new faults and restarts everything that is down. Current partitions expire on their own.
+   */
   void clear() {
     spell++;
     world.hosts().forEach(SimHost::start);
@@ -79,7 +81,7 @@ final class Weather {
     }
   }
 
-  /** It is lost for good, and another one joins in its place. */
+  /** Fails a random worker permanently, and joins a new one in its place. */
   private void replaceMachine() {
     SimHost host = chance.of(world.hosts());
     if (host.isUp()) {
@@ -133,7 +135,7 @@ final class Weather {
     }
   }
 
-  /** Often the opposite at once: what follows from the first wish is then under way. */
+  /** Promotes or demotes a manager, and often reverses the change while it is in progress. */
   private void changeRole() {
     SimManager manager = chance.of(world.managers());
     NodeRole role = chance.oneIn(2) ? NodeRole.WORKER : NodeRole.MANAGER;
@@ -157,7 +159,7 @@ final class Weather {
     world.raft().depose();
   }
 
-  /** Most often it is the leader, and sometimes only one direction. */
+  /** Partitions a manager, usually the leader, from the others, sometimes in one direction only. */
   private void part() {
     SimManager manager =
         world.managers().stream()

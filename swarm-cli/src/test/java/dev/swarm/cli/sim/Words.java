@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.store.Change;
 
-/** Changes in few words. */
+/** Formats a cluster state change as one short line for the simulation trace. */
 final class Words {
   private Words() {}
 

@@ -44,7 +44,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The users of the cluster: what they ask for, and what they were promised. */
+/**
+ * Simulates users who send random requests to the cluster, and checks that acknowledged service
+ * changes are never lost.
+ */
 final class Workload {
   private static final int SERVICES_MAX = 6;
 
@@ -53,9 +56,9 @@ final class Workload {
   private final Specs specs;
   private final List<Known> services = new ArrayList<>();
   private boolean founded;
-  private int spell; // of wishes; what began in one ends with it
+  private int spell; // numbers the request phases; pending requests of an older phase are skipped
 
-  /** What a user knows of a service. One request on it is under way at a time. */
+  /** A user's view of one service. Only one request per service is in flight at a time. */
   private static final class Known {
     private final Set<ServiceSpec> possible = new HashSet<>();
     private final Set<ServiceSpec> ever = new HashSet<>();
@@ -112,7 +115,7 @@ final class Workload {
             });
   }
 
-  /** Why it was refused; empty if nobody knows what became of it. */
+  /** Returns the rejection, or empty if the request's outcome is unknown. */
   private Optional<Rejection> why(@Nullable Throwable error) {
     if (error instanceof RejectedException rejected) {
       return switch (rejected.rejection().kind()) {
@@ -132,7 +135,7 @@ final class Workload {
     return Optional.empty();
   }
 
-  /** Has the cluster and its nodes known, until that is acknowledged. */
+  /** Creates the cluster and its nodes, retrying until the request is acknowledged. */
   void found() {
     if (founded) {
       return;
@@ -184,7 +187,7 @@ final class Workload {
     return Verdict.accept(changes, snapshot -> true);
   }
 
-  /** A manager's node, which has no agent here and takes no tasks. */
+  /** Returns a drained node for a manager, because simulated managers have no agent. */
   private static Node node(SimManager manager) {
     return new Node(
         manager.nodeId(),
@@ -200,7 +203,7 @@ final class Workload {
         NodeRole.MANAGER);
   }
 
-  /** As {@code node promote} and {@code node demote} do it. */
+  /** Requests a role change, like {@code node promote} and {@code node demote}. */
   void wish(NodeId id, NodeRole role) {
     Optional<SimManager.Process> leader = leader();
     Optional<Node> node = leader.flatMap(one -> one.control().snapshot().nodes().find(id));
@@ -214,7 +217,9 @@ final class Workload {
     }
   }
 
-  /** Has the lost machine's node removed and another one join, each until it is so. */
+  /**
+   * Removes the failed machine's node and joins a new one, retrying each step until it succeeds.
+   */
   void replace(SimHost lost) {
     replace(lost, new NodeId(world.ids().next()));
   }
@@ -248,7 +253,7 @@ final class Workload {
     world.time().after(chance.millis(100, 3000), () -> replace(lost, joining));
   }
 
-  /** As {@code ca --rotate} does it. */
+  /** Requests a root CA rotation, like {@code ca --rotate}. */
   void rotateRoot() {
     Optional<SimManager.Process> leader = leader();
     Optional<Cluster> cluster = leader.flatMap(one -> one.control().snapshot().cluster());
@@ -261,7 +266,7 @@ final class Workload {
     update(leader.get(), cluster.get(), spec);
   }
 
-  /** As {@code update --dispatcher-heartbeat} does it. */
+  /** Sets the heartbeat period, like {@code update --dispatcher-heartbeat}. */
   void setHeartbeatPeriod(Duration period) {
     Optional<SimManager.Process> leader = leader();
     Optional<Cluster> cluster = leader.flatMap(one -> one.control().snapshot().cluster());
@@ -303,7 +308,7 @@ final class Workload {
             });
   }
 
-  /** Asks for nothing more, but where it was decided so, for nodes that stand by to work again. */
+  /** Stops the random requests and, in half of the runs, makes all workers active again. */
   void end() {
     spell++;
     if (chance.oneIn(2)) {
@@ -311,7 +316,7 @@ final class Workload {
     }
   }
 
-  /** Has every service removed, again and again until none is left. */
+  /** Removes all services, retrying until none is left. */
   void removeAll() {
     leader()
         .ifPresent(
@@ -405,13 +410,13 @@ final class Workload {
           known.busy = false;
           world.note("has service " + known.id);
         },
-        refused -> known.gone = true); // if it came to be nevertheless, nobody relies on it
+        refused -> known.gone = true); // the service may exist anyway, but is not tracked
   }
 
   private void update(SimManager.Process leader, Known known) {
     Service now = leader.control().snapshot().services().get(known.id);
     if (now == null) {
-      return; // a manager that lags; the law of writes looks at those that lead
+      return; // a lagging manager; check() detects lost writes
     }
     ServiceSpec plain = onNetworks(specs.changed(now.spec()));
     ServiceSpec spec =
@@ -452,8 +457,7 @@ final class Workload {
         reply -> {
           long version = reply.getService().getMeta().getVersion().getIndex();
           if (version != request.getServiceVersion().getIndex()) {
-            // It was written, and with that every request made for the version before came too
-            // late.
+            // The update was written, so all other requests for the previous version are stale.
             known.possible.clear();
             known.possible.add(spec);
           }
@@ -497,7 +501,7 @@ final class Workload {
         refused -> {});
   }
 
-  /** What was acknowledged is in every later state of the history, and so in the leader's. */
+  /** Checks that the snapshot reflects every acknowledged service creation, update and removal. */
   void check(Snapshot snapshot) {
     for (Known known : services) {
       if (known.id.equals(ServiceId.NONE)) {

@@ -15,16 +15,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster and everything around it, built and driven by one seed. It is troubled for a while,
- * then all heals, and after a bounded time it must have come to rest as its users asked.
+ * One deterministic simulation run of a cluster, driven by a seed. It injects faults for a while,
+ * then stops them, and requires the cluster to converge to its desired state within a time limit.
  */
 final class World {
   static final Duration SETTLE_WITHIN = Duration.ofMinutes(12);
 
-  /** Without a new entry for so long the loop is quiet. */
+  /** The control loop counts as idle after this time without a new entry. */
   private static final Duration QUIET = Duration.ofSeconds(30);
 
-  /** When all has healed there is a leader by then, who stays. */
+  /** A stable leader must exist this long after the faults stop. */
   private static final Duration ELECTED_WITHIN = Duration.ofMinutes(1);
 
   private static final int EVENTS_MAX = 3_000_000;
@@ -70,17 +70,17 @@ final class World {
     return bugs.length == 0 ? Set.of() : EnumSet.of(bugs[0], bugs);
   }
 
-  /** One that also has clients who compare what they are told. */
+  /** Creates a run with concurrent clients whose history is checked for linearizability. */
   static World withClients(long seed, Bug... bugs) {
     return new World(seed, set(bugs), Optional.empty(), Kind.WITH_CLIENTS);
   }
 
-  /** A run whose services have volumes and reschedule delays. It ends with a {@link Drill}. */
+  /** Creates a run with volumes and reschedule delays, which ends with a {@link Drill}. */
   static World stateful(long seed, Bug... bugs) {
     return new World(seed, set(bugs), Optional.empty(), Kind.STATEFUL);
   }
 
-  /** One for {@link #liveOn}, with most of the faults that there are. */
+  /** Creates a run for {@link #liveOn}, with most kinds of fault enabled. */
   static World lasting(long seed) {
     return new World(seed, Set.of(), Optional.empty(), Kind.LASTING);
   }
@@ -105,7 +105,9 @@ final class World {
     laws = new Laws(this);
     int drawn = chance.of(List.of(1, 1, 3));
     int voters =
-        kind == Kind.USUAL || kind == Kind.STATEFUL ? drawn : 3; // one alone is never deposed
+        kind == Kind.USUAL || kind == Kind.STATEFUL
+            ? drawn
+            : 3; // a single manager is never replaced as leader
     for (int i = 0; i < voters; i++) {
       managers.add(new SimManager(this, i, raft.join(i), chance.split()));
     }
@@ -131,12 +133,12 @@ final class World {
     statefulSpecs = drill.map(_ -> new StatefulSpecs(chance.split()));
   }
 
-  /** Present in a run with stateful services. */
+  /** Returns the generator of stateful services, if this run has them. */
   Optional<StatefulSpecs> statefulSpecs() {
     return statefulSpecs;
   }
 
-  /** What is wished of networks that span nodes, in a world that has any. */
+  /** Returns the generator of overlay network settings, if this run has networks. */
   Optional<NetworkWishes> networks() {
     return networks;
   }
@@ -150,14 +152,17 @@ final class World {
   }
 
   /**
-   * Whether nothing ails workers, nor their way to whoever leads. Where clients compare what they
-   * hear, managers are cut off from each other now and then.
+   * Returns whether no fault affects the workers or their connection to the leader. Runs with
+   * clients always partition the managers.
    */
   boolean workersAreWell() {
     return !hasClients() && faults.spareWorkers();
   }
 
-  /** For tasks that are to run alone, in worlds that have some and whose agents live. */
+  /**
+   * Returns the on-disconnect check, if this kind of run uses it and its faults permit the
+   * guarantee.
+   */
   Optional<AloneLaw> alone() {
     boolean canPromise = !faults.agentsDie() && !faults.stalls() && !faults.enginesFail();
     // The fence also stops tasks during starvation, a long heartbeat period or a drill's partition.
@@ -202,7 +207,7 @@ final class World {
     return hosts;
   }
 
-  /** Whether that is a worker, and not the node of a manager. */
+  /** Returns whether the node is a simulated worker rather than a manager. */
   boolean isHost(NodeId id) {
     return hosts.stream().anyMatch(host -> host.nodeId().equals(id));
   }
@@ -227,7 +232,7 @@ final class World {
     return managers.stream().map(manager -> address(manager.index())).toList();
   }
 
-  /** Whether an echo request of {@code manager} to the machine at {@code address} is answered. */
+  /** Returns whether the machine at {@code address} answers a ping from {@code manager}. */
   boolean answers(int manager, String address) {
     return hosts.stream()
         .filter(host -> host.address().equals(address))
@@ -256,7 +261,9 @@ final class World {
     return planned;
   }
 
-  /** What the keeper of roots asks by. */
+  /**
+   * Returns the request interface for root CA rotation, with the rotation bug if it is injected.
+   */
   Requests keeping(Requests sound) {
     return plants(Bug.HASTY_ROTATION) ? Bug.passingOverSilent(sound) : sound;
   }
@@ -265,7 +272,7 @@ final class World {
     return planted.isPresent();
   }
 
-  /** A manager begins to lead. */
+  /** Counts that a manager has become the leader. */
   void led() {
     timesLed++;
   }
@@ -286,14 +293,14 @@ final class World {
     return trace;
   }
 
-  /** Something a program of ours must never do. */
+  /** Fails the run because of an unexpected exception. */
   void fault(Throwable fault) {
     if (failure == null) {
       failure = new AssertionError("a fault: " + fault, fault);
     }
   }
 
-  /** A law is broken. */
+  /** Fails the run because an invariant is violated. */
   void broken(String what) {
     if (failure == null) {
       failure = new AssertionError(what);
@@ -301,10 +308,10 @@ final class World {
   }
 
   /**
-   * Lives from beginning to end.
+   * Runs the whole simulation.
    *
-   * @return the hash of all that happened
-   * @throws AssertionError with the seed and what happened last, if a law was broken
+   * @return the hash of all events
+   * @throws AssertionError with the seed and the latest events, if a check fails
    */
   long live() {
     told(
@@ -326,9 +333,9 @@ final class World {
   }
 
   /**
-   * Lives on and on: after each of these troubled times everything that runs is removed.
+   * Runs one fault phase per duration, and removes all services after each phase.
    *
-   * @return what managers and agents hold in their collections each time when nothing runs
+   * @return the collection sizes of managers and agents after each phase
    */
   List<Map<String, Integer>> liveOn(List<Duration> times) {
     List<Map<String, Integer>> held = new ArrayList<>();
@@ -373,7 +380,7 @@ final class World {
     }
   }
 
-  /** Users wish and things break for so long; then all heals. */
+  /** Runs random requests and faults for {@code length}, then stops both. */
   private void trouble(Duration length) {
     calm = false;
     workload.begin();
@@ -405,7 +412,7 @@ final class World {
     return Integer.getInteger("sim.notes", 60);
   }
 
-  /** While the fault is there, all that it does not concern converges under one leader. */
+  /** Checks that unaffected services converge without a leader change, then ends the injection. */
   private void outlast(Planted fault) {
     run(time.nanoTime() + ELECTED_WITHIN.toNanos());
     int before = timesLed;

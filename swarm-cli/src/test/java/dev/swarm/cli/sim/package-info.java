@@ -1,4 +1,7 @@
-/** A whole cluster in one thread: real managers and workers in a world that one seed builds. */
+/**
+ * Deterministic simulation of a cluster: real managers and workers run in one thread on a virtual
+ * clock, and one seed determines the run.
+ */
 @NullMarked
 package dev.swarm.cli.sim;
 
