@@ -14,7 +14,7 @@ import net.jqwik.api.lifecycle.PropertyExecutionResult;
 class FixedPropertySeedTest {
   @Example
   @PerProperty(CheckSeed.class)
-  void aPropertyWithoutASeedRunsWithTheConfiguredOne() {}
+  void propertyWithoutSeedUsesConfiguredSeed() {}
 
   static final class CheckSeed implements PerProperty.Lifecycle {
     @Override

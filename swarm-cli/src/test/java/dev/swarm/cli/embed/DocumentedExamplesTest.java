@@ -32,7 +32,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void embeddingPageShowsTheExampleProject() throws IOException {
+  void embeddingDocsMatchExampleProjectSources() throws IOException {
     assertEquals(
         List.of(
             example("cluster", "TwoNodes"),
@@ -42,7 +42,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void firstExampleIsShortAndTheReadmeQuotesNoOtherCode() throws IOException {
+  void firstExampleIsShortAndContainsAllReadmeJavaSnippets() throws IOException {
     String example = example("cluster", "TwoNodes");
 
     assertTrue(example.lines().count() <= 25, example);

@@ -32,7 +32,7 @@ class EmbeddedSwarmTest {
 
   @Test
   @Timeout(60)
-  void aSwarmLivesAndDiesInsideOneJvm() throws InterruptedException {
+  void embeddedSwarmRunsTasksAndStopsWithoutLeakingThreads() throws InterruptedException {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     AtomicInteger started = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
@@ -56,7 +56,7 @@ class EmbeddedSwarmTest {
 
   @Test
   @Timeout(60)
-  void aClusterOnDiskOutlivesItsManager(@TempDir Path directory)
+  void clusterStateOnDiskSurvivesManagerRestart(@TempDir Path directory)
       throws IOException, CredentialException {
     DurableManager program = new DurableManager(directory, new HostPort("127.0.0.1", freePort()));
     String node;

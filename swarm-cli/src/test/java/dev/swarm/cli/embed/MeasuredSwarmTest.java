@@ -46,7 +46,7 @@ class MeasuredSwarmTest {
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
   @Test
-  void aNodesDeathIsMeasured() throws IOException {
+  void nodeFailureIsRecordedInFailoverMetrics() throws IOException {
     try (Manager manager = Manager.start(options(), new MicrometerMeasures(registry))) {
       new ClusterGauges(() -> Optional.of(manager)).bindTo(registry);
       manager.ready().toCompletableFuture().join();

@@ -31,14 +31,14 @@ class HistoryTest {
   }
 
   @Test
-  void aLostWriteIsFound() {
+  void lostCreateIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 20, 30, Optional.empty());
     assertFound();
   }
 
   @Test
-  void aLostUpdateIsFound() {
+  void lostUpdateIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 11, 12, seen(5, "1"));
     history.updated("a", 5, "2", 13, 20, DONE);
@@ -47,7 +47,7 @@ class HistoryTest {
   }
 
   @Test
-  void anOldReadIsFoundOnceANewerOneWasAnswered() {
+  void staleReadAfterCompletedNewerReadIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 11, 12, seen(5, "1"));
     history.updated("a", 5, "2", 13, 100, DONE);
@@ -60,7 +60,7 @@ class HistoryTest {
   }
 
   @Test
-  void twoChangesOfOneVersionAreFound() {
+  void twoSuccessfulUpdatesOfSameVersionAreDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 11, 12, seen(5, "1"));
     history.updated("a", 5, "2", 13, 20, DONE);
@@ -69,7 +69,7 @@ class HistoryTest {
   }
 
   @Test
-  void oneRefusedForNoReasonIsFound() {
+  void rejectedUpdateOfCurrentVersionIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 11, 12, seen(5, "1"));
     history.updated("a", 5, "2", 13, 20, REFUSED);
@@ -77,13 +77,13 @@ class HistoryTest {
   }
 
   @Test
-  void whatNobodyWroteIsFound() {
+  void listedObjectThatWasNeverCreatedIsDetected() {
     history.listed(0, 10, Map.of("a", new Seen(3, "1")));
     assertFound();
   }
 
   @Test
-  void aListThatLacksWhatWasWrittenIsFound() {
+  void listThatOmitsCreatedObjectIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.created("b", "1", 0, 10, DONE);
     history.listed(20, 30, Map.of("b", new Seen(3, "1")));
@@ -91,7 +91,7 @@ class HistoryTest {
   }
 
   @Test
-  void oneWhoseAnswerWasLostMayBeCarriedOutLateOrNever() {
+  void writeWithUnknownOutcomeMayApplyLateButNotBeUndone() {
     history.created("a", "1", 0, 10, UNKNOWN);
     history.read("a", 20, 30, Optional.empty());
     assertSound();
@@ -102,7 +102,7 @@ class HistoryTest {
   }
 
   @Test
-  void aVersionThatFallsIsFound() {
+  void decreasingVersionIsDetected() {
     history.created("a", "1", 0, 10, DONE);
     history.read("a", 11, 12, seen(5, "1"));
     history.updated("a", 5, "2", 13, 20, DONE);

@@ -20,13 +20,13 @@ class LinearizabilityProperties {
   private static final int LONGEST = 12;
 
   @Property
-  void whatOneCopyToldIsTaken(@ForAll long seed) {
+  void historyOfSequentialExecutionIsAccepted(@ForAll long seed) {
     Random random = new Random(seed);
     assertTrue(Linearizability.holds(Versioned::after, NOTHING, toldByOne(random, 60)));
   }
 
   @Property(tries = 2000)
-  void itSaysWhatTryingEveryOrderSays(@ForAll long seed) {
+  void checkerAgreesWithBruteForceSearch(@ForAll long seed) {
     Random random = new Random(seed);
     List<Operation<Call>> history = new ArrayList<>(toldByOne(random, 6));
     // Replace one call with a random one; the history sometimes stays linearizable.

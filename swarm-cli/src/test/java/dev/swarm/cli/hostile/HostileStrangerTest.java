@@ -75,7 +75,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void callsTakenBackAtOnce() throws IOException {
+  void rapidResetFloodClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       until(
           peer,
@@ -88,7 +88,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void callsThatTheServerIsMadeToTakeBack() throws IOException {
+  void floodOfProvokedServerResetsClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       until(
           peer,
@@ -101,28 +101,28 @@ class HostileStrangerTest {
   }
 
   @Test
-  void settings() throws IOException {
+  void settingsFloodClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       until(peer, 50_000, stream -> peer.frame(RawPeer.SETTINGS, 0, 0, new byte[0]));
     }
   }
 
   @Test
-  void pings() throws IOException {
+  void pingFloodClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       until(peer, 50_000, stream -> peer.frame(RawPeer.PING, 0, 0, new byte[8]));
     }
   }
 
   @Test
-  void streamsThatStayOpen() throws IOException {
+  void tooManyOpenStreamsCloseConnection() throws IOException {
     try (RawPeer peer = connect()) {
       until(peer, 20_000, stream -> peer.call(stream, ISSUE));
     }
   }
 
   @Test
-  void framesOfNoUse() throws IOException {
+  void emptyDataFrameFloodClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       peer.call(1, ISSUE);
       until(peer, 50_000, stream -> peer.frame(RawPeer.DATA, 0, 1, new byte[0]));
@@ -130,7 +130,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void headersWithoutEnd() throws IOException {
+  void endlessContinuationFramesCloseConnection() throws IOException {
     try (RawPeer peer = connect()) {
       peer.frame(RawPeer.HEADERS, 0, 1, RawPeer.headers(ROOT));
       ByteArrayOutputStream more = new ByteArrayOutputStream();
@@ -140,7 +140,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void messagesWithoutEnd() throws IOException {
+  void oversizedMessageClosesConnection() throws IOException {
     try (RawPeer peer = connect()) {
       peer.call(1, ISSUE);
       peer.message(1, 1 << 30, new byte[0], false);
@@ -150,7 +150,7 @@ class HostileStrangerTest {
 
   /** Uses one connection per message, which may exceed the per-address connection rate limit. */
   @Test
-  void malformedMessagesAndLengths() throws IOException {
+  void malformedMessageOrLengthEndsCall() throws IOException {
     byte[] noise = {(byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07, 0x12};
     int answered = 0;
     for (int i = 0; i < 100; i++) {
@@ -183,7 +183,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void malformedLogsAreRefusedLikeAnyCall() throws IOException {
+  void malformedPublishLogsMessageEndsCall() throws IOException {
     try (RawPeer peer = connect()) {
       peer.call(1, PUBLISH);
       peer.message(1, 5, new byte[] {(byte) 0xff, (byte) 0xff, 1, 2, 3}, true);
@@ -193,7 +193,7 @@ class HostileStrangerTest {
 
   /** A flow-control window of zero keeps the server from sending its responses. */
   @Test
-  void windowsOfNothing() throws IOException {
+  void callsWithZeroFlowControlWindowCloseConnection() throws IOException {
     byte[] noWindow = ByteBuffer.allocate(6).putShort((short) 4).putInt(0).array();
     try (RawPeer peer = RawPeer.connect(fortress.port(), noWindow)) {
       until(
@@ -208,7 +208,7 @@ class HostileStrangerTest {
 
   /** Idle connections must not block writes, and other clients are served afterwards. */
   @Test
-  void handshakesThatStayHalfOpen() throws IOException {
+  void connectionsWithoutTlsHandshakeAreClosed() throws IOException {
     List<Socket> silent = new ArrayList<>();
     try {
       for (int i = 0; i < 300; i++) {
@@ -243,7 +243,7 @@ class HostileStrangerTest {
   }
 
   @Test
-  void noiseInPlaceOfTls() throws IOException {
+  void plaintextInsteadOfTlsClosesConnection() throws IOException {
     for (int i = 0; i < 200; i++) {
       try (Socket socket = RawPeer.silent(fortress.port())) {
         socket

@@ -123,7 +123,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void aMachineJoinsAndCalls() throws Exception {
+  void joinedWorkerIsAuthenticatedByItsCertificate() throws Exception {
     NodeIdentity worker = join(town.workerToken);
     assertEquals(NodeRole.WORKER, worker.role());
     assertEquals(Town.CLUSTER, worker.clusterId());
@@ -134,7 +134,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void eachWayToFailHasItsOwnKind() throws Exception {
+  void eachJoinFailureReportsItsOwnErrorKind() throws Exception {
     JoinToken otherSecret = JoinToken.generate(town.served, town.random);
     JoinException wrongSecret = failedJoin(town.port(), otherSecret);
     assertEquals(JoinException.Kind.TOKEN, wrongSecret.kind());
@@ -166,7 +166,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void aCertificateForSomeoneElseIsNotTaken() throws Exception {
+  void joinRejectsCertificateIssuedToAnotherNode() throws Exception {
     NodeIdentity other = town.node(NodeRole.WORKER);
     town.reply =
         reply -> {
@@ -180,7 +180,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void aCertificateIsRenewedWithANewKeyAndTheRecordedRole() throws Exception {
+  void renewedCertificateHasNewKeyAndCurrentRole() throws Exception {
     IdentityHolder holder = new IdentityHolder(join(town.workerToken), clock);
     NodeIdentity before = holder.current();
     town.roles.put(before.nodeId(), NodeRole.MANAGER);
@@ -202,7 +202,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void rightsFollowRoleRecordAndCluster() throws Exception {
+  void removedNodeIsDeniedAndManagerCallsRequireManagerRole() throws Exception {
     NodeIdentity worker = town.node(NodeRole.WORKER);
     NodeIdentity demoted = town.node(NodeRole.MANAGER);
     NodeIdentity removed = town.node(NodeRole.WORKER);
@@ -222,7 +222,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void strangersAndExpiredNodesDoNotConnect() throws Exception {
+  void foreignOrExpiredCertificateCannotConnect() throws Exception {
     try (Town elsewhere = new Town(clock)) {
       NodeIdentity stranger = elsewhere.node(NodeRole.WORKER);
       assertEquals(Status.Code.UNAVAILABLE, refusedBeat(stranger));
@@ -239,7 +239,7 @@ class IdentityRoundTripTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  void neitherSideInsistsOnAlpn(String version) throws Exception {
+  void clientAndServerAcceptPeerWithoutAlpn(String version) throws Exception {
     NodeIdentity worker = town.node(NodeRole.WORKER);
     IdentityHolder holder = new IdentityHolder(worker, clock);
     ManagedChannel stockAgent =
@@ -261,7 +261,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void h2IsNegotiatedWhereOffered() throws Exception {
+  void serverNegotiatesHttp2WhenClientOffersIt() throws Exception {
     SSLContext context = TlsContexts.anonymous(town.served, PeerIdentity.CA_NAME, clock);
     try (SSLSocket socket =
         (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", town.port())) {
@@ -275,7 +275,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void aRotationNeverCutsANodeOff() throws Exception {
+  void nodeCanConnectThroughoutRootCaRotation() throws Exception {
     NodeIdentity old = town.node(NodeRole.WORKER);
     CertificateAuthority first = town.authority;
     CertificateAuthority second = CertificateAuthority.create(clock.now(), town.random);
@@ -306,7 +306,7 @@ class IdentityRoundTripTest {
   }
 
   @Test
-  void onlyManagersPassCallsOn() throws Exception {
+  void onlyManagersMayForwardCallsForOtherNodes() throws Exception {
     NodeIdentity worker = town.node(NodeRole.WORKER);
     Caller asked = new Caller.Node(worker.certificate(), NodeRole.WORKER);
     Context forwarding = Context.current().withValue(Caller.KEY, asked);

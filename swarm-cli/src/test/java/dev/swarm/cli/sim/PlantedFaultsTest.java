@@ -48,7 +48,7 @@ class PlantedFaultsTest {
 
   @ParameterizedTest
   @MethodSource("everywhere")
-  void aFaultStaysWithWhoeverRanIntoIt(Supplier<Planted> planting) {
+  void injectedExceptionDoesNotAffectOtherServicesOrLeader(Supplier<Planted> planting) {
     long thrown = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
       Planted planted = planting.get();

@@ -49,7 +49,7 @@ class SimulationTest {
   }
 
   @Test
-  void everyWorldKeepsTheLawsAndComesToRest() {
+  void clusterKeepsInvariantsAndConvergesUnderRandomFaults() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
       new World(only).live();
@@ -59,7 +59,7 @@ class SimulationTest {
   }
 
   @Test
-  void whatClientsAreToldIsLinearizable() {
+  void concurrentClientRequestsAreLinearizable() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
       World.withClients(only).live();
@@ -116,12 +116,12 @@ class SimulationTest {
   }
 
   @Test
-  void aRotationEndsThoughTheLeaderDiesWhileNodesRenew() {
+  void caRotationCompletesIfLeaderDiesWhileNodesRenew() {
     new World(52434).live();
   }
 
   @Test
-  void aSeedAlwaysTellsTheSameStory() {
+  void sameSeedProducesSameTrace() {
     for (long seed = 1; seed <= 5; seed++) {
       assertEquals(new World(seed).live(), new World(seed).live());
     }
@@ -130,7 +130,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @EnumSource(Bug.class)
-  void aPlantedBugIsFound(Bug bug) {
+  void simulationDetectsInjectedBug(Bug bug) {
     boolean found = false;
     for (long seed = 1; seed <= SEEDS_A_BUG && !found; seed++) {
       try {

@@ -41,7 +41,7 @@ class SoakTest {
 
   @ParameterizedTest
   @ValueSource(longs = 2)
-  void noCollectionGrowsWithTime(long seed) {
+  void collectionsDoNotGrowDuringLongSimulation(long seed) {
     Duration length = Duration.parse(System.getProperty("sim.soak", "PT10M"));
     List<Map<String, Integer>> held = World.lasting(seed).liveOn(List.of(AT_FIRST, length));
     Map<String, Integer> first = held.getFirst();
