@@ -1,7 +1,7 @@
 package dev.swarm.cli;
 
-import dev.swarm.cli.client.command.Context;
 import dev.swarm.cli.client.command.Program;
+import dev.swarm.cli.client.command.framework.Context;
 import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;

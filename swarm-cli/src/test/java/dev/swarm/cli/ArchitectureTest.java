@@ -151,7 +151,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
-          "dev.swarm.cli.client.command.Interrupt", // a shutdown hook
+          "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           // composition roots
           "dev.swarm.manager.Manager",
           "dev.swarm.worker.Worker",

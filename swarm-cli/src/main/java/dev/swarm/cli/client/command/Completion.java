@@ -2,6 +2,8 @@ package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.Context;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;

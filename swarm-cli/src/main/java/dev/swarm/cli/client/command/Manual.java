@@ -1,5 +1,7 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.system.Version;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;

@@ -1,18 +1,18 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.client.command.compose.ComposeError;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.client.command.stack.ComposeError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.Context;
+import dev.swarm.cli.client.command.system.Version;
 import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.DaemonRejection;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.port.Reason;
 import dev.swarm.core.template.TemplateError;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ public final class Program {
       surroundings.err().print(e.getMessage() + "\n");
       return 1;
     } catch (IOException e) {
-      report(surroundings.err(), e);
+      Context.report(surroundings.err(), e);
       return 1;
     } catch (InvalidPathException e) {
       surroundings.err().print(TextFiles.explain(e) + "\n");
@@ -262,15 +262,5 @@ public final class Program {
                 + "\n\nRun 'swarm "
                 + command.path()
                 + " --help' for more information\n");
-  }
-
-  /** The daemon's refusals are marked as its own words. */
-  static void report(PrintStream err, IOException e) {
-    // It may quote what a node or a task said.
-    String message = Printable.lines(Reason.of(e));
-    err.print(
-        e instanceof DaemonRejection
-            ? "Error response from daemon: " + message + "\n"
-            : message + "\n");
   }
 }

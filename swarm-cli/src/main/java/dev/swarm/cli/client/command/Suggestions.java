@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.http.Target;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.FakeDaemon;
+import dev.swarm.cli.client.command.framework.Context;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,12 +16,12 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Runs command lines of the client against a daemon made of cardboard. */
-final class CommandRun {
+public final class CommandRun {
   static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
-  record Outcome(int code, String out, String err, List<FakeDaemon.Request> requests) {
+  public record Outcome(int code, String out, String err, List<FakeDaemon.Request> requests) {
     /** What was asked besides reads, a line each. */
-    String changes() {
+    public String changes() {
       return String.join(
           "\n",
           requests.stream().filter(r -> !r.method().equals("GET")).map(Object::toString).toList());
@@ -32,22 +33,22 @@ final class CommandRun {
   private String input = "";
   private Map<String, String> environment = Map.of();
 
-  CommandRun(Path folder, Function<FakeDaemon.Request, String> answers) {
+  public CommandRun(Path folder, Function<FakeDaemon.Request, String> answers) {
     this.folder = folder;
     this.answers = answers;
   }
 
-  CommandRun typing(String text) {
+  public CommandRun typing(String text) {
     input = text;
     return this;
   }
 
-  CommandRun in(Map<String, String> variables) {
+  public CommandRun in(Map<String, String> variables) {
     environment = variables;
     return this;
   }
 
-  Outcome run(String... words) throws IOException {
+  public Outcome run(String... words) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     try (FakeDaemon daemon = new FakeDaemon(folder, answers)) {

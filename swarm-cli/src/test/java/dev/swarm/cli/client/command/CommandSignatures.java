@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 import java.util.SortedSet;

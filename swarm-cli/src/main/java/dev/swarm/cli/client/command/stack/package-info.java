@@ -1,4 +1,4 @@
-/** From Compose files to the Engine API's requests: reading, checking, merging and converting. */
+/** The {@code swarm stack} commands. */
 @NullMarked
 package dev.swarm.cli.client.command.stack;
 

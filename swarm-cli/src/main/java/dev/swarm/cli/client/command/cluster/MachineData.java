@@ -1,0 +1,81 @@
+package dev.swarm.cli.client.command.cluster;
+
+import dev.swarm.cli.client.command.flag.Flags;
+import dev.swarm.cli.client.command.flag.Unexpected;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.render.UserData;
+import dev.swarm.cli.terminal.Flag;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What {@code --user-data} asks for: a file with which a machine joins when it boots for the first
+ * time.
+ *
+ * @param format {@code cloud-init} or {@code ignition}
+ * @param packageUrl where the machine gets this program; without, its Docker Engine joins itself
+ */
+record MachineData(String format, Optional<String> packageUrl) {
+  private static final String CLOUD_INIT = "cloud-init";
+
+  /** Nothing in it means anything to a shell within single quotes. */
+  private static final Pattern URL =
+      Pattern.compile("https?://[A-Za-z0-9._~:/?#\\[\\]@!$&()*+,;=%-]+");
+
+  static List<Flag> flags() {
+    return List.of(
+        Flag.value(
+                "user-data",
+                "format",
+                "Print user data that makes a new machine join at first boot (\"cloud-init\","
+                    + " \"ignition\")")
+            .of(CLOUD_INIT, "ignition"),
+        Flag.value(
+            "package",
+            "URL",
+            "URL of the Swarm Debian package for --user-data cloud-init to install; if omitted, the"
+                + " machine's Docker Engine joins"));
+  }
+
+  static boolean isWanted(Flags flags) {
+    if (flags.has("package") && !flags.has("user-data")) {
+      throw UsageError.conflict("--package requires --user-data cloud-init");
+    }
+    return flags.has("user-data");
+  }
+
+  /**
+   * @param role {@code worker} or {@code manager}
+   */
+  static MachineData of(Flags flags, String role) {
+    MachineData data =
+        new MachineData(flags.text("user-data"), flags.value("package", MachineData::url));
+    if (data.packageUrl().isPresent() && !data.format().equals(CLOUD_INIT)) {
+      throw UsageError.conflict("--package requires --user-data cloud-init");
+    }
+    if (data.packageUrl().isEmpty() && role.equals("manager")) {
+      throw UsageError.conflict(
+          "a Docker Engine joins as a worker only: for a manager, use --user-data cloud-init and"
+              + " --package with the URL of the Swarm package");
+    }
+    return data;
+  }
+
+  private static String url(String text) {
+    if (!URL.matcher(text).matches()) {
+      throw new Unexpected("a URL such as https://example.org/swarm.deb", text);
+    }
+    return text;
+  }
+
+  /**
+   * @param managers where to join, the first that answers
+   * @param token secret
+   */
+  String render(List<String> managers, String token) {
+    return format.equals(CLOUD_INIT)
+        ? UserData.cloudInit(managers, token, packageUrl)
+        : UserData.ignition(managers, token);
+  }
+}

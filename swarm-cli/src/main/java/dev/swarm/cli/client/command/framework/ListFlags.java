@@ -1,0 +1,23 @@
+package dev.swarm.cli.client.command.framework;
+
+import dev.swarm.cli.client.command.flag.Flags;
+import dev.swarm.cli.terminal.Flag;
+import java.util.List;
+
+/** The filter and output flags that the list commands share. */
+public final class ListFlags {
+  private ListFlags() {}
+
+  public static List<Flag> all() {
+    return List.of(
+        Flag.list("filter", "filter", "Filter the output (\"name=web\")").or('f'),
+        Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line"),
+        Flag.toggle("quiet", "Only display IDs").or('q'));
+  }
+
+  /** The format to list in: {@code -q} asks for ids unless a template was given. */
+  public static String format(Flags flags) {
+    String format = flags.text("format");
+    return flags.on("quiet") && (format.isEmpty() || format.equals("table")) ? "{{.ID}}" : format;
+  }
+}

@@ -1,0 +1,25 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.Context;
+import dev.swarm.cli.client.command.spec.PublishedPorts;
+import dev.swarm.core.model.FeatureLevel;
+import java.io.IOException;
+
+/**
+ * Keeps a spec with a host address from Docker Engine managers and older Swarm managers. They would
+ * ignore the address and open the port on every address.
+ */
+public final class HostAddressSupport {
+  private HostAddressSupport() {}
+
+  public static void require(Context context, JsonNode spec) throws IOException {
+    if (PublishedPorts.hasHostAddress(spec)
+        && context.swarm().path("FeatureLevel").asInt() < FeatureLevel.HOST_ADDRESSES) {
+      throw new IOException(
+          ("cannot publish a port on one host address: that requires Swarm managers with feature"
+                  + " level %d; upgrade all managers, or remove the address")
+              .formatted(FeatureLevel.HOST_ADDRESSES));
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.swarm.cli.client.command.system;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.Flags;
+import dev.swarm.cli.client.command.flag.Unexpected;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.Context;
+import dev.swarm.cli.client.render.DoctorPage;
+import dev.swarm.cli.client.render.Inspection;
+import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonOption;
+import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.doctor.DaemonReport;
+import dev.swarm.cli.doctor.HostDoctor;
+import dev.swarm.cli.doctor.SystemHost;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.doctor.Finding;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.net.Subnet;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** {@code swarm doctor}: checks this host. Exits with 1 if a check fails; warnings do not count. */
+public final class Doctor {
+  private Doctor() {}
+
+  public static Command command() {
+    return Command.of(
+        "doctor",
+        "",
+        0,
+        0,
+        "Check whether this host can be a node, and suggest remedies",
+        List.of(
+            Flag.value(
+                "data-path-port",
+                "uint32",
+                "UDP port of the swarm's overlay traffic (default 4789)"),
+            Flag.value(
+                "engine",
+                "URL",
+                "Socket of the container engine, or none (default: as in the daemon's"
+                    + " configuration)"),
+            Flag.value("format", "string", "\"json\" or a Go template").or('f'),
+            Flag.list(
+                "manager", "list", "Address of a manager that this host must reach (HOST[:PORT])"),
+            Flag.list(
+                "subnet", "list", "Overlay subnet of the swarm that this host will join (CIDR)")),
+        Doctor::run);
+  }
+
+  private static int run(Context context, Flags flags, List<String> operands) throws IOException {
+    HostDoctor.Request request = request(context, flags);
+    // A daemon that is reached over TCP may run on another host.
+    Optional<DaemonReport> daemon =
+        context.api().endpoint() instanceof Endpoint.Unix
+            ? DaemonReport.read(context.api())
+            : Optional.empty();
+    List<Finding> findings = HostDoctor.examine(new SystemHost(), request, daemon);
+    JsonNode report = DoctorPage.json(findings);
+    String format = flags.text("format");
+    switch (format) {
+      case "" -> context.print(DoctorPage.render(findings));
+      case "json" -> context.line(Json.text(report));
+      default -> context.print(Inspection.render(List.of(report), format));
+    }
+    return findings.stream().anyMatch(finding -> finding.status() == Finding.Status.FAILED) ? 1 : 0;
+  }
+
+  private static HostDoctor.Request request(Context context, Flags flags) throws IOException {
+    List<String> problems = new ArrayList<>();
+    Settings daemon =
+        ConfigSources.of("", context.surroundings().environment(), Map.of()).read(problems);
+    problems.forEach(context::warn);
+    int dataPathPort = flags.value("data-path-port", Doctor::port).orElse(0);
+    List<HostPort> managers = flags.values("manager", HostPort::manager);
+    List<Subnet> subnets = flags.values("subnet", Doctor::subnet);
+    Optional<Optional<Endpoint>> engine = flags.value("engine", Doctor::engine);
+    try {
+      String listen = daemon.text(DaemonOption.LISTEN_ADDR);
+      return new HostDoctor.Request(
+          engine.orElseGet(() -> engine(daemon.text(DaemonOption.ENGINE))),
+          HostPort.parse(listen, HostPort.SWARM_PORT).port(),
+          dataPathPort,
+          managers,
+          subnets);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("the daemon's configuration is invalid: " + e.getMessage(), e);
+    }
+  }
+
+  private static Optional<Endpoint> engine(String text) {
+    return text.equals("none") ? Optional.empty() : Optional.of(Endpoint.parse(text));
+  }
+
+  private static int port(String text) {
+    if (!text.matches("[1-9][0-9]{0,4}") || Integer.parseInt(text) > 65_535) {
+      throw new Unexpected("a port from 1 to 65535", text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static Subnet subnet(String text) {
+    return Subnet.parse(text)
+        .orElseThrow(() -> new Unexpected("a subnet, as in 10.0.0.0/24", text));
+  }
+}
