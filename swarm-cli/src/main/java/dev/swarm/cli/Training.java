@@ -3,8 +3,8 @@ package dev.swarm.cli;
 import java.util.List;
 
 /**
- * Runs the usual client commands once against the daemon at {@code arguments[0]}, so that the JVM
- * can record what a start needs. Only the build calls it.
+ * Runs common client commands against the daemon at {@code arguments[0]} to train the client's AOT
+ * cache. Only the build runs it.
  */
 final class Training {
   private static final List<List<String>> COMMANDS =

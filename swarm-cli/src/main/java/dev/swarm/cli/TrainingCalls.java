@@ -9,8 +9,8 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 
 /**
- * Asks the manager at {@code arguments[0]} the usual things, {@code arguments[1]} times each, so
- * that its JVM can record what the answers need. Only the build calls it.
+ * Sends common requests to the manager at {@code arguments[0]}, {@code arguments[1]} times each, to
+ * train the daemon's AOT cache. Only the build runs it.
  */
 final class TrainingCalls {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,7 +42,7 @@ final class TrainingCalls {
     try {
       client.get(Target.of("volumes"));
     } catch (DaemonRejection e) {
-      // The engine of the training has none; the way there is what counts.
+      // The training engine has no volumes. The request only needs to exercise the proxy code.
     }
   }
 

@@ -1,4 +1,4 @@
-/** The {@code swarm} program: hands its arguments to the client commands or to a daemon. */
+/** The entry point of the {@code swarm} executable, which runs a client command or the daemon. */
 @NullMarked
 package dev.swarm.cli;
 

@@ -1,6 +1,6 @@
 /**
- * The client half of the program: sends requests to a daemon and shows the answers. Fast to start,
- * with a class path that has nothing of the other half.
+ * The command-line client, which sends requests to a daemon and prints the responses. To start
+ * quickly, it has no daemon code on its class path.
  */
 @NullMarked
 package dev.swarm.cli.client;

@@ -2,15 +2,13 @@ package dev.swarm.cli.config;
 
 import java.util.List;
 
-/** Options that a daemon cannot start with. */
+/** Thrown if the daemon's configuration is invalid. Lists every problem found. */
 public final class ConfigError extends Exception {
   private static final long serialVersionUID = 1;
 
   private final String[] problems;
 
-  /**
-   * @param problems a sentence each, with the place where the mistake is
-   */
+  /** Creates the exception from error messages, each of which includes its location. */
   public ConfigError(List<String> problems) {
     super(String.join("\n", problems));
     this.problems = problems.toArray(String[]::new);

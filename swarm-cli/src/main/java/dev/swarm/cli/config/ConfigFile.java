@@ -15,7 +15,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** Reads options from YAML: a mapping of their keys to a value or, for lists, values. */
+/** Parses a daemon configuration file: a YAML mapping from option names to values or lists. */
 final class ConfigFile {
   private final String name;
   private final List<String> problems;
@@ -27,8 +27,10 @@ final class ConfigFile {
   }
 
   /**
-   * @param name what to call {@code text}
-   * @param problems gets a sentence for each mistake; what is right is read all the same
+   * Returns the options that {@code text} sets.
+   *
+   * @param name the file name for error messages
+   * @param problems receives a message for each error; valid options are still read
    */
   static Map<DaemonOption, Setting> read(String name, String text, List<String> problems) {
     ConfigFile file = new ConfigFile(name, problems);
@@ -56,8 +58,10 @@ final class ConfigFile {
   }
 
   /**
-   * @param group the beginning of the key that options have in common which stand in a mapping of
-   *     their own: {@code bootstrap: {expect: 3}} is {@code bootstrap-expect: 3}
+   * Reads one entry.
+   *
+   * @param group the key prefix inside a nested mapping: {@code bootstrap: {expect: 3}} means
+   *     {@code bootstrap-expect: 3}
    */
   private void entry(String group, NodeTuple tuple) {
     String key = group + (tuple.getKeyNode() instanceof ScalarNode scalar ? scalar.getValue() : "");

@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Where a daemon's options are from, the weakest first: built in, the file, the files of the folder
- * beside it by name, the environment, the command line.
+ * The sources of the daemon's options, from lowest to highest precedence: defaults, the
+ * configuration file, the files of its {@code .d} directory in name order, the environment and the
+ * command line.
  *
- * @param file with its options
- * @param required whether the file was asked for, so that it must be there
- * @param flags what the command line says
+ * @param required whether the user named the file, so that it must exist
+ * @param flags the options from the command line
  */
 public record ConfigSources(
     Path file,
@@ -29,7 +29,9 @@ public record ConfigSources(
   private static final String YAML = ".yaml";
 
   /**
-   * @param named the file that the command line names, or nothing
+   * Creates the sources.
+   *
+   * @param named the value of {@code --config-file}; empty for the default file
    */
   public static ConfigSources of(
       String named, Map<String, String> environment, Map<DaemonOption, Setting> flags) {
@@ -38,9 +40,9 @@ public record ConfigSources(
   }
 
   /**
-   * Reads all of them anew.
+   * Reads and merges all sources.
    *
-   * @throws ConfigError with every mistake that was found
+   * @throws ConfigError with every error that was found
    */
   public Settings read() throws ConfigError {
     List<String> problems = new ArrayList<>();
@@ -52,9 +54,9 @@ public record ConfigSources(
   }
 
   /**
-   * Reads what is right.
+   * Reads and merges all sources without failing.
    *
-   * @param problems gets a sentence for each mistake
+   * @param problems receives a message for each error
    */
   public Settings read(List<String> problems) {
     List<Map<DaemonOption, Setting>> layers = new ArrayList<>();

@@ -153,7 +153,10 @@ public enum DaemonOption {
       true,
       "info");
 
-  /** Names the daemon that clients talk to, so the daemon's own sockets have another variable. */
+  /**
+   * Clients use this variable for the daemon's address, so the daemon's {@code host} option uses
+   * another.
+   */
   private static final String CLIENTS_VARIABLE = "SWARM_HOST";
 
   private final Flag flag;
@@ -161,8 +164,10 @@ public enum DaemonOption {
   private final List<String> standard;
 
   /**
-   * @param reloadable whether a running daemon can take up another value
-   * @param standard what holds where nobody says anything
+   * Defines an option.
+   *
+   * @param reloadable whether a running daemon can apply a new value
+   * @param standard the default values
    */
   DaemonOption(Flag flag, boolean reloadable, String... standard) {
     this.flag = flag;
@@ -170,17 +175,19 @@ public enum DaemonOption {
     this.standard = List.of(standard);
   }
 
-  /** The option as a flag, whose help names the default. */
+  /** Returns the option as a flag whose help text includes the default. */
   public Flag flag() {
     return standard.isEmpty() ? flag : flag.withDefault(String.join(", ", standard));
   }
 
-  /** Its name on the command line and its key in a file. */
+  /** Returns the option's name on the command line and in configuration files. */
   public String key() {
     return flag.name();
   }
 
-  /** Its variable in the environment; of a list, values are separated by spaces. */
+  /**
+   * Returns the name of the environment variable, in which spaces separate the values of a list.
+   */
   public String variable() {
     String plain = "SWARM_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
     return plain.equals(CLIENTS_VARIABLE) ? "SWARM_DAEMON_HOST" : plain;
@@ -190,7 +197,7 @@ public enum DaemonOption {
     return reloadable;
   }
 
-  /** The values built in; none for a switch that is off. */
+  /** Returns the default values; empty for a switch that is off. */
   public List<String> standard() {
     return standard;
   }
@@ -207,12 +214,12 @@ public enum DaemonOption {
     return Arrays.stream(values()).filter(option -> option.key().equals(key)).findFirst();
   }
 
-  /** Whether several options begin with that word. */
+  /** Returns whether several option names start with {@code word} and a hyphen. */
   static boolean isGroup(String word) {
     return Arrays.stream(values()).filter(each -> each.key().startsWith(word + "-")).count() > 1;
   }
 
-  /** Every flag of {@code swarm daemon}: the options, and what is only said there. */
+  /** Returns all flags of {@code swarm daemon}: the options and the command-line-only flags. */
   public static List<Flag> flags() {
     List<Flag> flags = new ArrayList<>();
     for (DaemonOption option : values()) {
@@ -222,7 +229,7 @@ public enum DaemonOption {
     return flags;
   }
 
-  /** Flags that say where options are from, or ask about them. */
+  /** The daemon flags that select, show or validate the configuration and cannot be set in it. */
   public static final class CommandLineOnly {
     public static final Flag CONFIG_FILE =
         Flag.value(

@@ -40,14 +40,14 @@ public final class ProcessInput {
 
   private final Path process;
 
-  /**
-   * @param process the directory of this process in procfs
-   */
+  /** Creates a reader for a process's directory in procfs. */
   ProcessInput(Path process) {
     this.process = process;
   }
 
   /**
+   * Returns the arguments, decoded as UTF-8.
+   *
    * @param decoded the arguments of {@code main}
    * @throws IOException if an argument is not valid UTF-8
    */
@@ -69,8 +69,9 @@ public final class ProcessInput {
   }
 
   /**
-   * The caller's variables, without the launcher's changes. Looking up a variable that is not valid
-   * UTF-8 throws {@link UncheckedIOException}; a command that does not use it is unaffected.
+   * Returns the caller's variables, without the launcher's changes. Looking up a variable that is
+   * not valid UTF-8 throws {@link UncheckedIOException}; a command that does not use it is
+   * unaffected.
    *
    * @param decoded the environment of the JVM
    */
@@ -110,7 +111,7 @@ public final class ProcessInput {
         .findFirst();
   }
 
-  /** The NUL-terminated entries of a file in procfs; none if it cannot be read. */
+  /** Returns the NUL-terminated entries of a file in procfs, or none if it cannot be read. */
   private List<byte[]> entries(String file) {
     byte[] bytes;
     try {

@@ -3,11 +3,10 @@ package dev.swarm.cli.config;
 import java.util.List;
 
 /**
- * The value of an option.
+ * The value of one daemon option, with its source.
  *
- * @param values one, or any number for a list; of a switch that is off, and of an option that
- *     nobody set, none
- * @param origin where it is from, as people find it there: {@code /etc/swarm/daemon.yaml:3}
+ * @param values one value, or any number for a list; empty if the option is unset or off
+ * @param origin the source for messages, such as {@code /etc/swarm/daemon.yaml:3}
  */
 public record Setting(List<String> values, String origin) {
   public static final String BUILT_IN = "built in";

@@ -12,14 +12,14 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Every option of a daemon with its value, and where that is from. */
+/** The daemon's effective configuration: the value and the source of every option. */
 public final class Settings {
   private static final Pattern FIRST_FLAG = Pattern.compile("--([a-z-]+)");
 
-  /** Values that YAML reads as they are written. */
+  /** Values that need no quotes in YAML. */
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9/](?:[\\w/.:=+-]*[\\w/.=+-])?");
 
-  /** Variables of this prefix that are no option's. */
+  /** Known {@code SWARM_} variables that are not daemon options. */
   private static final Set<String> OTHER_VARIABLES = Set.of("SWARM_HOST", "SWARM_DAEMON_JAVA_OPTS");
 
   private final Map<DaemonOption, Setting> all;
@@ -29,9 +29,9 @@ public final class Settings {
   }
 
   /**
-   * What holds after all layers: of each option the last value said, as a whole, lists too.
+   * Merges configuration layers. A later layer replaces an option's whole value, even a list.
    *
-   * @param layers the weakest first; what is built in comes before them
+   * @param layers in order of increasing precedence, applied on top of the defaults
    */
   public static Settings of(List<Map<DaemonOption, Setting>> layers) {
     Map<DaemonOption, Setting> all = new EnumMap<>(DaemonOption.class);
@@ -43,9 +43,9 @@ public final class Settings {
   }
 
   /**
-   * The options that the environment sets. A variable that is empty says nothing.
+   * Returns the options that environment variables set. Empty variables are ignored.
    *
-   * @param problems gets a sentence for each mistake
+   * @param problems receives a message for each error
    */
   public static Map<DaemonOption, Setting> ofEnvironment(
       Map<String, String> environment, List<String> problems) {
@@ -67,7 +67,10 @@ public final class Settings {
     return settings;
   }
 
-  /** Sentences about variables that are nearly an option's: others may be anybody's. */
+  /**
+   * Returns a warning for each variable that looks like a misspelled option. Ignores other
+   * variables.
+   */
   public static List<String> misspelt(Set<String> variables) {
     List<String> known = Arrays.stream(DaemonOption.values()).map(DaemonOption::variable).toList();
     return new TreeSet<>(variables)
@@ -85,9 +88,9 @@ public final class Settings {
   }
 
   /**
-   * One value as it is kept: a switch that is off has none, and words of a list any case.
+   * Normalizes one value. An empty value, or a switch that is off, yields an empty list.
    *
-   * @throws IllegalArgumentException in a sentence that names the option
+   * @throws IllegalArgumentException if the value of a switch is not a boolean
    */
   static List<String> values(DaemonOption option, String text) {
     if (option.isSwitch()) {
@@ -102,7 +105,7 @@ public final class Settings {
     return text.isEmpty() ? List.of() : List.of(text);
   }
 
-  /** The value of an option that has one at most; empty without. */
+  /** Returns the value of a single-valued option, or an empty string if it is unset. */
   public String text(DaemonOption option) {
     List<String> values = list(option);
     return values.isEmpty() ? "" : values.getLast();
@@ -120,14 +123,14 @@ public final class Settings {
     return all.getOrDefault(option, new Setting(List.of(), Setting.BUILT_IN));
   }
 
-  /** The options whose values differ in {@code other}. */
+  /** Returns the options whose values differ in {@code other}. */
   public List<DaemonOption> changed(Settings other) {
     return Arrays.stream(DaemonOption.values())
         .filter(option -> !list(option).equals(other.list(option)))
         .toList();
   }
 
-  /** These, with the values of {@code other} where a running daemon can take them up. */
+  /** Returns a copy whose reloadable options have the values of {@code other}. */
   public Settings reloaded(Settings other) {
     Map<DaemonOption, Setting> merged = new EnumMap<>(all);
     for (DaemonOption option : DaemonOption.values()) {
@@ -139,9 +142,9 @@ public final class Settings {
   }
 
   /**
-   * A sentence about a value, with where that value is from in front of it.
+   * Prefixes an error message with the file position or variable that set the option, if any.
    *
-   * @param sentence that names the option's flag first
+   * @param sentence a message whose first flag is the option
    */
   public String located(String sentence) {
     Matcher flag = FIRST_FLAG.matcher(sentence);
@@ -156,7 +159,7 @@ public final class Settings {
         : origin + ": " + sentence;
   }
 
-  /** A line for each option; together a file that sets them all. */
+  /** Returns all options as a YAML configuration file, with their sources as comments. */
   public String page() {
     List<String> lines =
         Arrays.stream(DaemonOption.values())

@@ -15,6 +15,8 @@ public final class TextFiles {
   private TextFiles() {}
 
   /**
+   * Reads a text file of at most {@code bytesMax} bytes.
+   *
    * @param file may also be a pipe or a device, whose size is not known in advance
    * @throws IOException with a message that names the file and the cause
    */
@@ -31,7 +33,7 @@ public final class TextFiles {
     }
   }
 
-  /** The message for a path that Java cannot pass to the operating system. */
+  /** Returns the error message for a path that Java cannot pass to the operating system. */
   public static String explain(InvalidPathException error) {
     String path = error.getInput();
     return "cannot use the path "

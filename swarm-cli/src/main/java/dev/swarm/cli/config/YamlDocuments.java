@@ -54,7 +54,9 @@ public final class YamlDocuments {
     }
   }
 
-  /** The documents in {@code text}, without empty ones such as a trailing {@code ---} starts. */
+  /**
+   * Parses the documents in {@code text}. Omits empty ones, such as after a trailing {@code ---}.
+   */
   public static List<Node> parse(String text) throws InvalidYaml {
     requirePrintable(text);
     LoadSettings settings =
@@ -111,7 +113,7 @@ public final class YamlDocuments {
     return error.getProblem();
   }
 
-  /** The library has the same check, but reports neither the position nor the character. */
+  /** Rejects control characters. The library's own check reports neither position nor character. */
   private static void requirePrintable(String text) throws InvalidYaml {
     int line = 1;
     int column = 1;

@@ -10,8 +10,8 @@ import org.snakeyaml.engine.v2.tokens.ScalarToken;
 import org.snakeyaml.engine.v2.tokens.Token;
 
 /**
- * Replaces the tabs between tokens, which YAML and Docker allow but the library rejects. Tabs in
- * values are data and stay. Tabs that indent a block also stay, and remain an error.
+ * Replaces the tabs between YAML tokens with spaces: YAML and Docker allow them, but SnakeYAML does
+ * not. Tabs in values are preserved. Tabs that indent a block also stay, and remain an error.
  */
 final class YamlTabs {
   private static final Pattern BLOCK_SCALAR_HEADER =
@@ -19,7 +19,9 @@ final class YamlTabs {
 
   private YamlTabs() {}
 
-  /** Every character keeps its position. The tokens are found in a copy that has no tabs. */
+  /**
+   * Replaces separator tabs without moving any character. Finds the tokens in a copy without tabs.
+   */
   static String separatorsToSpaces(LoadSettings settings, String text) {
     int[] result = text.codePoints().toArray();
     Scanner scanner = new ScannerImpl(settings, new StreamReader(settings, withoutTabs(text)));
@@ -47,7 +49,9 @@ final class YamlTabs {
     return new String(result, 0, result.length);
   }
 
-  /** The first line of a block scalar keeps its tabs, because its spaces set the indentation. */
+  /**
+   * Replaces tabs, except in the first line of a block scalar, whose spaces set the indentation.
+   */
   private static String withoutTabs(String text) {
     StringBuilder copy = new StringBuilder();
     boolean afterHeader = false;
@@ -64,7 +68,10 @@ final class YamlTabs {
     return style == ScalarStyle.LITERAL || style == ScalarStyle.FOLDED;
   }
 
-  /** The start of the line if only white space precedes {@code index}; otherwise {@code index}. */
+  /**
+   * Returns the start of the line if only white space precedes {@code index}; otherwise {@code
+   * index}.
+   */
   private static int indentationStart(int[] text, int index) {
     int at = index;
     while (at > 0 && (text[at - 1] == ' ' || text[at - 1] == '\t')) {

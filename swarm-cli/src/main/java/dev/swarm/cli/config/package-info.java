@@ -1,6 +1,6 @@
 /**
- * Options of the daemon: the one table of them, and how files, environment and command line come
- * together. Both halves of the program read the table, for help, completion and manual pages.
+ * Defines the daemon's options and merges them from files, the environment and the command line.
+ * The client also uses the definitions, for help, completion and man pages.
  */
 @NullMarked
 package dev.swarm.cli.config;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What this host's daemon reports about its swarm.
+ * The swarm state that the local daemon reports, as input to the host checks.
  *
  * @param managers the managers' addresses
  * @param dataPathPort 0 unless the node is a manager

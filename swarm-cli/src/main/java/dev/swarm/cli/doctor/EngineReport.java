@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** What a container engine reports about itself. */
+/** The container engine's version, mode and warnings, as input to the host checks. */
 record EngineReport(EngineChecks.Engine engine, List<String> warnings) {
   /** Returns empty if the engine does not answer. */
   static Optional<EngineReport> read(Endpoint endpoint) {

@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Runs the checks of a host in the order in which they are reported. */
+/**
+ * Runs the checks of whether a host can be a swarm node, in the order in which they are reported.
+ */
 public final class HostDoctor {
   private static final int VXLAN_PORT = 4789;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -35,11 +37,11 @@ public final class HostDoctor {
   private HostDoctor() {}
 
   /**
-   * What the host is meant to be part of.
+   * The engine, ports, managers and subnets to check the host against.
    *
    * @param engine empty for a node without a container engine
    * @param dataPathPort 0 for the swarm's port if the host knows it, or else the default
-   * @param managers those to connect to, instead of the daemon's
+   * @param managers the managers to connect to, instead of the daemon's
    * @param subnets overlay subnets in addition to the daemon's
    */
   public record Request(
@@ -135,7 +137,9 @@ public final class HostDoctor {
     }
   }
 
-  /** The daemon's own warnings, such as a blocked data path. They include their remedies. */
+  /**
+   * Returns the daemon's own warnings, such as a blocked data path. They include their remedies.
+   */
   private static List<Finding> warnings(DaemonReport daemon, Optional<EngineReport> engine) {
     List<String> ofEngine = engine.map(EngineReport::warnings).orElse(List.of());
     return daemon.warnings().stream()

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** This machine. Commands are looked up in the same directories as those of the data plane. */
+/**
+ * Runs commands and reads files on the local machine for the host checks. Searches the same
+ * directories for commands as the data plane.
+ */
 public final class SystemHost implements Host {
   private static final List<String> DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");

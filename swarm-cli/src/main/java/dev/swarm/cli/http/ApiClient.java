@@ -10,11 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client of the Docker Engine API of one daemon, on unversioned paths. Connects when first asked
- * and keeps the connection for reads. For one thread.
+ * Calls one daemon's Docker Engine API, on unversioned paths. Connects lazily and reuses the
+ * connection for GET requests. Not thread-safe.
  *
- * <p>Every method throws {@link DaemonUnreachable} when nobody listens, {@link DaemonRejection} for
- * a status of 400 and up, and another {@link IOException} when the exchange breaks.
+ * <p>Requests throw {@link DaemonUnreachable} if the connection fails, {@link DaemonRejection} for
+ * a status of 400 or higher, and another {@link IOException} for other I/O errors.
  */
 public final class ApiClient implements Closeable {
   private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
@@ -49,7 +49,7 @@ public final class ApiClient implements Closeable {
       } catch (DaemonRejection e) {
         throw e;
       } catch (IOException e) {
-        // The daemon may have closed a connection that we had kept; a read can be asked again.
+        // The daemon may have closed the idle connection. A GET is safe to retry.
         kept.close();
       }
     }
@@ -60,15 +60,13 @@ public final class ApiClient implements Closeable {
     return post(target, body, Map.of());
   }
 
-  /**
-   * @param headers request headers beyond the usual ones
-   */
+  /** Posts JSON with additional request headers, and returns the response. */
   public JsonNode post(Target target, @Nullable JsonNode body, Map<String, String> headers)
       throws IOException {
     return upload(target, body == null ? null : json(body), headers);
   }
 
-  /** Posts what may be no JSON. */
+  /** Posts a body of any content type and returns the JSON response. */
   public JsonNode upload(Target target, @Nullable Upload body, Map<String, String> headers)
       throws IOException {
     return answer(HttpConnection.open(endpoint, CONNECT_PATIENCE), "POST", target, headers, body);
@@ -78,7 +76,7 @@ public final class ApiClient implements Closeable {
     return Upload.json(Json.text(body).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Posts, and is given a file. */
+  /** Posts JSON and returns the response as a file download. */
   public Download download(Target target, JsonNode body) throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_PATIENCE);
     try {
@@ -96,7 +94,10 @@ public final class ApiClient implements Closeable {
     answer(HttpConnection.open(endpoint, CONNECT_PATIENCE), "DELETE", target, Map.of(), null);
   }
 
-  /** A reply whose body may go on for ever; closing the stream closes its connection. */
+  /**
+   * Sends a GET request and streams the response without a timeout. Closing the stream closes the
+   * connection.
+   */
   public InputStream stream(Target target) throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_PATIENCE);
     try {
@@ -150,7 +151,7 @@ public final class ApiClient implements Closeable {
           return message.strip();
         }
       } catch (IOException e) {
-        // Not JSON after all: then the text itself says most.
+        // The body is not JSON, so use it as the message.
         return text;
       }
     }

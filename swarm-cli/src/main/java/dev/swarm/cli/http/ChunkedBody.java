@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 
-/** A body in HTTP/1.1 chunks; trailers are read and dropped. */
+/** Decodes a response body in HTTP/1.1 chunked transfer encoding, and discards trailers. */
 final class ChunkedBody extends InputStream {
   private static final int LINE_BYTES_MAX = 8 * 1024;
   private static final int TRAILERS_MAX = 100;

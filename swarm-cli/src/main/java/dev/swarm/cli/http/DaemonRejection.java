@@ -2,7 +2,9 @@ package dev.swarm.cli.http;
 
 import java.io.IOException;
 
-/** Error reply of the daemon; the message is the daemon's own, see {@link OwnWords}. */
+/**
+ * Thrown for an HTTP error response from the daemon. Carries the status and the daemon's message.
+ */
 public final class DaemonRejection extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -13,12 +15,12 @@ public final class DaemonRejection extends IOException {
     this.status = status;
   }
 
-  /** The HTTP status, 400 and up. */
+  /** Returns the HTTP status, 400 or higher. */
   public int status() {
     return status;
   }
 
-  /** Whether somebody else changed the object since it was read. */
+  /** Returns whether this is a version conflict: the object changed after it was read. */
   public boolean outOfSequence() {
     return String.valueOf(getMessage()).contains("update out of sequence");
   }

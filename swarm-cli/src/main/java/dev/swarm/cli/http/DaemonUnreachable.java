@@ -2,7 +2,7 @@ package dev.swarm.cli.http;
 
 import java.io.IOException;
 
-/** A daemon's address at which nothing answers. */
+/** Thrown if the client cannot connect to the daemon. */
 public final class DaemonUnreachable extends IOException {
   private static final long serialVersionUID = 1;
 

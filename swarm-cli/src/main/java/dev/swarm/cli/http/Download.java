@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A reply whose body is a file, on a connection of its own. */
+/** An HTTP response whose body is a file. Closing it closes its connection. */
 public final class Download implements Closeable {
   private final HttpConnection connection;
   private final HttpReply reply;
@@ -14,12 +14,12 @@ public final class Download implements Closeable {
     this.reply = reply;
   }
 
-  /** The header's value, or empty text. */
+  /** Returns the header's value, or an empty string if it is missing. */
   public String header(String name) {
     return reply.header(name);
   }
 
-  /** Fails where the daemon breaks off before the end. */
+  /** Returns the body, which throws if the daemon disconnects before the end. */
   public InputStream body() {
     return reply.body();
   }

@@ -11,13 +11,13 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
- * Address of a daemon: a unix socket or TCP.
+ * The address of a daemon: a Unix socket or a TCP address.
  *
- * <p>Methods where one might expect a pattern switch: such a switch makes its class when it first
- * runs, which no start-up cache can save, and that alone took longer than a request.
+ * <p>Uses virtual methods instead of a pattern switch. Such a switch generates a class on first
+ * use, which the AOT cache cannot store and which took longer than a request.
  */
 public sealed interface Endpoint {
-  /** Where a daemon listens unless it was told otherwise. */
+  /** The daemon's default address. */
   String DEFAULT = "unix:///var/run/swarm.sock";
 
   /** A unix domain socket. */
@@ -66,19 +66,19 @@ public sealed interface Endpoint {
     }
   }
 
-  /** A new channel of the right family, not yet connected. */
+  /** Opens an unconnected channel of this endpoint's protocol family. */
   SocketChannel channel() throws IOException;
 
-  /** Where to connect it; looks a host name up. */
+  /** Returns the socket address, resolving the host name if there is one. */
   SocketAddress address();
 
-  /** What HTTP's Host header says. */
+  /** Returns the value for the HTTP Host header. */
   String hostHeader();
 
   /**
-   * Reads {@code unix:///path}, {@code /path} or {@code tcp://host:port}.
+   * Parses {@code unix:///path}, {@code /path} or {@code tcp://host:port}.
    *
-   * @throws IllegalArgumentException with a sentence for the user
+   * @throws IllegalArgumentException with a message for the user
    */
   static Endpoint parse(String text) {
     if (text.startsWith("unix://")) {

@@ -16,11 +16,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 connection, one exchange at a time. Every wait is bounded by the timeout it is
- * given, zero meaning for ever. For one thread.
+ * An HTTP/1.1 client connection that handles one request at a time. Every blocking call takes a
+ * timeout, and zero means no timeout. Not thread-safe.
  */
 final class HttpConnection implements Closeable {
-  /** What a reply's head may take; more is a broken or hostile peer. */
+  /** The size limit for response headers, which guards against a broken or hostile server. */
   static final int HEAD_BYTES_MAX = 64 * 1024;
 
   private static final int BUFFER_BYTES = 16 * 1024;
@@ -41,7 +41,9 @@ final class HttpConnection implements Closeable {
   }
 
   /**
-   * @throws DaemonUnreachable when nobody listens there
+   * Connects to a daemon.
+   *
+   * @throws DaemonUnreachable if the connection fails
    */
   static HttpConnection open(Endpoint endpoint, Duration timeout) throws IOException {
     try {
@@ -80,9 +82,9 @@ final class HttpConnection implements Closeable {
   }
 
   /**
-   * Sends one request and reads the reply's head; its body is read from the reply.
+   * Sends a request and reads the response headers. The caller then reads the body.
    *
-   * @param patience how long the head, and after it each piece of the body, may take
+   * @param patience the timeout for each read or write
    */
   HttpReply exchange(
       String method,
@@ -120,12 +122,12 @@ final class HttpConnection implements Closeable {
     }
   }
 
-  /** The next byte, or -1 at the end. */
+  /** Returns the next byte, or -1 at the end of the stream. */
   int read(Duration patience) throws IOException {
     return fill(patience) ? in.get() & 0xff : -1;
   }
 
-  /** Up to {@code length} bytes, at least one, or -1 at the end. */
+  /** Reads 1 to {@code length} bytes and returns the count, or -1 at the end of the stream. */
   int read(byte[] into, int offset, int length, Duration patience) throws IOException {
     if (!fill(patience)) {
       return -1;
@@ -135,7 +137,7 @@ final class HttpConnection implements Closeable {
     return count;
   }
 
-  /** A line without its end; at most {@code limit} bytes. */
+  /** Reads a line of at most {@code limit} bytes and returns it without its terminator. */
   String line(int limit, Duration patience) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int b = read(patience); b != '\n'; b = read(patience)) {

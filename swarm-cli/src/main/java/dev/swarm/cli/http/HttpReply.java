@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A reply's head, and its body as a stream that ends where the body does. */
+/** An HTTP response: its status, its headers and a stream of its body. */
 public final class HttpReply {
   private final int status;
   private final Map<String, String> headers;
@@ -90,7 +90,7 @@ public final class HttpReply {
     return status;
   }
 
-  /** The header's value, or empty text. */
+  /** Returns the header's value, or an empty string if it is missing. */
   public String header(String name) {
     return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
   }
@@ -99,7 +99,7 @@ public final class HttpReply {
     return body;
   }
 
-  /** Whether the connection can carry another exchange once the body has been read. */
+  /** Returns whether the connection can be reused after the body has been read. */
   boolean reusable() {
     return reusable;
   }

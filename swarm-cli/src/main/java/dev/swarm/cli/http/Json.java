@@ -11,12 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Reads and writes JSON text as trees. Fields keep their order and numbers their digits, so that
- * what is read can be sent back. Of Jackson only its trees: setting up its parser and mapper costs
- * more than all the rest of a {@code node ls}.
+ * Reads and writes JSON as Jackson trees. Preserves field order and numeric precision, so that
+ * objects can be sent back unchanged. Avoids Jackson's parser and mapper, whose setup takes longer
+ * than the rest of {@code node ls}.
  */
 public final class Json {
-  /** The longest answer taken: some hundred thousand tasks. */
+  /** The size limit for a response, enough for several hundred thousand tasks. */
   static final int BYTES_MAX = 512 * 1024 * 1024;
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -32,7 +32,7 @@ public final class Json {
     return NODES.arrayNode();
   }
 
-  /** An array of {@code values} as strings. */
+  /** Returns a JSON array of the strings. */
   public static ArrayNode strings(Iterable<String> values) {
     ArrayNode array = NODES.arrayNode();
     values.forEach(array::add);
@@ -57,23 +57,21 @@ public final class Json {
     return text.isBlank() ? MissingNode.getInstance() : JsonReader.read(text);
   }
 
-  /** {@code node} on one line. */
+  /** Formats {@code node} on one line. */
   public static String text(JsonNode node) {
     StringBuilder out = new StringBuilder();
     write(node, out, -1);
     return out.toString();
   }
 
-  /** {@code node} over several lines, indented by four spaces. */
+  /** Formats {@code node} on several lines, indented by four spaces. */
   public static String pretty(JsonNode node) {
     StringBuilder out = new StringBuilder();
     write(node, out, 0);
     return out.toString();
   }
 
-  /**
-   * @param depth how far to indent, or -1 for one line
-   */
+  /** Appends {@code node} at the indentation level {@code depth}, or on one line if that is -1. */
   private static void write(JsonNode node, StringBuilder out, int depth) {
     switch (node.getNodeType()) {
       case OBJECT -> object(node, out, depth);

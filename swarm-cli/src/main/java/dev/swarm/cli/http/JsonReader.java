@@ -15,14 +15,14 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Parses JSON by RFC 8259. Ours because the set-up of Jackson's own parser took longer than all the
- * rest of a {@code node ls}.
+ * Parses JSON (RFC 8259). Replaces Jackson's parser, whose setup took longer than the rest of
+ * {@code node ls}.
  */
 final class JsonReader {
-  /** Deeper nesting is no answer of a daemon's. */
+  /** The nesting limit. No valid daemon response is deeper. */
   static final int DEPTH_MAX = 512;
 
-  /** Longer numbers would cost more than they can mean. */
+  /** The length limit for a number, which bounds the cost of parsing it. */
   static final int NUMBER_LENGTH_MAX = 400;
 
   private static final int LONG_DIGITS_MAX = 18;
@@ -35,7 +35,7 @@ final class JsonReader {
     this.text = text;
   }
 
-  /** The one value in {@code text}, which is not blank. */
+  /** Parses the single value in {@code text}, which must not be blank. */
   static JsonNode read(String text) throws IOException {
     JsonReader reader = new JsonReader(text);
     JsonNode value = reader.value();
@@ -101,7 +101,7 @@ final class JsonReader {
     }
   }
 
-  /** Whether another item follows, against {@code end}; takes the sign either way. */
+  /** Consumes a comma or {@code end}, and returns whether another item follows. */
   private boolean more(char end) throws IOException {
     int c = peek();
     if (c != ',' && c != end) {
@@ -169,7 +169,7 @@ final class JsonReader {
     if (i < number.length() && (number.charAt(i) | 0x20) == 'e') {
       i += i + 1 < number.length() && "+-".indexOf(number.charAt(i + 1)) >= 0 ? 2 : 1;
       digits = digits(number, i);
-      // A larger exponent could ask for a number of gigabytes.
+      // A larger exponent could expand to a number that takes gigabytes.
       if (digits == i || digits - i > 4) {
         return false;
       }
@@ -245,7 +245,7 @@ final class JsonReader {
     return (char) code;
   }
 
-  /** The next character that is not white space, or -1 at the end; does not take it. */
+  /** Skips white space and returns the next character without consuming it, or -1 at the end. */
   private int peek() {
     while (at < text.length()) {
       char c = text.charAt(at);

@@ -7,9 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to a daemon and its reply, whatever status that has: for programs that pass on what a
- * daemon says. On a connection of its own; {@link #close} may be called by any thread and ends the
- * reading of the body.
+ * One request to a daemon and its unchecked response, for callers that forward responses of any
+ * status. Uses its own connection. Any thread may call {@link #close} to abort reading the body.
  */
 public final class OpenExchange implements Closeable {
   private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
@@ -23,10 +22,10 @@ public final class OpenExchange implements Closeable {
   }
 
   /**
-   * Sends the request and waits for the reply's head, as long as that takes.
+   * Sends the request and waits for the response headers without a timeout.
    *
-   * @param body JSON, if there is one
-   * @throws DaemonUnreachable when nobody listens there
+   * @param body a JSON body, or null
+   * @throws DaemonUnreachable if the connection fails
    */
   public static OpenExchange begin(
       Endpoint endpoint, String method, Target target, byte @Nullable [] body) throws IOException {

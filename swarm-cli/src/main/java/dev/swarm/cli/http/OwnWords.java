@@ -2,7 +2,7 @@ package dev.swarm.cli.http;
 
 import java.util.regex.Pattern;
 
-/** Replaces docker's commands in the daemon's sentences by this program's. */
+/** Rewrites the {@code docker} commands in the daemon's messages as {@code swarm} commands. */
 public final class OwnWords {
   private static final Pattern SWARM = Pattern.compile("\\bdocker swarm (?=[a-z])");
   private static final Pattern OTHERS =
@@ -12,7 +12,10 @@ public final class OwnWords {
 
   private OwnWords() {}
 
-  /** {@code docker swarm leave} becomes {@code swarm leave}; what only docker has stays. */
+  /**
+   * Rewrites, for example, {@code docker swarm leave} as {@code swarm leave}. Keeps Docker-only
+   * commands.
+   */
   public static String of(String sentence) {
     return sentence.contains("docker ")
         ? OTHERS.matcher(SWARM.matcher(sentence).replaceAll("swarm ")).replaceAll("swarm $1")

@@ -6,8 +6,8 @@ import java.io.InputStream;
 import java.time.Duration;
 
 /**
- * A body of known length, or of {@link Long#MAX_VALUE} bytes when only the connection's end ends
- * it.
+ * Reads an HTTP response body of known length. A length of {@link Long#MAX_VALUE} reads until the
+ * connection closes.
  */
 final class SizedBody extends InputStream {
   private final HttpConnection connection;

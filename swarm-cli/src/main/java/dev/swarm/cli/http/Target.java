@@ -3,7 +3,7 @@ package dev.swarm.cli.http;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** A request's path and query, percent-encoded piece by piece. Immutable. */
+/** The percent-encoded path and query of an HTTP request. Immutable. */
 public final class Target {
   private static final String UNRESERVED =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
@@ -16,7 +16,7 @@ public final class Target {
     this.hasQuery = hasQuery;
   }
 
-  /** The path made of {@code segments}, each encoded on its own. */
+  /** Returns the path made of {@code segments}, each encoded separately. */
   public static Target of(String... segments) {
     StringBuilder path = new StringBuilder();
     for (String segment : segments) {
@@ -26,7 +26,7 @@ public final class Target {
     return new Target(path.toString(), false);
   }
 
-  /** This target with one more query parameter. */
+  /** Returns a copy with one more query parameter. */
   public Target with(String name, String value) {
     StringBuilder text = new StringBuilder(encoded).append(hasQuery ? '&' : '?');
     encode(name, text);
@@ -35,7 +35,7 @@ public final class Target {
   }
 
   private static void encode(String text, StringBuilder out) {
-    // A segment of dots alone would be taken as a step in the path.
+    // Encode "." and "..", which would otherwise be read as relative path segments.
     boolean dots = text.equals(".") || text.equals("..");
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
       if (UNRESERVED.indexOf(b) >= 0 && !(dots && b == '.')) {

@@ -4,10 +4,10 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
 /**
- * The body of a request.
+ * The body of an HTTP request.
  *
- * @param type as the header Content-Type has it
- * @param length how many bytes it is
+ * @param type the Content-Type
+ * @param length the size in bytes
  */
 public record Upload(String type, long length, InputStream bytes) {
   static Upload json(byte[] json) {

@@ -1,6 +1,6 @@
 /**
- * Client of a daemon: its API over HTTP/1.1 on a socket, and JSON. Both halves use it, so it loads
- * nothing but Jackson.
+ * A minimal HTTP/1.1 and JSON client for a daemon's API. The command-line client and the daemon
+ * share it, so its only library is Jackson.
  */
 @NullMarked
 package dev.swarm.cli.http;

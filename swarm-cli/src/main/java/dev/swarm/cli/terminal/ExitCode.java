@@ -1,11 +1,11 @@
 package dev.swarm.cli.terminal;
 
-/** Exit codes of the program other than 0 and 1. */
+/** The exit codes of the {@code swarm} executable other than 0 and 1. */
 public final class ExitCode {
-  /** For malformed flags; docker's. */
+  /** A flag is malformed. Docker uses the same code. */
   public static final int FLAGS = 125;
 
-  /** Of a check that could not be made; what monitoring systems take for "unknown". */
+  /** A health check could not run. Monitoring systems read this code as "unknown". */
   public static final int UNKNOWN = 3;
 
   private ExitCode() {}

@@ -3,12 +3,12 @@ package dev.swarm.cli.terminal;
 import java.util.List;
 
 /**
- * One flag of a command.
+ * The definition of a command-line flag.
  *
- * @param letter its one-letter form, or 0
- * @param label what the help calls its value; empty for a switch
- * @param choices the only values there are; empty if there are others
- * @param filled whether an empty value makes no sense, as of a name
+ * @param letter the one-letter form, or 0
+ * @param label the value's placeholder in the help; empty for a switch
+ * @param choices the allowed values; empty if any value is allowed
+ * @param filled whether an empty value is rejected
  */
 public record Flag(
     String name,
@@ -18,13 +18,13 @@ public record Flag(
     String help,
     List<String> choices,
     boolean filled) {
-  /** How often a flag may be given, and whether it takes a value. */
+  /** Whether a flag takes no value, one value or a list of values. */
   public enum Kind {
-    /** On by itself; {@code --flag=false} turns it off. */
+    /** A boolean flag: {@code --flag} turns it on, and {@code --flag=false} turns it off. */
     SWITCH,
-    /** One value; the last one counts. */
+    /** One value; the last occurrence wins. */
     VALUE,
-    /** Every value counts. */
+    /** A repeatable flag that keeps every value. */
     LIST
   }
 
@@ -40,34 +40,34 @@ public record Flag(
     return new Flag(name, '\0', Kind.LIST, label, help, List.of(), false);
   }
 
-  /** The same flag with a one-letter form. */
+  /** Returns a copy with a one-letter form. */
   public Flag or(char letter) {
     return new Flag(name, letter, kind, label, help, choices, filled);
   }
 
-  /** The same flag, whose value is not empty. */
+  /** Returns a copy that rejects an empty value. */
   public Flag notEmpty() {
     return new Flag(name, letter, kind, label, help, choices, true);
   }
 
-  /** The same flag, whose help says what holds without it. */
+  /** Returns a copy whose help text includes the default. */
   public Flag withDefault(String value) {
     String all = help + " (default " + value + ")";
     return new Flag(name, letter, kind, label, all, choices, filled);
   }
 
-  /** The same flag of a command that leaves alone what is not said. */
+  /** Returns a copy whose help text omits the default, for update commands. */
   public Flag ofChange() {
     String plain = help.replaceFirst(" \\(default [^()]*\\)$", "");
     return new Flag(name, letter, kind, label, plain, choices, filled);
   }
 
-  /** The same flag, which takes one of {@code words} only. */
+  /** Returns a copy that accepts only one of {@code words}. */
   public Flag of(String... words) {
     return new Flag(name, letter, kind, label, help, List.of(words), filled);
   }
 
-  /** How messages name it: {@code --quiet}. */
+  /** Returns the name for messages, such as {@code --quiet}. */
   public String display() {
     return "--" + name;
   }

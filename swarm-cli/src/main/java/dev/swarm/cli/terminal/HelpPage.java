@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Layout of help pages, the same for every command of the program. */
+/** Formats a command's help page: its usage, summary and options. */
 public final class HelpPage {
   private HelpPage() {}
 
-  /** The page of one command. */
+  /** Returns the help page of one command. */
   public static String of(String usage, String summary, List<Flag> all) {
     StringBuilder page = new StringBuilder("Usage:  " + usage + "\n\n");
     page.append(summary).append('\n');
@@ -27,7 +27,7 @@ public final class HelpPage {
     return new String[] {letter + "--" + flag.name() + label, flag.help()};
   }
 
-  /** Two columns, the second after the widest of the first. */
+  /** Appends the rows as two aligned columns. */
   public static void columns(StringBuilder page, List<String[]> rows) {
     int width = rows.stream().mapToInt(row -> row[0].length()).max().orElse(0);
     for (String[] row : rows) {

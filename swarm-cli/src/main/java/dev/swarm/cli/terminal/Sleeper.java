@@ -2,15 +2,15 @@ package dev.swarm.cli.terminal;
 
 import java.time.Duration;
 
-/** Sleeps, and measures how long that took. */
+/** Provides sleeping and a monotonic clock, so that tests can replace both. */
 public interface Sleeper {
-  /** A steady count of nanoseconds from an arbitrary origin. */
+  /** Returns a monotonic time in nanoseconds from an arbitrary origin. */
   long nanoTime();
 
-  /** Returns after {@code duration}. */
+  /** Sleeps for {@code duration}. */
   void rest(Duration duration) throws InterruptedException;
 
-  /** The machine's own. */
+  /** Returns the implementation that uses the system clock. */
   static Sleeper real() {
     return new Sleeper() {
       @Override

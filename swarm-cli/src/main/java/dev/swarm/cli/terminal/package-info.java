@@ -1,6 +1,6 @@
 /**
- * Terminal output that both halves of the program share: flags and help pages, exit codes, and a
- * clock to wait by.
+ * Command-line support that the client and the daemon share: flag definitions, help pages, exit
+ * codes and sleeping.
  */
 @NullMarked
 package dev.swarm.cli.terminal;

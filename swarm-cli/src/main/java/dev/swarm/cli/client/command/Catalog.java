@@ -57,9 +57,12 @@ import dev.swarm.cli.client.command.task.TaskLs;
 import java.util.List;
 import java.util.Optional;
 
-/** Every client command by its words. Only the one asked for is made. */
+/**
+ * Looks up client commands by name, such as {@code node ls}. Only the requested command is
+ * instantiated.
+ */
 final class Catalog {
-  /** In the order help lists them. */
+  /** All command names, in the order of the help pages. */
   static final List<String> PATHS =
       List.of(
           "init",
@@ -140,7 +143,7 @@ final class Catalog {
 
   private Catalog() {}
 
-  /** The first word of every command, in the order of {@code swarm --help}. */
+  /** Returns the first word of every command, in the order of {@code swarm --help}. */
   static List<String> topLevelWords() {
     return SUBJECTS.stream().flatMap(subject -> subject.words().stream()).toList();
   }
@@ -211,8 +214,8 @@ final class Catalog {
   }
 
   /**
-   * How many of {@code words} name the command: {@code join-token ls} is one beside {@code
-   * join-token}.
+   * Returns how many leading words name the command: 1 for {@code join-token}, 2 for {@code
+   * join-token ls}.
    */
   static int length(List<String> words) {
     boolean pair =
@@ -222,7 +225,7 @@ final class Catalog {
     return pair ? 2 : 1;
   }
 
-  /** Commands below another one, by their last words. */
+  /** Returns the last word of each subcommand of {@code path}. */
   static List<String> below(String path) {
     return PATHS.stream()
         .filter(known -> known.startsWith(path + " "))

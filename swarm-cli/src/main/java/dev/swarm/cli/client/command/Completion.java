@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * {@code swarm completion}: a script that has a shell ask this program what could come next; see
- * {@link Suggestions}.
+ * Implements {@code swarm completion}, which prints a shell completion script. The script calls the
+ * client to get {@link Suggestions}.
  */
 final class Completion {
   private static final String BASH =

@@ -4,7 +4,7 @@ import dev.swarm.core.text.Nearest;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Commands that somebody may have meant by one that does not exist. */
+/** Suggests similar commands when the user types an unknown command. */
 final class DidYouMean {
   private static final int TYPOS_MAX = 2;
   private static final int NAMED_MAX = 4;
@@ -12,9 +12,10 @@ final class DidYouMean {
   private DidYouMean() {}
 
   /**
-   * {@code ". Did you mean 'swarm service ps'?"}, or nothing where nothing is near.
+   * Returns a hint such as {@code ". Did you mean 'swarm service ps'?"}, or an empty string if no
+   * command or too many commands are similar.
    *
-   * @param path what was typed, {@code ps} or {@code service scael}
+   * @param path the typed command, such as {@code ps} or {@code service scael}
    */
   static String hint(String path) {
     List<String> near =

@@ -5,7 +5,7 @@ import dev.swarm.cli.terminal.HelpPage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The help pages. */
+/** Builds the help text for the client, its command groups and its commands. */
 final class Help {
   private Help() {}
 

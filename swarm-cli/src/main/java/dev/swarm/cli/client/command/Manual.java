@@ -15,15 +15,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Manual pages, made of the same words as the help: {@code swarm.1} and one for each command,
- * {@code swarm-node-ls.1}. Only the build writes them.
+ * Generates man pages from the help texts at build time: {@code swarm.1}, and one page per command,
+ * such as {@code swarm-node-ls.1}.
  */
 public final class Manual {
   private static final List<String> OF_NODES = List.of("daemon", "dashboard", "demo");
 
   private Manual() {}
 
-  /** Writes every page into the folder {@code arguments[0]}. */
+  /** Writes every page into the directory {@code arguments[0]}. */
   public static void main(String[] arguments) throws IOException {
     Path folder = Files.createDirectories(Path.of(arguments[0]));
     for (Map.Entry<String, String> page : pages().entrySet()) {
@@ -31,7 +31,7 @@ public final class Manual {
     }
   }
 
-  /** All pages by the names of their files. */
+  /** Returns all pages by file name. */
   static Map<String, String> pages() {
     Map<String, String> pages = new TreeMap<>();
     List<Command> commands = commands();
@@ -42,7 +42,7 @@ public final class Manual {
     return pages;
   }
 
-  /** Every command of the client and the daemon, sorted by name. */
+  /** Returns every command of the client and the daemon, sorted by name. */
   static List<Command> commands() {
     return Stream.concat(
             Catalog.PATHS.stream().map(Catalog::get),
@@ -100,7 +100,7 @@ public final class Manual {
     page.section("SIGNALS").item("SIGHUP", "Reload the options that do not require a restart");
   }
 
-  /** A page in the language of man(7). */
+  /** Builds a page in the roff format of man(7). */
   private static final class Roff {
     private final StringBuilder page = new StringBuilder();
 
@@ -127,7 +127,9 @@ public final class Manual {
           .append('\n');
     }
 
-    /** Dashes that can be copied, and no word taken for a request. */
+    /**
+     * Escapes text so that hyphens can be copied and a leading dot is not read as a roff request.
+     */
     private static String plain(String text) {
       String safe = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
       return safe.startsWith(".") ? "\\&" + safe : safe;

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Commands of the node's half of the program as far as the client knows them: for its help and for
- * completion. Their code is not on its class path.
+ * Describes the {@code daemon}, {@code dashboard} and {@code demo} commands for help and shell
+ * completion. Their implementations are not on the client's class path.
  */
 public final class NodeCommands {
   private NodeCommands() {}
 
-  /** {@code daemon}, {@code dashboard} or {@code demo}. */
+  /**
+   * Returns the description of {@code daemon}, {@code dashboard} or {@code demo}; otherwise empty.
+   */
   public static Optional<Command> find(String path) {
     return switch (path) {
       case "daemon" ->

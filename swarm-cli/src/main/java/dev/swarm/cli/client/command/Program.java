@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the command that the arguments name, runs it and turns errors into one message. */
+/** Parses the client's command line, runs the named command and prints any error. */
 public final class Program {
   private static final String COMPLETE = "__complete";
   private static final Flag HOST = Flag.value("host", "string", "Daemon to connect to").or('H');
@@ -35,10 +35,9 @@ public final class Program {
   /**
    * Runs one command line.
    *
-   * @param arguments without the program's name
-   * @param host the daemon's address unless an argument says otherwise
-   * @return the exit code: 0, 1 for what the daemon refused or could not do, 125 for a malformed
-   *     flag
+   * @param arguments the arguments after the executable's name
+   * @param host the daemon's address, unless {@code --host} overrides it
+   * @return the exit code: usually 0, 1 for a failure, or 125 for a malformed flag
    */
   public static int run(List<String> arguments, String host, Context.Surroundings surroundings) {
     return new Program(host, surroundings).run(arguments);
@@ -53,9 +52,7 @@ public final class Program {
     }
   }
 
-  /**
-   * @param helper whose help has more
-   */
+  /** Prints a usage error that refers to the help of the command {@code helper}, and returns 1. */
   private int unknown(String message, String helper) {
     surroundings
         .err()
@@ -63,7 +60,7 @@ public final class Program {
     return 1;
   }
 
-  /** Takes the program's own flags off the front. */
+  /** Consumes the leading {@code --host} flags and returns the remaining arguments. */
   private List<String> globals(List<String> arguments) {
     int at = 0;
     while (at < arguments.size() && arguments.get(at).startsWith("-")) {
@@ -127,7 +124,7 @@ public final class Program {
     return run(command.get(), words.subList(length, words.size()));
   }
 
-  /** {@code swarm help service create} is {@code swarm service create --help}. */
+  /** Treats {@code swarm help service create} as {@code swarm service create --help}. */
   private int helpOn(List<String> words) {
     Optional<Command> node = NodeCommands.find(words.getFirst());
     if (node.isPresent()) {
@@ -142,7 +139,7 @@ public final class Program {
     return dispatch(asked);
   }
 
-  /** What completion scripts ask: a line for each word that could stand at the cursor. */
+  /** Prints the completion candidates for the last word, one per line, for the shell scripts. */
   private int complete(List<String> words) {
     List<String> rest = words.size() > 1 ? globals(words) : words;
     try (ApiClient api = new ApiClient(endpoint())) {
@@ -195,7 +192,7 @@ public final class Program {
     }
   }
 
-  /** A command without a {@code --host} of its own takes the program's after its name, too. */
+  /** Returns the command's flags plus the global {@code --host}, unless the command has its own. */
   private static List<Flag> flags(Command command) {
     List<Flag> flags = new ArrayList<>(command.flags());
     for (Flag flag : flags) {
@@ -222,7 +219,9 @@ public final class Program {
     throw UsageError.conflict("'swarm " + command.path() + "' " + countRule(command, count));
   }
 
-  /** An empty reference would ask for the list of all, or for the folder above. */
+  /**
+   * Rejects empty operands. In a request path, an empty name would address the whole collection.
+   */
   private static void checkEmpty(Command command, List<String> operands) {
     int checked = command.flagsFirst() ? Math.min(1, operands.size()) : operands.size();
     if (operands.subList(0, checked).stream().anyMatch(String::isBlank)) {

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Suggests words for a command line: commands, flags, their values, names of what exists. */
+/** Computes shell completion candidates: commands, flags, flag values and object names. */
 final class Suggestions {
-  /** Something that has names. */
+  /** A type of swarm object whose names can be completed. */
   private enum Kind {
     NODE("nodes"),
     SERVICE("services"),
@@ -30,14 +30,14 @@ final class Suggestions {
     }
   }
 
-  /** Lists what there is. */
+  /** Sends a GET request that lists objects. */
   interface Daemon {
     JsonNode get(Target target) throws IOException;
   }
 
   private static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  /** Flags whose value names something. */
+  /** Flags whose value is the name of a swarm object. */
   private static final Map<String, Kind> FLAGS =
       Map.of(
           "secret", Kind.SECRET,
@@ -50,7 +50,7 @@ final class Suggestions {
           "network-add", Kind.NETWORK,
           "network-rm", Kind.NETWORK);
 
-  /** Commands about things that exist, whose operands are not words of a list. */
+  /** Subcommands whose operands are not names of existing objects. */
   private static final List<String> MAKE = List.of("add", "create", "ls", "prune");
 
   private final Daemon daemon;
@@ -60,10 +60,10 @@ final class Suggestions {
   }
 
   /**
-   * What the last of {@code words} can become.
+   * Returns the completions of the last word.
    *
-   * @param words the command line without the program and its own flags, up to the cursor; the last
-   *     one may be empty
+   * @param words the command line up to the cursor, without the executable and the global flags;
+   *     the last word may be empty
    */
   List<String> of(List<String> words) {
     String last = words.isEmpty() ? "" : words.getLast();
@@ -156,7 +156,7 @@ final class Suggestions {
     };
   }
 
-  /** None where the daemon cannot be asked: a shell has no place for the reason. */
+  /** Returns the objects' names, or none if the request fails: a shell cannot show the error. */
   private Stream<String> names(Kind kind) {
     List<String> names = new ArrayList<>();
     try {

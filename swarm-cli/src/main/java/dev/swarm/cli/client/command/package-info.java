@@ -1,4 +1,4 @@
-/** The commands of the {@code swarm} client, a class each: requests to the daemon, and output. */
+/** Command dispatch, help and shell completion for the client. Subpackages contain the commands. */
 @NullMarked
 package dev.swarm.cli.client.command;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** The output of {@code swarm doctor}. */
+/** Formats the output of {@code swarm doctor}. */
 public final class DoctorPage {
   private DoctorPage() {}
 

@@ -3,8 +3,9 @@ package dev.swarm.cli.client.render;
 import java.util.Set;
 
 /**
- * Field names of the Engine API's swarm objects. The API leaves empty fields out; a template that
- * asks for one of these gets emptiness, and one that asks for any other name gets an error.
+ * Lists the field names of the Engine API's swarm objects. The API omits empty fields, so a
+ * template that reads a missing field gets an empty value if the name is listed here, and an error
+ * otherwise.
  */
 final class EngineFields {
   private static final Set<String> NAMES =

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Template given with {@code --format}. Immutable. */
+/** A parsed Go template from the {@code --format} flag. Immutable. */
 public final class Format {
-  /** Functions that only shape their first argument, and so leave a table's head as it is. */
+  /** Template functions that only reformat their first argument. Table headers ignore them. */
   private static final Set<String> SHAPING =
       Set.of("json", "split", "join", "title", "lower", "upper", "truncate", "println");
 
@@ -26,24 +26,25 @@ public final class Format {
   }
 
   /**
-   * @throws TemplateError saying where and why
+   * Parses a template.
+   *
+   * @throws TemplateError with the position and the cause of a syntax error
    */
   public static Format parse(String source) {
     return new Format(source, Template.parse(source, Map.of("json", Format::json)));
   }
 
   /**
-   * Renders {@code data}. A field it does not have reads as empty when the Engine API may leave one
-   * of that name out.
+   * Renders {@code data}. A missing field is empty if the Engine API has a field of that name.
    *
-   * @throws TemplateError when the template asks for any other field that is not there
+   * @throws TemplateError if the template reads any other missing field
    */
   public String render(JsonNode data) {
     return template.render(
         plain(data), (name, inMap) -> inMap && EngineFields.known(name) ? Nothing.ABSENT : null);
   }
 
-  /** Renders a table's head: a field without a head of its own gets its name. */
+  /** Renders a table's header row. A field without a header uses its own name. */
   public String renderHead(JsonNode heads) {
     Map<String, Template.Function> unshaped = new LinkedHashMap<>();
     SHAPING.forEach(name -> unshaped.put(name, a -> a.isEmpty() ? "" : a.getFirst()));

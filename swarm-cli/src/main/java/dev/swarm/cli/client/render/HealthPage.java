@@ -6,11 +6,11 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Output of {@code health}: the verdict, what to do, and the figures behind it. */
+/** Formats the output of {@code swarm health}: the status, the problems and the measurements. */
 public final class HealthPage {
   private static final String NOTHING = "-";
 
-  /** Less is printed as zero, which has no sign. */
+  /** A smaller clock offset rounds to zero and is printed without a sign. */
   private static final long SHOWN_MILLIS = 50;
 
   private HealthPage() {}
@@ -58,7 +58,7 @@ public final class HealthPage {
         : spare + " more can fail without losing quorum";
   }
 
-  /** An empty line and the heads, unless there is nothing to list. */
+  /** Adds a blank line and the header row, unless there are no rows. */
   private static void table(Page page, JsonNode rows, String heads) {
     if (!rows.isEmpty()) {
       page.line("").line(heads);

@@ -6,21 +6,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Output of {@code swarm info}. */
+/** Formats the output of {@code swarm info}. */
 public final class InfoPage {
   private static final int VALUES_AT = 22;
   private static final long SIZE_USUAL = 24;
 
-  /** What every client sends whose user said nothing. */
+  /** The heartbeat period that clients send by default. It selects the adaptive period. */
   private static final long ADAPTING_NANOS = 5_000_000_000L;
 
   private final Page page = new Page();
 
   private InfoPage() {}
 
-  /**
-   * @param info the daemon's {@code /info}
-   */
+  /** Formats the daemon's {@code /info} response. */
   public static String render(JsonNode info) {
     InfoPage page = new InfoPage();
     JsonNode swarm = info.path("Swarm");

@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.Json;
 import java.util.List;
 
-/** Output of {@code inspect}: indented JSON, one line of it, or the user's template. */
+/**
+ * Formats the output of the inspect commands as indented JSON, one-line JSON or a user's template.
+ */
 public final class Inspection {
   private Inspection() {}
 
   /**
-   * @param format empty, {@code json} or a template for each object
+   * Formats {@code objects}.
+   *
+   * @param format empty, {@code json}, or a template to apply to each object
    */
   public static String render(List<JsonNode> objects, String format) {
     if (format.isEmpty() || format.equals("json")) {

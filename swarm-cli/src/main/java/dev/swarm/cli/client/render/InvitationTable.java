@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code join-token ls}. */
+/** Formats the output of {@code swarm join-token ls}. */
 public final class InvitationTable {
   private static final String USUAL =
       "table {{.ID}}\t{{.Role}}\t{{.State}}\t{{.Expires}}\t{{.Uses}}\t{{.Availability}}"
@@ -17,8 +17,9 @@ public final class InvitationTable {
   private InvitationTable() {}
 
   /**
-   * @param format the user's, empty for the usual table
-   * @param now against which times are told
+   * Formats one row per token.
+   *
+   * @param format the {@code --format} value; empty for the default table
    */
   public static String render(Iterable<JsonNode> tokens, String format, Instant now) {
     Map<String, String> heads = new LinkedHashMap<>();

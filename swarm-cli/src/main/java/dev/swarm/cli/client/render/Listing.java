@@ -10,15 +10,17 @@ import java.util.TreeMap;
 
 /** Formats rows as a table, as JSON lines or through the user's template. */
 public final class Listing {
-  /** The format that asks for a command's usual table. */
+  /** The format that selects a command's default table. */
   public static final String TABLE = "table";
 
   private final String usual;
   private final ObjectNode heads;
 
   /**
-   * @param usual the table a user gets who asks for nothing, {@code "table {{.ID}}\t…"}
-   * @param heads column heads by field, in order
+   * Creates a formatter.
+   *
+   * @param usual the default format, such as {@code "table {{.ID}}\t…"}
+   * @param heads column headers by field name, in order
    */
   public Listing(String usual, Map<String, String> heads) {
     this.usual = usual;
@@ -26,7 +28,7 @@ public final class Listing {
     heads.forEach(this.heads::put);
   }
 
-  /** A row of {@code fields}, in the order JSON output has them. */
+  /** Returns a row with {@code fields} sorted by name, as in JSON output. */
   public static ObjectNode row(Map<String, ?> fields) {
     ObjectNode row = Json.object();
     new TreeMap<>(fields)
@@ -42,8 +44,10 @@ public final class Listing {
   }
 
   /**
-   * @param format the user's, empty for the usual table
-   * @throws TemplateError when {@code format} is not a template or does not fit the rows
+   * Formats {@code rows}.
+   *
+   * @param format the {@code --format} value; empty for the default table
+   * @throws TemplateError if {@code format} is invalid or cannot be applied to the rows
    */
   public String render(String format, List<? extends JsonNode> rows) {
     String chosen = format.isEmpty() || format.equals(TABLE) ? usual : format;
@@ -73,7 +77,7 @@ public final class Listing {
     return text.toString();
   }
 
-  /** A shell leaves {@code \t} as typed. */
+  /** Trims spaces and expands {@code \t} and {@code \n}, which a shell passes literally. */
   private static String unescaped(String format) {
     int from = 0;
     int to = format.length();
@@ -86,7 +90,9 @@ public final class Listing {
     return format.substring(from, to).replace("\\t", "\t").replace("\\n", "\n");
   }
 
-  /** A name or message with a line end or an escape in it must not break the table or worse. */
+  /**
+   * Sanitizes line breaks and control characters, which could corrupt the table or the terminal.
+   */
   private static JsonNode oneLine(JsonNode row) {
     ObjectNode clean = Json.object();
     row.properties()

@@ -2,7 +2,9 @@ package dev.swarm.cli.client.render;
 
 import java.util.Comparator;
 
-/** Text order in which runs of digits count as numbers: {@code node-2} before {@code node-10}. */
+/**
+ * Compares strings with runs of digits treated as numbers: {@code node-2} before {@code node-10}.
+ */
 public enum NaturalOrder implements Comparator<String> {
   NATURAL;
 

@@ -6,15 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code network ls}. */
+/** Formats the output of {@code swarm network ls}. */
 public final class NetworkTable {
   private static final String USUAL = "table {{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}";
 
   private NetworkTable() {}
 
   /**
-   * @param format the user's, empty for the usual table
-   * @param full whether to leave ids uncut
+   * Formats one row per network.
+   *
+   * @param format the {@code --format} value; empty for the default table
+   * @param full whether to show untruncated IDs
    */
   public static String render(Iterable<JsonNode> networks, String format, boolean full) {
     Map<String, String> heads = new LinkedHashMap<>();

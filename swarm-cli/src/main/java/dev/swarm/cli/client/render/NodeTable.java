@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code node ls}. */
+/** Formats the output of {@code swarm node ls}. */
 public final class NodeTable {
   private static final String USUAL =
       "table {{.ID}} {{if .Self}}*{{else}} {{end}}\t{{.Hostname}}\t{{.Status}}\t{{.Availability}}"
@@ -15,8 +15,10 @@ public final class NodeTable {
   private NodeTable() {}
 
   /**
-   * @param info the Swarm block of the daemon's {@code /info}
-   * @param format the user's, empty for the usual table
+   * Formats one row per node.
+   *
+   * @param info the {@code Swarm} field of the daemon's {@code /info}
+   * @param format the {@code --format} value; empty for the default table
    */
   public static String render(Iterable<JsonNode> nodes, JsonNode info, String format) {
     Map<String, String> heads = new LinkedHashMap<>();

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Collects the lines of an inspect page for people. */
+/** Builds multi-line text for the terminal and sanitizes control characters in it. */
 final class Page {
   private final StringBuilder out = new StringBuilder();
 
@@ -16,7 +16,7 @@ final class Page {
     return this;
   }
 
-  /** A line as it is, line ends included: for PEM texts. */
+  /** Appends text and keeps its line breaks, as PEM data requires. */
   Page raw(String text) {
     out.append(Printable.lines(text)).append('\n');
     return this;
@@ -26,13 +26,13 @@ final class Page {
     return condition ? line(text) : this;
   }
 
-  /** {@code label} and the value, unless there is none. */
+  /** Appends {@code label} and the value, unless the value is missing or empty. */
   Page lineIf(String label, JsonNode value) {
     String text = value.isMissingNode() || value.isNull() ? "" : value.asText();
     return lineIf(!text.isEmpty(), label + text);
   }
 
-  /** A head and its entries sorted by key, unless there are none. */
+  /** Appends a heading and its entries sorted by key, unless there are no entries. */
   Page map(String head, JsonNode entries, String before, String between) {
     if (entries.isEmpty()) {
       return this;
@@ -44,7 +44,7 @@ final class Page {
     return this;
   }
 
-  /** Tabs are the page's own. */
+  /** Sanitizes control characters except tabs, which the layout uses. */
   private static String safe(String text) {
     return Arrays.stream(text.split("\t", -1)).map(Printable::of).collect(Collectors.joining("\t"));
   }

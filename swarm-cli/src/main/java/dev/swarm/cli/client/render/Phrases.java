@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Phrases that several tables share. */
+/** Formats values that several tables show: IDs, times, labels and image names. */
 final class Phrases {
-  /** How much of an id a table shows. */
+  /** The length of a truncated ID. */
   static final int SHORT_ID = 12;
 
   private Phrases() {}
 
-  /** {@code drain} as {@code Drain}. */
+  /** Capitalizes a word: {@code drain} becomes {@code Drain}. */
   static String capital(String text) {
     return text.isEmpty()
         ? text
@@ -28,7 +28,7 @@ final class Phrases {
     return id.length() <= SHORT_ID ? id : id.substring(0, SHORT_ID);
   }
 
-  /** An API time; the epoch when there is none or it makes no sense. */
+  /** Parses an API timestamp; returns the epoch if it is missing or invalid. */
   static Instant time(JsonNode text) {
     try {
       return text.isTextual() ? Instant.parse(text.textValue()) : Instant.EPOCH;
@@ -37,13 +37,13 @@ final class Phrases {
     }
   }
 
-  /** The API's time in the form Docker's pages have it. */
+  /** Formats an API timestamp as Docker's inspect pages do. */
   static String moment(String time) {
     String plain = time.endsWith("Z") ? time.substring(0, time.length() - 1) : time;
     return plain.replace('T', ' ') + (time.endsWith("Z") ? " +0000 utc" : "");
   }
 
-  /** {@code a=1,b=2}, sorted. */
+  /** Formats labels as a sorted list, such as {@code a=1,b=2}. */
   static String labels(JsonNode labels) {
     List<String> pairs = new ArrayList<>();
     labels.properties().forEach(e -> pairs.add(e.getKey() + "=" + e.getValue().asText()));
@@ -51,20 +51,20 @@ final class Phrases {
     return String.join(",", pairs);
   }
 
-  /** {@code 32 seconds ago}. */
+  /** Formats a relative time, such as {@code 32 seconds ago}. */
   static String ago(Instant then, Instant now) {
     return Units.human(Duration.between(then, now)) + " ago";
   }
 
   /**
-   * An image as typed: {@code repository:tag} without the registry and namespace that go without
-   * saying, and without a digest when there is a tag.
+   * Shortens an image name: omits the default registry and namespace, and the digest if there is a
+   * tag.
    */
   static String image(String image) {
     return ImageReference.parse(image).familiar().shortened().toString();
   }
 
-  /** What a task template runs: its image, or the program of a plain process. */
+  /** Returns a task template's image, or its executable if it uses the process runtime. */
   static String image(JsonNode taskSpec, boolean shorten) {
     JsonNode program = taskSpec.path("ProcessSpec").path("Command").path(0);
     if (program.isTextual()) {

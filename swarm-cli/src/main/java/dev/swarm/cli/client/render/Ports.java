@@ -14,7 +14,7 @@ final class Ports {
       long publishedEnd,
       long target,
       long targetEnd) {
-    /** Whether {@code port} continues this span on both sides. */
+    /** Returns whether {@code port} extends both the published range and the target range. */
     boolean takes(Span port) {
       boolean targetsAreRange = targetEnd != target;
       return host.equals(port.host)
@@ -46,7 +46,7 @@ final class Ports {
 
   private Ports() {}
 
-  /** A service's ingress ports, neighbours joined: {@code *:80-81->80-81/tcp}. */
+  /** Formats a service's ingress ports and merges adjacent ones: {@code *:80-81->80-81/tcp}. */
   static String ofService(JsonNode ports) {
     List<Span> all = new ArrayList<>();
     for (JsonNode port : ports) {
@@ -76,7 +76,7 @@ final class Ports {
     return String.join(", ", spans);
   }
 
-  /** The ports one task holds on its host. */
+  /** Formats the ports that a task publishes on its host. */
   static String ofTask(JsonNode ports) {
     List<String> texts = new ArrayList<>();
     for (JsonNode port : ports) {

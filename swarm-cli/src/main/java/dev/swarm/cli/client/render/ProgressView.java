@@ -12,21 +12,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Progress of a service towards what it wants, as lines to show.
+ * A service's progress towards its desired state, with the progress lines to display.
  *
- * @param converged whether every task wanted is running or has ended for good, or every task of a
- *     job is complete
- * @param failures how often a place failed that is neither running nor given up: the most of any
- * @param ending how places ended for good, if any did
+ * @param converged whether every desired task is running or has ended permanently, or every task of
+ *     a job is complete
+ * @param failures the highest failure count among the slots that are being retried
+ * @param ending present if any slot has ended permanently
  */
 public record ProgressView(
     List<Line> lines, boolean converged, int failures, Optional<Ending> ending) {
   /**
-   * Places whose last task ended by itself and that get no other: their restart policy asks for
-   * none.
+   * The outcome of the slots whose last task has exited and, under the restart policy, is not
+   * replaced.
    *
-   * @param all whether no place is left
-   * @param reason why, for people; empty if all of them ended well
+   * @param all whether every slot has ended
+   * @param reason the error message; empty if no such slot failed
    */
   public record Ending(boolean all, String reason) {
     public boolean failed() {
@@ -34,7 +34,7 @@ public record ProgressView(
     }
   }
 
-  /** The tasks of one slot, or of one node: the one that counts, and what failed before it. */
+  /** The current task and the failed tasks of one slot, or of one node for a global service. */
   private record Place(JsonNode current, List<JsonNode> failed, boolean over) {
     static Place of(List<JsonNode> tasks) {
       JsonNode current = tasks.getFirst();
@@ -61,7 +61,7 @@ public record ProgressView(
       return over && isFailed(current);
     }
 
-    /** Whether it is at work on nothing but trying again. */
+    /** Returns whether a task has failed and its replacement is not running yet. */
     boolean isTriedAgain() {
       return !over && !failed.isEmpty() && state(current) < RUNNING;
     }
@@ -72,9 +72,9 @@ public record ProgressView(
   }
 
   /**
-   * One line, {@code id: text}, with a bar when {@code barTotal} is not 0.
+   * One progress line, {@code id: text}, with a progress bar if {@code barTotal} is not 0.
    *
-   * @param id what it is about; lines of one id replace each other
+   * @param id the line's label; a line replaces an earlier line with the same label
    */
   public record Line(String id, String text, int bar, int barTotal) {
     public static Line plain(String id, String text) {
@@ -108,9 +108,11 @@ public record ProgressView(
   private static final int ERROR_WIDTH_MAX = 75;
 
   /**
+   * Computes the progress of a service.
+   *
    * @param tasks the service's up-to-date tasks
-   * @param activeNodes ids of the nodes that are not down
-   * @param rollingBack whether an update is being taken back
+   * @param activeNodes IDs of the nodes that are not down
+   * @param rollingBack whether a rollback is in progress
    */
   public static ProgressView of(
       JsonNode service, Iterable<JsonNode> tasks, Set<String> activeNodes, boolean rollingBack) {
@@ -225,7 +227,7 @@ public record ProgressView(
         lines,
         complete == total,
         failures(places.values()),
-        // The rest of a job is not begun where some of it can never be completed.
+        // After a permanent failure the job starts no further tasks, so only existing slots count.
         stuck ? ending(places.values(), places.size()) : Optional.empty());
   }
 
@@ -263,7 +265,8 @@ public record ProgressView(
   private static Line line(String id, Place place, int states) {
     JsonNode task = place.current();
     String error = task.path("Status").path("Err").asText();
-    // One that only waits for its turn says when that is; what failed matters more.
+    // A task that waits for its restart delay reports the delay. The previous failure is more
+    // useful.
     if (place.isTriedAgain() && (error.isEmpty() || state(task) < PENDING)) {
       error = place.error() + tries(place.failed().size());
     }
@@ -277,7 +280,7 @@ public record ProgressView(
     return shown ? new Line(id, padded, state + 1, states) : Line.plain(id, padded);
   }
 
-  /** From the third on no more is counted: a line that changes for ever tells nothing new. */
+  /** Describes the number of attempts. Stops counting at three, so that the line stops changing. */
   private static String tries(int failed) {
     return switch (Math.min(failed, TRIES_COUNTED_MAX)) {
       case 1 -> " (tried once)";
@@ -294,12 +297,14 @@ public record ProgressView(
     return isRunning(place.current());
   }
 
-  /** Whether the task ended, and not well. */
+  /** Returns whether the task failed or was rejected. */
   public static boolean isFailed(JsonNode task) {
     return state(task) >= FAILED;
   }
 
-  /** Of two tasks in one slot the one meant to live longer; of two alike the one less far. */
+  /**
+   * Picks a slot's current task: the one with the lower desired state, then the lower actual state.
+   */
   private static JsonNode current(JsonNode a, JsonNode b) {
     int order = Integer.compare(desired(a), desired(b));
     return order < 0 || (order == 0 && state(a) <= state(b)) ? a : b;

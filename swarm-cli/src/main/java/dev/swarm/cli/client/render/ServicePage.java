@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Output of {@code service inspect --pretty}. */
+/** Formats the output of {@code swarm service inspect --pretty}. */
 public final class ServicePage {
   private final JsonNode service;
   private final JsonNode spec;
@@ -23,8 +23,9 @@ public final class ServicePage {
   }
 
   /**
-   * @param networkName from a network's id to what to show for it
-   * @param now against which times are told
+   * Formats one service.
+   *
+   * @param networkName maps a network ID to the name to show
    */
   public static String render(JsonNode service, UnaryOperator<String> networkName, Instant now) {
     ServicePage page = new ServicePage(service);

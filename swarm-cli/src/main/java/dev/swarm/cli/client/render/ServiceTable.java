@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code service ls}. */
+/** Formats the output of {@code swarm service ls}. */
 public final class ServiceTable {
   private static final String USUAL =
       "table {{.ID}}\t{{.Name}}\t{{.Mode}}\t{{.Replicas}}\t{{.Image}}\t{{.Ports}}";
@@ -14,8 +14,10 @@ public final class ServiceTable {
   private ServiceTable() {}
 
   /**
-   * @param services with their {@code ServiceStatus}
-   * @param format the user's, empty for the usual table
+   * Formats one row per service.
+   *
+   * @param services the services, including their {@code ServiceStatus}
+   * @param format the {@code --format} value; empty for the default table
    */
   public static String render(Iterable<JsonNode> services, String format) {
     Map<String, String> heads = new LinkedHashMap<>();

@@ -6,15 +6,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code stack ls}. */
+/** Formats the output of {@code swarm stack ls}. */
 public final class StackTable {
   private static final String USUAL = "table {{.Name}}\t{{.Services}}";
 
   private StackTable() {}
 
   /**
-   * @param stacks how many services each stack has
-   * @param format the user's, empty for the usual table
+   * Formats one row per stack.
+   *
+   * @param stacks the number of services by stack name
+   * @param format the {@code --format} value; empty for the default table
    */
   public static String render(Map<String, Integer> stacks, String format) {
     Map<String, String> heads = new LinkedHashMap<>();

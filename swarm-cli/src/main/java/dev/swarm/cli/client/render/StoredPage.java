@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Output of {@code secret inspect --pretty} and {@code config inspect --pretty}. */
+/** Formats the output of {@code secret inspect --pretty} and {@code config inspect --pretty}. */
 public final class StoredPage {
   private StoredPage() {}
 
@@ -20,7 +20,7 @@ public final class StoredPage {
         .toString();
   }
 
-  /** With its data as they are: whoever asks for them wants every byte. */
+  /** Formats a config, including its decoded data. */
   public static String config(JsonNode config) {
     JsonNode spec = config.path("Spec");
     return new Page()

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Output of {@code secret ls} and {@code config ls}. */
+/** Formats the output of {@code swarm secret ls} and {@code swarm config ls}. */
 public final class StoredTable {
   private static final String SECRETS =
       "table {{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.CreatedAt}}\t{{.UpdatedAt}}";
@@ -16,8 +16,9 @@ public final class StoredTable {
   private StoredTable() {}
 
   /**
-   * @param format the user's, empty for the usual table
-   * @param now against which times are told
+   * Formats one row per secret.
+   *
+   * @param format the {@code --format} value; empty for the default table
    */
   public static String secrets(Iterable<JsonNode> secrets, String format, Instant now) {
     Map<String, String> heads = heads();
@@ -25,7 +26,7 @@ public final class StoredTable {
     return new Listing(SECRETS, heads).render(format, rows(secrets, now, true));
   }
 
-  /** The same for configs, which have no driver. */
+  /** Formats one row per config, without a driver column. */
   public static String configs(Iterable<JsonNode> configs, String format, Instant now) {
     return new Listing(CONFIGS, heads()).render(format, rows(configs, now, false));
   }

@@ -4,11 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sets lines of tab-separated cells in columns. A cell that a tab ends is padded to the widest of
- * the cells above and below it that a tab ends too; the last cell of a line never is.
+ * Aligns lines of tab-separated cells in columns, like Go's {@code tabwriter}. A tab-terminated
+ * cell is padded to the widest such cell in the adjacent rows. The last cell of a line is not
+ * padded.
  */
 public final class Table {
-  /** The least a column takes, its gap included. */
+  /** The minimum column width, including the gap. */
   static final int COLUMN_WIDTH_MIN = 10;
 
   /** Spaces between the widest cell and the next column. */
@@ -16,7 +17,7 @@ public final class Table {
 
   private Table() {}
 
-  /** Sets {@code text}, whose lines end in a line feed. */
+  /** Aligns {@code text}, whose lines end in a line feed. */
   public static String align(String text) {
     List<List<String>> rows = new ArrayList<>();
     for (String line : text.split("\n", -1)) {

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Output of {@code service ps}, {@code node ps} and {@code task ls}. */
+/**
+ * Formats the output of {@code service ps}, {@code node ps}, {@code stack ps} and {@code task ls}.
+ */
 public final class TaskTable {
   private static final String USUAL =
       "table {{.ID}}\t{{.Name}}\t{{.Image}}\t{{.Node}}\t{{.DesiredState}}\t{{.CurrentState}}"
@@ -21,11 +23,12 @@ public final class TaskTable {
   private static final Set<String> CALLED_OFF = Set.of("shutdown", "remove");
 
   /**
-   * @param format the user's, empty for the usual table
-   * @param full whether to leave ids, images and errors uncut
-   * @param serviceName from a service's id to what to show for it
-   * @param nodeName from a node's id to what to show for it
-   * @param now against which times are told
+   * Display options for a task list.
+   *
+   * @param format the {@code --format} value; empty for the default table
+   * @param full whether to show untruncated IDs, images and errors
+   * @param serviceName maps a service ID to the name to show
+   * @param nodeName maps a node ID to the name to show
    */
   public record Options(
       String format,
@@ -42,7 +45,9 @@ public final class TaskTable {
     this.options = options;
   }
 
-  /** Tasks by name, the newest of a slot first and those before it marked as its history. */
+  /**
+   * Formats tasks sorted by name. A slot's newest task comes first; tables indent the older ones.
+   */
   public static String render(Iterable<JsonNode> tasks, Options options) {
     Map<String, String> heads = new LinkedHashMap<>();
     for (String field : List.of("ID", "Name", "Image", "Node", "Error", "Ports")) {
@@ -99,8 +104,8 @@ public final class TaskTable {
   }
 
   /**
-   * The task's error. Without one, the default table with --no-trunc shows why the task was shut
-   * down, or that it started without its volume.
+   * Returns the task's error. Without one, the default table with --no-trunc shows why the task was
+   * shut down, or that it started without its volume.
    */
   private String errorOf(JsonNode task) {
     String error = task.path("Status").path("Err").asText();

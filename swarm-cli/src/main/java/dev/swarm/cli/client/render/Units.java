@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.List;
 
-/** Formats durations and sizes for people, in Docker's words. */
+/** Formats durations and sizes in the same human-readable form as Docker. */
 public final class Units {
   private static final List<String> BINARY =
       List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB", "ZiB", "YiB");
@@ -13,7 +13,7 @@ public final class Units {
 
   private Units() {}
 
-  /** {@code About a minute}, {@code 32 seconds}, {@code 3 weeks}. */
+  /** Formats an approximate duration, such as {@code About a minute} or {@code 3 weeks}. */
   public static String human(Duration duration) {
     long seconds = duration.toSeconds();
     if (seconds < 1) {
@@ -48,7 +48,7 @@ public final class Units {
     return hours < 24 * 365 * 2 ? hours / 24 / 30 + " months" : hours / 24 / 365 + " years";
   }
 
-  /** Four significant digits and a binary unit: {@code 1.952GiB}. */
+  /** Formats a size with four significant digits and a binary unit: {@code 1.952GiB}. */
   public static String bytes(long bytes) {
     double size = bytes;
     int unit = 0;
@@ -59,12 +59,12 @@ public final class Units {
     return number(new BigDecimal(size).round(new MathContext(4))) + BINARY.get(unit);
   }
 
-  /** A decimal number without needless zeros. */
+  /** Formats a decimal number without trailing zeros. */
   public static String number(BigDecimal number) {
     return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
   }
 
-  /** Go's way of writing a duration: {@code 2160h0m0s}, {@code 1.5s}, {@code 4ns}. */
+  /** Formats a duration as Go does: {@code 2160h0m0s}, {@code 1.5s}, {@code 4ns}. */
   public static String goDuration(long nanos) {
     if (nanos == 0) {
       return "0s";

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Output of {@code node upgrade-order}: workers first, then managers, the leader last. A node is
- * done when no other runs a newer program.
+ * Formats the output of {@code swarm node upgrade-order}: workers first, then followers, then the
+ * leader.
  */
 public final class UpgradeOrderPage {
   private static final Comparator<One> BY_PROGRAM =
@@ -31,9 +31,9 @@ public final class UpgradeOrderPage {
   }
 
   /**
-   * A node that runs this project's program.
+   * A node's role and software version.
    *
-   * @param answers whether it is there, as a worker and, where it is one, as a manager
+   * @param answers whether the node is ready and, if it is a manager, not unreachable
    */
   private record One(String name, Role role, String program, long level, boolean answers) {
     static One of(JsonNode node) {
@@ -102,13 +102,16 @@ public final class UpgradeOrderPage {
     return one.answers ? "Later" : "Offline";
   }
 
-  /** Whether it is ahead of others, and behind none: what all run may be what is to be replaced. */
+  /**
+   * Returns whether the node is upgraded: newer than some node and older than none. If all nodes
+   * run the same version, the upgrade may not have started.
+   */
   private boolean isDone(One one) {
     return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, one) > 0)
         && nodes.stream().anyMatch(other -> BY_PROGRAM.compare(other, one) < 0);
   }
 
-  /** Whether nodes differ: otherwise there is nothing to do, or nothing is done yet. */
+  /** Returns whether the nodes run different versions. */
   private boolean isUnderWay() {
     return nodes.stream().anyMatch(this::isDone);
   }
@@ -119,7 +122,7 @@ public final class UpgradeOrderPage {
         : nodes.stream().filter(one -> one.answers && !isDone(one)).findFirst();
   }
 
-  /** While one is away, no other may be taken down. */
+  /** Returns an offline manager, if any. No other node may be stopped until it returns. */
   private Optional<One> missingManager() {
     return nodes.stream().filter(one -> one.role != Role.WORKER && !one.answers).findFirst();
   }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Files with which a new machine joins a swarm as it boots for the first time. All of them bring
- * one script, which tries every manager for some minutes and deletes itself once the machine is in.
+ * Generates cloud-init and Ignition files that make a new machine join a swarm at first boot. Both
+ * contain a script that tries every manager for several minutes and deletes itself after joining.
  */
 public final class UserData {
   private static final String SCRIPT = "/etc/join-swarm";
 
-  /** 0700, for the token is in it. */
+  /** Mode 0700, because the script contains the token. */
   private static final int SCRIPT_MODE = 0b111_000_000;
 
   private static final String IGNITION_VERSION = "3.4.0";
@@ -40,10 +40,10 @@ public final class UserData {
   private UserData() {}
 
   /**
-   * User data for cloud-init on Debian and Ubuntu.
+   * Returns cloud-init user data for Debian and Ubuntu.
    *
    * @param managers addresses with ports
-   * @param packageUrl of this program's Debian package; without, the Docker Engine joins itself
+   * @param packageUrl the URL of Swarm's Debian package; if empty, Docker Engine joins instead
    */
   public static String cloudInit(List<String> managers, String token, Optional<String> packageUrl) {
     String script =
@@ -64,7 +64,7 @@ public final class UserData {
         .formatted(SCRIPT, script.indent(6));
   }
 
-  /** Ignition 3.4, for Fedora CoreOS and Flatcar, whose Docker Engine joins. */
+  /** Returns an Ignition 3.4 config that makes Docker Engine join on Fedora CoreOS or Flatcar. */
   public static String ignition(List<String> managers, String token) {
     ObjectNode config = Json.object();
     config.putObject("ignition").put("version", IGNITION_VERSION);

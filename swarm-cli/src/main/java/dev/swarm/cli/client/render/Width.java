@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.render;
 
-/** Number of terminal columns that text takes: East Asian wide characters take two. */
+/** Measures text in terminal columns. East Asian wide characters take two columns. */
 public final class Width {
   /** First and last code point of each wide block, in order. */
   private static final int[] WIDE = {
@@ -33,7 +33,9 @@ public final class Width {
     return 1;
   }
 
-  /** {@code text} in at most {@code limit} columns, its last one an ellipsis when it was cut. */
+  /**
+   * Truncates {@code text} to {@code limit} columns, ending with an ellipsis if it was too long.
+   */
   public static String cut(String text, int limit) {
     if (of(text) <= limit) {
       return text;

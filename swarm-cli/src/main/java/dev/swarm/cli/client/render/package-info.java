@@ -1,4 +1,4 @@
-/** Pure text: tables, Go-style templates, human units and inspect pages. */
+/** Formats the client's output: tables, Go templates, units and inspect pages. Performs no I/O. */
 @NullMarked
 package dev.swarm.cli.client.render;
 

@@ -20,7 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code swarm backup}: keeps the swarm's state in a file, and says what is in one. */
+/**
+ * Implements {@code swarm backup}, which saves the swarm's state to a file or inspects such a file.
+ */
 public final class Backup {
   private static final String INSPECT = "inspect";
 

@@ -21,16 +21,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Backups as files: whole and on the disk before they have their name, and their owner's alone. */
+/**
+ * Writes, verifies and prunes backup files. A backup is verified and synced to disk before it gets
+ * its final name, and only its owner can read it.
+ */
 final class BackupFiles {
   private static final String UNFINISHED = ".swarm-backup-";
   private static final String ENDING = ".backup";
 
   private BackupFiles() {}
 
-  /** A backup that is on the disk and has no name yet. */
+  /** A verified backup in a temporary file, which is deleted on close unless it was published. */
   record Received(Path unfinished, BackupHead head) implements AutoCloseable {
-    /** Puts it in the place of {@code file}. */
+    /** Renames the temporary file to {@code file}, replacing any existing file. */
     void publish(Path file) throws IOException {
       DurableFiles.publish(unfinished, file);
     }
@@ -41,7 +44,9 @@ final class BackupFiles {
     }
   }
 
-  /** A backup takes the place of an older one or of an empty file, and of nothing else. */
+  /**
+   * Throws unless {@code file} is missing, empty or an older backup, and differs from the key file.
+   */
   static void requireFree(Path file, Optional<Path> keyFile) throws IOException {
     if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
       throw new IOException(
@@ -55,7 +60,7 @@ final class BackupFiles {
     }
   }
 
-  /** Without links, though it may not be there yet. */
+  /** Resolves symbolic links in a path that may not exist yet. */
   private static Path resolved(Path file) throws IOException {
     return file.toFile().getCanonicalFile().toPath();
   }
@@ -94,7 +99,7 @@ final class BackupFiles {
     return directory;
   }
 
-  /** Takes a backup in, and checks that it is whole. */
+  /** Writes a backup to a temporary file and verifies its checksum. */
   static Received receive(Path directory, InputStream from) throws IOException {
     Path unfinished;
     try {
@@ -112,7 +117,7 @@ final class BackupFiles {
     }
   }
 
-  /** What the backup says of itself, once all of it was read. */
+  /** Reads a whole backup, verifies its checksum and returns its header. */
   static BackupHead read(InputStream from) throws IOException {
     InputStream summed = new BufferedInputStream(new SummedInput(from));
     BackupHead head = BackupHead.read(summed);
@@ -120,7 +125,10 @@ final class BackupFiles {
     return head;
   }
 
-  /** Where a backup goes in a directory of them: files sort by swarm and by time. */
+  /**
+   * Returns the path for a new backup in {@code directory}. File names sort by swarm ID, then by
+   * time.
+   */
   static Path place(Path directory, BackupHead head) {
     String time = head.fact(BackupHead.TAKEN).replaceAll("[^0-9TZ]", "");
     return directory.resolve(beginning(head) + time + ENDING);
@@ -133,8 +141,8 @@ final class BackupFiles {
   /**
    * Removes the oldest backups of the same swarm.
    *
-   * @param newest stays, whatever the clock said
-   * @param keep how many stay with it, at least 1
+   * @param newest the new backup, which is kept regardless of its timestamp
+   * @param keep the number of backups to keep, including {@code newest}; at least 1
    */
   static void removeOld(Path newest, BackupHead head, long keep) throws IOException {
     Pattern name =
@@ -154,7 +162,7 @@ final class BackupFiles {
     }
   }
 
-  /** Copies all that is read from it. */
+  /** An input stream that copies every byte that it reads to an output stream. */
   private static final class Copying extends FilterInputStream {
     private final OutputStream copy;
 

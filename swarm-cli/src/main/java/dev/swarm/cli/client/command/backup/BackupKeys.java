@@ -12,9 +12,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Keys of backups, in files of their own or on paper. */
+/** Reads backup encryption keys from files or standard input, and saves new keys. */
 final class BackupKeys {
-  /** By which the daemon takes and gives keys. */
+  /** The HTTP header that carries a key to or from the daemon. */
   static final String HEADER = "Swarm-Backup-Key";
 
   private static final int BYTES_MAX = 4096;
@@ -31,7 +31,7 @@ final class BackupKeys {
     }
   }
 
-  /** The key in a file; whether it is one says the daemon. */
+  /** Reads the key from a file. The daemon validates it. */
   static String read(Path file) throws IOException {
     try (InputStream in = open(file)) {
       String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
@@ -42,7 +42,7 @@ final class BackupKeys {
     }
   }
 
-  /** The key that somebody types, or pipes in. */
+  /** Reads the key from standard input, with a prompt on a terminal. */
   static String ask(Context context) throws IOException {
     if (context.surroundings().terminal()) {
       context.print("Enter the backup key: ");
@@ -55,7 +55,10 @@ final class BackupKeys {
     return key;
   }
 
-  /** Nobody else can read it, and it is there before the backup that it opens. */
+  /**
+   * Durably writes the key to a file that only its owner can read. Call before publishing the
+   * backup.
+   */
   static void store(Path file, String key) throws IOException {
     try {
       DurableFiles.replace(file, (key + "\n").getBytes(StandardCharsets.UTF_8));
@@ -64,7 +67,7 @@ final class BackupKeys {
     }
   }
 
-  /** What is to be done with a new key. */
+  /** Returns the message that tells the user how to store a new key. */
   static String advice(String key, Optional<Path> file) {
     return file.map(
             kept ->

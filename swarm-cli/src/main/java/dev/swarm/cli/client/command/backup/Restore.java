@@ -20,7 +20,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code swarm restore}: has a swarm whose managers are lost go on from a backup. */
+/**
+ * Implements {@code swarm restore}, which recovers a swarm from a backup after its managers are
+ * lost.
+ */
 public final class Restore {
   private Restore() {}
 
@@ -102,7 +105,10 @@ public final class Restore {
             .formatted(id, address, address));
   }
 
-  /** Nodes that are not back, and tasks that the backup does not know; empty if there are none. */
+  /**
+   * Describes the nodes that have not reconnected and the tasks that are missing from the backup.
+   * Returns an empty string if there are none.
+   */
   private static String losses(Context context) throws IOException {
     Map<String, String> names = new HashMap<>();
     List<String> missing = new ArrayList<>();

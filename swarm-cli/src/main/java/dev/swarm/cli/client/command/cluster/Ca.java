@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm ca}: shows the root certificate, or rotates it. */
+/** Implements {@code swarm ca}, which shows or rotates the root CA certificate. */
 public final class Ca {
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final List<String> ROTATING =

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** {@code swarm init}. */
+/** Implements {@code swarm init}. */
 public final class Init {
   private static final String OTHER_MANAGERS =
       """
@@ -82,7 +82,7 @@ public final class Init {
             + "\n");
     SwarmSpecFlags.remark(context, flags);
     if (flags.on("force-new-cluster")) {
-      context.warn(context.info()); // of what was lost, if it was
+      context.warn(context.info()); // reports any lost data
       context.warn(OTHER_MANAGERS);
     }
     return 0;

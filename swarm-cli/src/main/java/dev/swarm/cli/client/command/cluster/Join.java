@@ -12,7 +12,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm join}. */
+/** Implements {@code swarm join}. */
 public final class Join {
   private Join() {}
 

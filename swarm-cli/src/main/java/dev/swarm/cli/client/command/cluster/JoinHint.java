@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines that tell how other machines join. */
+/**
+ * Prints the {@code swarm join} command that adds another machine, and lists the managers to join.
+ */
 public final class JoinHint {
   private JoinHint() {}
 
   /**
-   * With the plain token.
+   * Prints the join command with the swarm's standard token for the role.
    *
    * @param role {@code worker} or {@code manager}
    */
@@ -37,12 +39,14 @@ public final class JoinHint {
     }
   }
 
-  /** With a token of its own. */
+  /** Prints the join command with the given token and this node's address. */
   static void printOwn(Context context, String role, String token) throws IOException {
     print(context, context.nodeReference("self"), role, token);
   }
 
-  /** Where machines can join: at every manager that is not known to be lost, this node's first. */
+  /**
+   * Returns the addresses of the managers that are not marked unreachable, with this node first.
+   */
   public static List<String> managers(Context context) throws IOException {
     String self = context.info().path("Swarm").path("NodeID").asText();
     List<String> addresses = new ArrayList<>();

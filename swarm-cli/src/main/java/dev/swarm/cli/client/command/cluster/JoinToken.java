@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm join-token}. */
+/** Implements {@code swarm join-token}, which shows or rotates a join token. */
 public final class JoinToken {
   private JoinToken() {}
 
@@ -33,7 +33,7 @@ public final class JoinToken {
     return flags;
   }
 
-  /** {@code worker} or {@code manager}. */
+  /** Validates that the operand is {@code worker} or {@code manager}. */
   static String role(String operand) {
     if (!operand.equals("worker") && !operand.equals("manager")) {
       throw UsageError.conflict(

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm join-token create}. */
+/** Implements {@code swarm join-token create}. */
 public final class JoinTokenCreate {
   private static final Duration EXPIRES_DEFAULT = Duration.ofHours(24);
 
@@ -69,12 +69,12 @@ public final class JoinTokenCreate {
     return 0;
   }
 
-  /** A token that is good for a day, and for any number of nodes. */
+  /** Creates a token that any number of nodes can use for 24 hours. */
   static String make(Context context, String role) throws IOException {
     return make(context, request(role, EXPIRES_DEFAULT.toNanos()));
   }
 
-  /** Makes a token, which is told only now. */
+  /** Creates a token and returns it. The daemon cannot show it again. */
   static String make(Context context, ObjectNode request) throws IOException {
     return context.api().post(Target.of("swarm", "join-tokens"), request).path("Token").asText();
   }
@@ -97,7 +97,7 @@ public final class JoinTokenCreate {
     return request;
   }
 
-  /** The labels that {@code --label} says. */
+  /** Adds the {@code --label} values to the request. */
   public static void putLabels(Flags flags, ObjectNode request) {
     ObjectNode labels = request.putObject("Labels");
     Words.map(flags.all("label")).forEach(labels::put);

@@ -11,7 +11,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm join-token ls}. */
+/** Implements {@code swarm join-token ls}. */
 public final class JoinTokenLs {
   private JoinTokenLs() {}
 

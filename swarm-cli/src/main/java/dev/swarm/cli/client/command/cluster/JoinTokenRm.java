@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.http.Target;
 import java.util.List;
 
-/** {@code swarm join-token rm}. */
+/** Implements {@code swarm join-token rm}. */
 public final class JoinTokenRm {
   private JoinTokenRm() {}
 

@@ -8,7 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm leave}. */
+/** Implements {@code swarm leave}. */
 public final class Leave {
   private Leave() {}
 

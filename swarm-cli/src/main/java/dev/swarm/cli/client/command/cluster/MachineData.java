@@ -10,16 +10,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What {@code --user-data} asks for: a file with which a machine joins when it boots for the first
- * time.
+ * The {@code --user-data} and {@code --package} options, which request a file that makes a machine
+ * join at first boot.
  *
  * @param format {@code cloud-init} or {@code ignition}
- * @param packageUrl where the machine gets this program; without, its Docker Engine joins itself
+ * @param packageUrl the URL of the Swarm package; if empty, the machine's Docker Engine joins
+ *     instead
  */
 record MachineData(String format, Optional<String> packageUrl) {
   private static final String CLOUD_INIT = "cloud-init";
 
-  /** Nothing in it means anything to a shell within single quotes. */
+  /** Allows only characters that are safe inside single quotes in a shell. */
   private static final Pattern URL =
       Pattern.compile("https?://[A-Za-z0-9._~:/?#\\[\\]@!$&()*+,;=%-]+");
 
@@ -45,9 +46,7 @@ record MachineData(String format, Optional<String> packageUrl) {
     return flags.has("user-data");
   }
 
-  /**
-   * @param role {@code worker} or {@code manager}
-   */
+  /** Parses and validates the options for the role {@code worker} or {@code manager}. */
   static MachineData of(Flags flags, String role) {
     MachineData data =
         new MachineData(flags.text("user-data"), flags.value("package", MachineData::url));
@@ -70,8 +69,9 @@ record MachineData(String format, Optional<String> packageUrl) {
   }
 
   /**
-   * @param managers where to join, the first that answers
-   * @param token secret
+   * Returns the user data, which contains the secret {@code token}.
+   *
+   * @param managers the addresses to try, in order
    */
   String render(List<String> managers, String token) {
     return format.equals(CLOUD_INIT)

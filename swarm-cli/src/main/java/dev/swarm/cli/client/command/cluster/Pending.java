@@ -6,13 +6,13 @@ import dev.swarm.cli.http.DaemonRejection;
 import dev.swarm.cli.http.OwnWords;
 import java.io.IOException;
 
-/** Explains the errors of a node that asked to join a swarm and is not in it yet. */
+/** Improves the error messages of a node whose join is still pending. */
 final class Pending {
   private Pending() {}
 
   /**
-   * What is so where the node is on its way: "already part of a swarm" is true of members only, and
-   * "timeout" does not say what nobody answered to.
+   * Rewrites two errors if a join is pending: "already part of a swarm", which is misleading, and a
+   * timeout, which omits its cause. Returns other errors unchanged.
    */
   static IOException explained(Context context, DaemonRejection e) throws IOException {
     String message = String.valueOf(e.getMessage());

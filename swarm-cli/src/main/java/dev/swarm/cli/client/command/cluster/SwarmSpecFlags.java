@@ -20,7 +20,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** The flags that set a cluster's own spec, shared by init, update and ca. */
+/**
+ * Declares and applies the cluster settings flags that {@code init}, {@code update} and {@code ca}
+ * share.
+ */
 public final class SwarmSpecFlags {
   private static final int PEM_BYTES_MAX = 1024 * 1024;
 
@@ -54,7 +57,7 @@ public final class SwarmSpecFlags {
                 + ")"));
   }
 
-  /** Puts what was given into {@code spec}. */
+  /** Writes the given flags into {@code spec}. */
   static void apply(Flags flags, ObjectNode spec) {
     flags
         .value("task-history-limit", SwarmSpecFlags::historyLimit)
@@ -82,7 +85,7 @@ public final class SwarmSpecFlags {
     return limit;
   }
 
-  /** What the user would not expect of the settings that are in place now. */
+  /** Warns if the requested heartbeat period is below the minimum. */
   static void remark(Context context, Flags flags) {
     long least = Defaults.HEARTBEAT_MIN.toNanos();
     flags
@@ -92,7 +95,9 @@ public final class SwarmSpecFlags {
   }
 
   /**
-   * @param caCert what an external CA signs with that names no certificate of its own
+   * Writes the certificate expiry and external CA flags into {@code spec}.
+   *
+   * @param caCert the certificate for external CAs that specify none
    */
   static void applyCa(Flags flags, ObjectNode spec, String caCert) {
     flags
@@ -138,7 +143,7 @@ public final class SwarmSpecFlags {
     return ca;
   }
 
-  /** A PEM file's text. */
+  /** Reads a PEM file. */
   public static String pem(String file) {
     try {
       String text = TextFiles.read(Path.of(file), PEM_BYTES_MAX);
@@ -151,12 +156,12 @@ public final class SwarmSpecFlags {
     }
   }
 
-  /** Empty when none was given. */
+  /** Returns {@code --availability}, or an empty string if it was not given. */
   static String availability(Flags flags) {
     return flags.text("availability");
   }
 
-  /** A listening address with the port that goes without saying. */
+  /** Returns {@code --listen-addr}, with defaults for a missing address or port. */
   public static String listenAddress(Flags flags) {
     return flags
         .value("listen-addr", SwarmSpecFlags::listenAddress)

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** {@code swarm update}. */
+/** Implements {@code swarm update}, which changes the swarm's settings or this node's address. */
 public final class SwarmUpdate {
   private static final List<String> OF_THIS_NODE = List.of("advertise-addr", "listen-addr", "host");
 
@@ -87,13 +87,13 @@ public final class SwarmUpdate {
     return Long.toString(level);
   }
 
-  /** Where an update of the cluster as it was read goes. */
+  /** Returns the request target that updates the cluster at the version that was read. */
   static Target target(JsonNode swarm) {
     return Target.of("swarm", "update")
         .with("version", swarm.path("Version").path("Index").asText());
   }
 
-  /** Changes the cluster as it was read. */
+  /** Applies {@code edit} to the cluster's spec, and retries after a version conflict. */
   static void change(
       Context context, JsonNode swarm, VersionedEdit.Edit edit, Function<JsonNode, Target> target)
       throws IOException {

@@ -9,7 +9,7 @@ import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm unlock}. */
+/** Implements {@code swarm unlock}. */
 public final class Unlock {
   private static final int KEY_BYTES_MAX = 4096;
 

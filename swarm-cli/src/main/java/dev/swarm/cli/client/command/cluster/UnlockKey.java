@@ -9,7 +9,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm unlock-key}. */
+/** Implements {@code swarm unlock-key}. */
 public final class UnlockKey {
   private UnlockKey() {}
 

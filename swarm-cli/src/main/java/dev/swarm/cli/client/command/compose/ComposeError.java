@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.compose;
 
-/** An error in a Compose file that the user can mend; the message says where and how. */
+/** Thrown for an invalid Compose file. The message gives the position and the remedy. */
 public final class ComposeError extends RuntimeException {
   private static final long serialVersionUID = 1;
 

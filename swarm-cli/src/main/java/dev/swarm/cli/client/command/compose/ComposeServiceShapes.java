@@ -26,7 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Shape of a service in a Compose file. */
+/** Defines the schema of a service in a Compose file. */
 final class ComposeServiceShapes {
   private static final String LIMITS = "set resource limits using deploy.resources";
   private static final String VOLUMES =
@@ -210,7 +210,9 @@ final class ComposeServiceShapes {
 
   private ComposeServiceShapes() {}
 
-  /** Programs of the host are a runtime of ours; those of containers are the engine's to choose. */
+  /**
+   * Accepts the {@code process} runtime, an extension. Any other runtime is ignored with a warning.
+   */
   private static Value runtime(Value value, Notes notes) {
     Scalar name = (Scalar) TEXT.read(value, notes);
     if (!name.text().equals(ProcessConversion.RUNTIME)) {
@@ -227,7 +229,7 @@ final class ComposeServiceShapes {
     return TEXTS.read(value, notes);
   }
 
-  /** Names alone are networks without options. */
+  /** Reads a service's networks. A list of names becomes a mapping of networks without options. */
   private static Value networks(Value value, Notes notes) {
     if (!(value instanceof Sequence)) {
       return map(NETWORK).read(value, notes);
@@ -241,7 +243,7 @@ final class ComposeServiceShapes {
     return new Mapping(value.place(), entries, keys);
   }
 
-  /** A name alone is a file of that name. */
+  /** Reads a secret or config reference. A plain name is short for {@code source: name}. */
   private static Value file(Value value, Notes notes) {
     if (value instanceof Scalar) {
       return Mapping.empty(value.place()).with("source", TEXT.read(value, notes));
@@ -253,7 +255,7 @@ final class ComposeServiceShapes {
     return file;
   }
 
-  /** As {@code name:address} each. */
+  /** Normalizes {@code extra_hosts} to a list of {@code name:address} strings. */
   private static Value hosts(Value value, Notes notes) {
     List<Value> lines = new ArrayList<>();
     if (value instanceof Mapping mapping) {

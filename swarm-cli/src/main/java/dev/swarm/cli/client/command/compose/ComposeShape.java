@@ -1,15 +1,15 @@
 package dev.swarm.cli.client.command.compose;
 
 /**
- * Shape of a value in a Compose file: checks it, and brings it into the one form that the rest of
- * the program sees.
+ * A schema for a value in a Compose file, which validates the value and converts it to canonical
+ * form.
  */
 interface ComposeShape {
   /**
-   * The value in its one form.
+   * Returns the value in canonical form.
    *
-   * @param notes takes down what is left out
-   * @throws ComposeError when it is not of this shape
+   * @param notes collects warnings about ignored options
+   * @throws ComposeError if the value does not match this schema
    */
   Value read(Value value, Notes notes);
 }

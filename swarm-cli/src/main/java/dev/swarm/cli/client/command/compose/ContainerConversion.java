@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 
-/** Converts a service to a ContainerSpec, without what refers to other objects. */
+/** Converts a Compose service to a ContainerSpec, except for its mounts, secrets and configs. */
 final class ContainerConversion {
   private static final Map<String, String> TEXTS =
       Map.of(
@@ -53,7 +53,7 @@ final class ContainerConversion {
         "Hosts",
         service.texts("extra_hosts").stream().map(ContainerConversion::host).toList());
     dns(service, container);
-    // A privilege that is not given is still one that was decided upon.
+    // Always write Privileges, with explicit nulls for the unset fields.
     container.putObject("Privileges").putNull("CredentialSpec").putNull("SELinuxContext");
     Tree.setMap(container, "Sysctls", service.map("sysctls"));
     capabilities(service, container);
@@ -72,7 +72,7 @@ final class ContainerConversion {
     return variables;
   }
 
-  /** {@code name:address} as the {@code "address name"} line the spec has. */
+  /** Converts {@code name:address} to the spec's {@code "address name"} form. */
   private static String host(String text) {
     int colon = text.indexOf(':');
     return text.substring(colon + 1) + " " + text.substring(0, colon);

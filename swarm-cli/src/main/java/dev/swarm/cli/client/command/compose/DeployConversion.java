@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts {@code deploy:} to parts of a ServiceSpec. */
+/** Converts the {@code deploy:} section of a Compose service to parts of a ServiceSpec. */
 final class DeployConversion {
   private DeployConversion() {}
 
@@ -113,7 +113,9 @@ final class DeployConversion {
     return all;
   }
 
-  /** From {@code deploy.restart_policy}, or else from a container's {@code restart}. */
+  /**
+   * Returns the restart policy from {@code deploy.restart_policy}, or else from {@code restart}.
+   */
   static Optional<ObjectNode> restartPolicy(Mapping service) {
     Optional<Value> deployed = service.child("deploy").get("restart_policy");
     if (deployed.isEmpty()) {

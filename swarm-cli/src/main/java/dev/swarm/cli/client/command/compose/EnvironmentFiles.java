@@ -11,20 +11,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Adds the variables of {@code env_file} to those of a service. */
+/** Merges the variables from a Compose service's {@code env_file} into its {@code environment}. */
 final class EnvironmentFiles {
   private static final Fields LONG =
       new Fields().field("path", Shapes.TEXT).field("required", Shapes.BOOLEAN).silent("format");
 
-  /** One file or several; a mapping each. */
+  /** The schema of {@code env_file}: one file or a list, normalized to a list of mappings. */
   static final ComposeShape SHAPE = Shapes.oneOr(Shapes.list(EnvironmentFiles::entry));
 
   private final Path folder;
   private final Map<String, String> variables;
 
   /**
-   * @param folder where relative names begin
-   * @param variables the caller's environment
+   * Creates a reader.
+   *
+   * @param folder the base directory for relative paths
+   * @param variables the client's environment variables
    */
   EnvironmentFiles(Path folder, Map<String, String> variables) {
     this.folder = folder;
@@ -42,7 +44,10 @@ final class EnvironmentFiles {
     return file;
   }
 
-  /** The service with all its variables in {@code environment}, and without {@code env_file}. */
+  /**
+   * Returns the service with all its variables in {@code environment}, and without {@code
+   * env_file}.
+   */
   Mapping resolve(Mapping service) throws IOException {
     if (service.get("env_file").isEmpty() && service.get("environment").isEmpty()) {
       return service;
@@ -77,7 +82,7 @@ final class EnvironmentFiles {
     return result;
   }
 
-  /** A variable without a value, or with an empty one, takes the caller's if there is one. */
+  /** Replaces a missing or empty value with the client's value of that variable, if it is set. */
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);
     return value.text().isEmpty() && own != null

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Shape of a mapping with known keys. An unknown one is an error; {@code x-} keys are the user's
- * own, and kept.
+ * The schema of a YAML mapping with a fixed set of keys. Unknown keys are errors, except {@code x-}
+ * extension keys, which are preserved.
  */
 final class Fields implements ComposeShape {
-  /** What becomes of one key. */
+  /** Handles one key of the mapping. */
   private interface Rule {
     void apply(Value value, Place key, Map<String, Value> out, Notes notes);
   }
@@ -29,7 +29,7 @@ final class Fields implements ComposeShape {
     return this;
   }
 
-  /** Keys that mean nothing here and do no harm; kept as they are for who reads the file next. */
+  /** Declares harmless keys that are ignored without a warning and preserved for other tools. */
   Fields silent(String... names) {
     for (String name : names) {
       rules.put(name, (value, key, out, notes) -> out.put(name, value));
@@ -37,7 +37,7 @@ final class Fields implements ComposeShape {
     return this;
   }
 
-  /** Keys that a swarm cannot honour; kept as they are. */
+  /** Declares keys that a swarm does not support. They cause a warning and are preserved. */
   Fields unsupported(String... names) {
     for (String name : names) {
       rules.put(
@@ -60,7 +60,7 @@ final class Fields implements ComposeShape {
     return this;
   }
 
-  /** Keys that would make a difference if they were only left out. */
+  /** Declares keys that cause an error, because ignoring them would change the stack's behavior. */
   Fields forbidden(String advice, String... names) {
     for (String name : names) {
       rules.put(

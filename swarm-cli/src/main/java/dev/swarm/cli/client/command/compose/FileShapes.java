@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Shape of a whole Compose file. */
+/**
+ * Defines the top-level schema of a Compose file: services, networks, volumes, secrets and configs.
+ */
 final class FileShapes {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]+");
 
@@ -81,7 +83,10 @@ final class FileShapes {
         .field("template_driver", TEXT);
   }
 
-  /** Something that may be there already; then {@code others} cannot be said of it. */
+  /**
+   * Returns the schema of an object that may be {@code external}, which excludes the keys in {@code
+   * others}.
+   */
   private static ComposeShape external(String noun, Fields fields, List<String> others) {
     fields.field("name", TEXT).field("external", FileShapes::isExternal);
     return (value, notes) -> {
@@ -119,7 +124,7 @@ final class FileShapes {
     return name.map(given -> result.with("name", given)).orElse(result);
   }
 
-  /** {@code true}, or in old files {@code {name: …}}. */
+  /** Reads {@code external}: a boolean, or the legacy form {@code {name: …}}. */
   private static Value isExternal(Value value, Notes notes) {
     Scalar yes = new Scalar(value.place(), Kind.BOOLEAN, "true", false);
     return value instanceof Mapping

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts a service's secrets and configs, and the credential spec that may be one of the latter.
+ * Converts a Compose service's secrets, configs and credential spec to ContainerSpec references.
  */
 final class FileTargets {
   private static final long MODE_USUAL = 0444;
@@ -28,7 +28,7 @@ final class FileTargets {
     this.stack = stack;
   }
 
-  /** Whether the file declares all that the service names. */
+  /** Throws if the service uses a secret or config that the Compose file does not declare. */
   void check(Mapping service) {
     references(service, Kind.SECRET, "secrets");
     references(service, Kind.CONFIG, "configs");
@@ -95,7 +95,7 @@ final class FileTargets {
       Mapping service, Kind kind, List<ObjectNode> references, Map<String, String> ids) {
     try {
       List<ObjectNode> all = FileReferences.resolve(kind, references, ids);
-      // In another order they would be another spec, and every task would be replaced.
+      // Sort them, because a different order would change the spec and replace every task.
       all.sort(Comparator.comparing(reference -> reference.path(kind.nameField()).asText()));
       return all;
     } catch (IllegalArgumentException e) {

@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Substitutes variables in the strings of a file: {@code $NAME}, {@code ${NAME}}, with a default
- * ({@code :-} or {@code -}), required ({@code :?} or {@code ?}) or replaced when set ({@code :+} or
- * {@code +}). {@code $$} is a dollar sign. Braces may stand within a default; a default in which a
- * dollar sign begins neither is taken as it stands.
+ * Substitutes environment variables in the strings of a Compose file: {@code $NAME}, {@code
+ * ${NAME}}, with a default ({@code :-} or {@code -}), required ({@code :?} or {@code ?}) or
+ * replaced if set ({@code :+} or {@code +}). {@code $$} is a dollar sign. A default may contain
+ * variables; a default with an invalid {@code $} is used literally.
  */
 final class Interpolation {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
@@ -23,9 +23,7 @@ final class Interpolation {
 
   private final Map<String, String> variables;
 
-  /**
-   * @param variables the caller's environment
-   */
+  /** Creates an interpolator for the client's environment variables. */
   Interpolation(Map<String, String> variables) {
     this.variables = variables;
   }
@@ -83,7 +81,7 @@ final class Interpolation {
     return out.toString();
   }
 
-  /** Whether every dollar sign in {@code text} begins what it may. */
+  /** Returns whether every {@code $} in {@code text} starts a variable or a {@code $$} escape. */
   private static boolean isTemplate(String text) {
     for (int at = text.indexOf('$'); at >= 0; at = text.indexOf('$', at)) {
       Matcher name = NAME.matcher(text).region(at + 1, text.length());
@@ -112,7 +110,7 @@ final class Interpolation {
     return end;
   }
 
-  /** Where what begins at {@code from} is closed, or -1. */
+  /** Returns the index of the brace that closes the variable at {@code from}, or -1. */
   private static int end(String text, int from) {
     int open = 0;
     for (int at = from + 1; at < text.length(); at++) {
@@ -139,7 +137,7 @@ final class Interpolation {
       throw invalid(whole, place);
     }
     String rest = inner.substring(operator.end());
-    // A hash with its dollar signs is nobody's variable, and part of it might be taken for one.
+    // A default such as a password hash contains dollar signs that must not be read as variables.
     String word = isTemplate(rest) ? substitute(rest, place, depth + 1) : rest;
     return choose(name.group(), value, operator.group(), word, place);
   }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Makes the paths of a file absolute.
+ * Converts the relative paths in a Compose file to absolute paths.
  *
- * @param folder where relative ones begin
- * @param variables the caller's environment, of which {@code HOME} is {@code ~}
+ * @param folder the base directory for relative paths
+ * @param variables the client's environment, whose {@code HOME} replaces {@code ~}
  */
 record LocalPaths(Path folder, Map<String, String> variables) {
-  /** A service whose binds are absolute. */
+  /** Returns the service with absolute source paths in its bind mounts. */
   Mapping binds(Mapping service) {
     if (!(service.entries().get("volumes") instanceof Sequence volumes)) {
       return service;
@@ -34,7 +34,9 @@ record LocalPaths(Path folder, Map<String, String> variables) {
         : volume;
   }
 
-  /** Paths on a node that are absolute are left alone, Windows' too. */
+  /**
+   * Expands {@code ~} and resolves a relative path. Absolute Unix and Windows paths are unchanged.
+   */
   private String path(Scalar scalar) {
     String source = scalar.text();
     if (source.startsWith("~")) {
@@ -48,7 +50,7 @@ record LocalPaths(Path folder, Map<String, String> variables) {
     return absolute ? source : folder.resolve(source).normalize().toString();
   }
 
-  /** A secret or config whose file is absolute. */
+  /** Returns the secret or config with an absolute {@code file} path. */
   Mapping file(Mapping object) {
     return object
         .scalar("file")
@@ -60,7 +62,7 @@ record LocalPaths(Path folder, Map<String, String> variables) {
         .orElse(object);
   }
 
-  /** The file with {@code change} done to everything in {@code section}. */
+  /** Returns the Compose file with {@code change} applied to every entry of {@code section}. */
   static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {
     if (!(file.entries().get(section) instanceof Mapping all)) {
       return file;

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Merges one file over another. Mappings are merged key by key, lists are joined, other values
- * replaced; lists of things that have a key of their own are merged by it.
+ * Merges an override Compose file into a base file. Mappings are merged by key and scalars are
+ * replaced. Most lists are concatenated, but entries with the same identifying field are replaced.
  */
 final class Merge {
-  /** Lists by name, and what tells their entries apart. */
+  /** The field that identifies an entry, by the name of the list. */
   private static final Map<String, String> KEYED =
       Map.of("ports", "published", "volumes", "target", "secrets", "source", "configs", "source");
 
-  /** Whose later value replaces the earlier one as a whole. */
+  /** Lists that a later file replaces entirely. */
   private static final Set<String> WHOLE =
       Set.of("command", "entrypoint", "test", "aliases", "env_file");
 
@@ -50,7 +50,7 @@ final class Merge {
     return Value.isNull(over) && !Value.isNull(base) && !(base instanceof Scalar) ? base : over;
   }
 
-  /** Options of one driver mean nothing to another. */
+  /** Returns whether the logging driver changes, in which case the old options no longer apply. */
   private static boolean hasOtherDriver(Mapping base, Mapping over) {
     String old = base.text("driver").orElse("");
     String next = over.text("driver").orElse("");

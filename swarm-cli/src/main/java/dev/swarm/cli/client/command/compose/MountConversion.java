@@ -9,7 +9,7 @@ import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts a service's {@code volumes} and {@code tmpfs} to the spec's mounts. */
+/** Converts a Compose service's {@code volumes} and {@code tmpfs} to ContainerSpec mounts. */
 final class MountConversion {
   private static final List<String> OPTIONS =
       List.of("bind", "volume", "tmpfs", "image", "cluster");
@@ -134,7 +134,7 @@ final class MountConversion {
     }
   }
 
-  /** {@code path[:size=64m,mode=1777]}. */
+  /** Parses {@code path[:size=64m,mode=1777]}. */
   private static ObjectNode tmpfs(Scalar scalar) {
     int colon = scalar.text().indexOf(':');
     String path = colon < 0 ? scalar.text() : scalar.text().substring(0, colon);

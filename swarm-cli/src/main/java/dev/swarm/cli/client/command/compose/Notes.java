@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects the parts of a Compose file that have no effect on a swarm, to tell each once. For one
- * thread.
+ * Collects distinct warnings about a Compose file, such as unsupported and deprecated options. Not
+ * thread-safe.
  */
 final class Notes {
   private final TreeSet<String> unsupported = new TreeSet<>();
@@ -28,7 +28,7 @@ final class Notes {
     warnings.add(warning);
   }
 
-  /** Texts for the user, each ending in a line feed. */
+  /** Returns the warning messages, each ending in a line feed. */
   List<String> texts() {
     List<String> texts = new ArrayList<>();
     if (!unsupported.isEmpty()) {

@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.spec.PublishedPorts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shape of a service's ports, in long form: a mapping each. */
+/** Validates a Compose service's {@code ports} and converts them to the long syntax. */
 final class PortShapes {
   static final ComposeShape PORTS = PortShapes::read;
 
@@ -71,7 +71,7 @@ final class PortShapes {
     }
   }
 
-  /** {@code [address:][published:]target[/protocol]}, ranges included. */
+  /** Parses the short syntax, {@code [address:][published:]target[/protocol]}, including ranges. */
   private static List<Mapping> brief(Scalar scalar) {
     String text = scalar.text();
     List<Mapping> all = new ArrayList<>();

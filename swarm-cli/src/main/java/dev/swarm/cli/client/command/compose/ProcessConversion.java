@@ -8,11 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Converts a service with {@code runtime: process}, whose tasks are programs of their hosts. */
+/**
+ * Converts a Compose service with {@code runtime: process}, whose tasks are host processes, to a
+ * ProcessSpec.
+ */
 final class ProcessConversion {
   static final String RUNTIME = "process";
 
-  /** What a process can honour, and what is for other tools. */
+  /** The keys that a process supports, and the keys that are only for other tools. */
   private static final Set<String> KEYS =
       Set.of(
           "annotations",
@@ -37,9 +40,7 @@ final class ProcessConversion {
     return service.text("runtime").filter(RUNTIME::equals).isPresent();
   }
 
-  /**
-   * @throws ComposeError for what needs a container, and where there is no program to run
-   */
+  /** Throws {@link ComposeError} if the service has a container-only key or no command. */
   static void check(Mapping service) {
     for (String key : service.entries().keySet()) {
       if (!KEYS.contains(key) && !key.startsWith("x-")) {

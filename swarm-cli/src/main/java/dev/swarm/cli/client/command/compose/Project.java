@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** One or more Compose files, read, checked and merged. */
+/** The validated and merged contents of one or more Compose files. */
 public final class Project {
-  /** What {@code -c} takes for standard input. */
+  /** The file name that stands for standard input. */
   private static final String STDIN = "-";
 
   private static final int FILE_BYTES_MAX = 4 << 20;
@@ -29,12 +29,12 @@ public final class Project {
   }
 
   /**
-   * Reads {@code files}, later ones over earlier ones.
+   * Reads and merges {@code files}. Later files override earlier ones.
    *
-   * @param files as the user named them, {@code -} for {@code in}; at least one
-   * @param variables the caller's environment
-   * @param interpolate whether to put variables in
-   * @throws ComposeError saying where and what to do
+   * @param files at least one file name; {@code -} reads from {@code in}
+   * @param variables the client's environment variables
+   * @param interpolate whether to substitute variables
+   * @throws ComposeError if a file is invalid
    */
   public static Project load(
       List<String> files, InputStream in, Map<String, String> variables, boolean interpolate)
@@ -58,7 +58,9 @@ public final class Project {
     return new Project(merged.orElseThrow(), variables, notes.texts());
   }
 
-  /** Relative names begin where the first file is. */
+  /**
+   * Returns the base directory for relative paths: that of the file, or the current one for stdin.
+   */
   private static Path folder(String file) {
     Path here = Path.of("").toAbsolutePath();
     if (file.equals(STDIN)) {
@@ -97,17 +99,17 @@ public final class Project {
     return variables;
   }
 
-  /** The names of its services. */
+  /** Returns the service names, without the stack's prefix. */
   public List<String> serviceNames() {
     return List.copyOf(services().entries().keySet());
   }
 
-  /** What has no effect, as texts for the user that end in a line feed. */
+  /** Returns warnings, such as those about ignored options, each ending in a line feed. */
   public List<String> warnings() {
     return warnings;
   }
 
-  /** All of it as one file. */
+  /** Returns the merged files as one YAML document. */
   public String yaml() {
     return YamlWriter.write(tree);
   }

@@ -15,24 +15,24 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Shapes that Compose files are made of. */
+/** Provides the basic schemas for values in Compose files: scalars, lists and mappings. */
 final class Shapes {
-  /** A string; a number is one, too. */
+  /** A string. A number is converted to a string. */
   static final ComposeShape TEXT = (value, notes) -> text(value);
 
   static final ComposeShape BOOLEAN = (value, notes) -> bool(value);
   static final ComposeShape INTEGER = (value, notes) -> integer(value);
 
-  /** A share such as 0.25. */
+  /** A ratio such as 0.25. */
   static final ComposeShape RATIO = checked(Numbers::ratio);
 
-  /** {@code 1m30s}. */
+  /** A duration such as {@code 1m30s}. */
   static final ComposeShape DURATION = checked(Shapes::duration);
 
-  /** {@code 64M}, or a number of bytes. */
+  /** A size such as {@code 64M}, or a number of bytes. */
   static final ComposeShape BYTES = checked(Numbers::bytes);
 
-  /** {@code 0.5}. */
+  /** A number of CPUs such as {@code 0.5}. */
   static final ComposeShape CPUS = checked(Numbers::nanoCpus);
 
   static final ComposeShape TEXTS = list(TEXT);
@@ -41,13 +41,13 @@ final class Shapes {
   /** A list, or one string of shell words. */
   static final ComposeShape COMMAND = Shapes::command;
 
-  /** {@code key: value}, or a list of {@code key=value}; what has no value is empty. */
+  /** A mapping, or a list of {@code key=value}. A missing value becomes an empty string. */
   static final ComposeShape LABELS = pairs(false);
 
-  /** The same; what has no value stays without one. */
+  /** A mapping, or a list of {@code key=value}. A missing value stays null. */
   static final ComposeShape VARIABLES = pairs(true);
 
-  /** Options of a driver: strings by name. */
+  /** Driver options: a mapping of strings. */
   static final ComposeShape OPTIONS = map(Shapes::option);
 
   private Shapes() {}
@@ -68,7 +68,7 @@ final class Shapes {
     return Value.isNull(value) ? Scalar.text(value.place(), "") : word(value);
   }
 
-  /** A string, a number or a boolean, as it is written. */
+  /** Converts a string, a number or a boolean to a string. */
   private static Scalar word(Value value) {
     return value instanceof Scalar scalar && scalar.kind() == Kind.BOOLEAN
         ? Scalar.text(scalar.place(), scalar.text())
@@ -93,7 +93,7 @@ final class Shapes {
     throw value.place().error("must be true or false, not " + value.noun());
   }
 
-  /** Digits in quotes are a number, too, in octal where they begin with 0. */
+  /** Reads an integer. Quoted digits are accepted, and are octal if they start with 0. */
   private static Scalar integer(Value value) {
     if (value instanceof Scalar scalar) {
       if (scalar.kind() == Kind.INTEGER && scalar.text().matches("-?\\d{1,18}")) {
@@ -121,7 +121,7 @@ final class Shapes {
     Durations.parseNanos(text);
   }
 
-  /** A string that {@code reader} can make sense of; it throws with a reason otherwise. */
+  /** Returns the schema of a string that {@code reader} accepts without throwing. */
   static ComposeShape checked(Consumer<String> reader) {
     return (value, notes) -> {
       Scalar scalar = text(value);
@@ -160,7 +160,7 @@ final class Shapes {
     };
   }
 
-  /** A list, or its only item without the list. */
+  /** Returns a schema that also accepts a single scalar in place of the list. */
   static ComposeShape oneOr(ComposeShape list) {
     return (value, notes) ->
         list.read(

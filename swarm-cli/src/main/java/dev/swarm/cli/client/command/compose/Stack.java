@@ -8,20 +8,22 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A stack: its name, and the names of its objects. All objects of a stack carry its label, which is
- * all there is to a stack.
+ * A stack's name, from which the names and labels of its objects are derived. A stack exists only
+ * as a label on its objects.
  */
 public record Stack(String name) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");
 
-  /** The label by which everything of a stack is found. */
+  /** The label that identifies the objects of a stack. */
   public static final String LABEL = "com.docker.stack.namespace";
 
-  /** The label that keeps a service's image as its file has it. */
+  /** The label that records a service's image as written in the Compose file. */
   public static final String IMAGE_LABEL = "com.docker.stack.image";
 
   /**
-   * @throws IllegalArgumentException for a name that none of its objects could begin with
+   * Validates a stack name.
+   *
+   * @throws IllegalArgumentException if the name is not a valid prefix for object names
    */
   public static Stack named(String name) {
     if (!NAME.matcher(name).matches()) {
@@ -32,24 +34,24 @@ public record Stack(String name) {
     return new Stack(name);
   }
 
-  /** The name in the cluster of what a file calls {@code inner}. */
+  /** Prefixes a name from the Compose file with the stack's name. */
   public String scope(String inner) {
     return name + "_" + inner;
   }
 
-  /** The other way round. */
+  /** Removes the stack's prefix from an object name, if it has one. */
   public String descope(String outer) {
     String prefix = name + "_";
     return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
   }
 
-  /** Under which name a network, volume, secret or config of the file is known. */
+  /** Returns the name in the cluster of a declared network, volume, secret or config. */
   String resolve(String inner, Mapping declared) {
     Optional<String> given = declared.text("name");
     return given.orElseGet(() -> declared.on("external") ? inner : scope(inner));
   }
 
-  /** Sets the labels of something of this stack. */
+  /** Sets an object's labels to {@code labels} plus the stack's label. */
   void label(ObjectNode node, Map<String, String> labels) {
     ObjectNode all = node.putObject("Labels");
     labels.forEach(all::put);

@@ -22,7 +22,7 @@ import java.util.Set;
 
 /** Builds the Engine API's requests for the networks, secrets and configs of a stack. */
 public final class StackObjects {
-  /** The network of services that name none. */
+  /** The network for services that list no networks. */
   static final String DEFAULT_NETWORK = "default";
 
   private static final int SECRET_KIBIBYTES_MAX = 500;
@@ -36,7 +36,7 @@ public final class StackObjects {
     this.stack = stack;
   }
 
-  /** Requests for the networks that services use and that are the stack's own. */
+  /** Returns the create requests for the non-external networks that services use. */
   public List<ObjectNode> networks() {
     List<ObjectNode> requests = new ArrayList<>();
     usedNetworks()
@@ -49,7 +49,7 @@ public final class StackObjects {
     return requests;
   }
 
-  /** Names of the networks that services use and that must be there already. */
+  /** Returns the names of the external networks that services use, which must already exist. */
   public List<String> externalNetworks() {
     List<String> names = new ArrayList<>();
     usedNetworks()
@@ -106,12 +106,12 @@ public final class StackObjects {
     return pool;
   }
 
-  /** Requests for the secrets that are the stack's own, with their data. */
+  /** Returns the create requests for the non-external secrets, including their data. */
   public List<ObjectNode> secrets() throws IOException {
     return stored("secrets", SECRET_KIBIBYTES_MAX);
   }
 
-  /** Requests for the configs that are the stack's own, with their data. */
+  /** Returns the create requests for the non-external configs, including their data. */
   public List<ObjectNode> configs() throws IOException {
     return stored("configs", CONFIG_KIBIBYTES_MAX);
   }

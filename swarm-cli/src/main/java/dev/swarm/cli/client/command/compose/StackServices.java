@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** Builds the Engine API's ServiceSpecs for the services of a stack. */
 public final class StackServices {
-  /** Networks that every engine has; aliases mean nothing there. */
+  /** The engine's predefined networks, which do not support aliases. */
   private static final Set<String> PREDEFINED = Set.of("default", "bridge", "host", "none");
 
   private final Project project;
@@ -28,9 +28,10 @@ public final class StackServices {
   }
 
   /**
-   * Checks what can be checked without the cluster.
+   * Validates the services without contacting the cluster.
    *
-   * @throws ComposeError for services without an image and names that nothing in the file has
+   * @throws ComposeError for an invalid service, such as one without an image or with an undeclared
+   *     network
    */
   public void check() {
     for (String name : project.serviceNames()) {
@@ -53,9 +54,9 @@ public final class StackServices {
   }
 
   /**
-   * The specs by the name that the file has.
+   * Returns the specs by their service names in the Compose file.
    *
-   * @param references looks up the ids of secrets and configs
+   * @param references looks up the IDs of secrets and configs
    */
   public Map<String, ObjectNode> specs(References references) throws IOException {
     Map<String, ObjectNode> specs = new LinkedHashMap<>();

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A value in a Compose file, with its position. Immutable. */
+/** A YAML scalar, list or mapping in a Compose file, with its position. Immutable. */
 sealed interface Value {
   Place place();
 
-  /** What a user calls such a value. */
+  /** Returns the value's type for error messages, such as "a list". */
   String noun();
 
-  /** What a plain word can mean. */
+  /** The type of a YAML scalar. */
   enum Kind {
     TEXT("a string"),
     INTEGER("a number"),
@@ -28,7 +28,9 @@ sealed interface Value {
   }
 
   /**
-   * @param substituted whether a variable was put in, after which a number is still text
+   * A YAML string, number, boolean or null.
+   *
+   * @param substituted whether a variable was substituted; the result is always a string
    */
   record Scalar(Place place, Kind kind, String text, boolean substituted) implements Value {
     static Scalar text(Place place, String text) {
@@ -49,7 +51,7 @@ sealed interface Value {
     }
   }
 
-  /** A list. */
+  /** A YAML list. */
   record Sequence(Place place, List<Value> items) implements Value {
     @Override
     public String noun() {
@@ -58,9 +60,9 @@ sealed interface Value {
   }
 
   /**
-   * A mapping, in the order of the file.
+   * A YAML mapping, in file order.
    *
-   * @param keys where each key stands
+   * @param keys the position of each key
    */
   record Mapping(Place place, Map<String, Value> entries, Map<String, Place> keys)
       implements Value {
@@ -72,12 +74,12 @@ sealed interface Value {
       return Optional.ofNullable(entries.get(key)).filter(value -> !isNull(value));
     }
 
-    /** The mapping at {@code key}, an empty one if there is none. */
+    /** Returns the mapping at {@code key}, or an empty mapping if it is missing. */
     Mapping child(String key) {
       return get(key).map(Mapping.class::cast).orElse(empty(place.member(key)));
     }
 
-    /** The items at {@code key}, none if there is no list. */
+    /** Returns the list items at {@code key}, or an empty list if it is missing. */
     List<Value> items(String key) {
       return get(key).map(Sequence.class::cast).map(Sequence::items).orElse(List.of());
     }
@@ -102,7 +104,7 @@ sealed interface Value {
       return items(key).stream().map(item -> ((Scalar) item).text()).toList();
     }
 
-    /** The mapping at {@code key} as strings, null as emptiness. */
+    /** Returns the mapping at {@code key} as strings. Null values become empty strings. */
     Map<String, String> map(String key) {
       Map<String, String> map = new LinkedHashMap<>();
       child(key).entries().forEach((name, value) -> map.put(name, ((Scalar) value).text()));

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** Shape of a service's volumes, in long form: a mapping each. */
+/** Validates a Compose service's {@code volumes} and converts them to the long syntax. */
 final class VolumeShapes {
   static final ComposeShape VOLUMES = Shapes.list(VolumeShapes::read);
 
@@ -53,7 +53,7 @@ final class VolumeShapes {
     return volume;
   }
 
-  /** {@code [source:]target[:options]}. */
+  /** Parses the short syntax, {@code [source:]target[:options]}. */
   private static Mapping brief(Scalar scalar) {
     List<String> parts = new ArrayList<>(Arrays.asList(scalar.text().split(":", -1)));
     joinDrives(parts);
@@ -78,7 +78,7 @@ final class VolumeShapes {
     return parts.size() == 3 ? options(volume, parts.get(2)) : volume;
   }
 
-  /** {@code C:\data} is one part. */
+  /** Rejoins Windows paths such as {@code C:\data} that were split at the colon. */
   private static void joinDrives(List<String> parts) {
     for (int i = 0; i + 1 < parts.size(); i++) {
       if (parts.get(i).matches("[a-zA-Z]") && parts.get(i + 1).matches("[\\\\/].*")) {
@@ -91,7 +91,7 @@ final class VolumeShapes {
     return source.matches("[./~\\\\].*|[a-zA-Z]:[\\\\/].*");
   }
 
-  /** What nobody knows is left to nobody: the other options are the engine's own. */
+  /** Applies the {@code ro}, {@code nocopy} and propagation options, and ignores all others. */
   private static Mapping options(Mapping volume, String options) {
     Mapping result = volume;
     Place place = volume.place();

@@ -12,7 +12,7 @@ final class YamlFloats {
   private YamlFloats() {}
 
   /**
-   * The shortest digits of the nearest double, in the notation of Go's {@code %v}.
+   * Returns the shortest digits of the nearest double, in the notation of Go's {@code %v}.
    *
    * @return empty if {@code text} is not a finite double, such as the commit hash {@code 12e4567}
    */

@@ -22,10 +22,11 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Reads YAML with the position of everything in it. Anchors, aliases and merge keys are resolved.
+ * Parses a Compose file's YAML into values with positions. Resolves anchors, aliases and merge
+ * keys.
  */
 final class YamlReader {
-  /** Aliases of aliases multiply; no honest file comes near. */
+  /** Limits the exponential expansion of nested aliases (the "billion laughs" attack). */
   private static final int VALUES_MAX = 200_000;
 
   /** The paths of values that reach a container or a label as text. */
@@ -45,8 +46,10 @@ final class YamlReader {
   }
 
   /**
-   * @param file what to call {@code text} in errors
-   * @throws ComposeError also if the document is not a mapping
+   * Parses one YAML document.
+   *
+   * @param file the file name for error messages
+   * @throws ComposeError if the YAML is invalid or the document is not a mapping
    */
   static Mapping read(String file, String text, Notes notes) {
     try {
@@ -145,7 +148,8 @@ final class YamlReader {
           case "bool" -> Kind.BOOLEAN;
           case "int" -> Kind.INTEGER;
           case "float" -> Kind.DECIMAL;
-          // The library's own notion of a variable; ours are put in later.
+          // The library tags ${NAME} as !ENV_VARIABLE. Treat it as text, which is interpolated
+          // later.
           case "str", "binary", "timestamp", "!ENV_VARIABLE" -> Kind.TEXT;
           default -> throw place.error("the tag " + tag + " is not supported; remove it");
         };
@@ -161,7 +165,7 @@ final class YamlReader {
     };
   }
 
-  /** In digits without a prefix: {@code 0444} is octal, as file modes are written. */
+  /** Converts an integer to decimal digits. {@code 0444} is read as octal, as in file modes. */
   private static String integer(String text) {
     try {
       return Long.toString(Numbers.signed(text));
@@ -170,7 +174,10 @@ final class YamlReader {
     }
   }
 
-  /** Docker rewrites such a number silently, which corrupts versions, hashes and PINs. */
+  /**
+   * Warns if normalizing a number changes a variable or label. Docker does so silently, which
+   * corrupts versions, hashes and PINs.
+   */
   private Scalar number(Place place, Kind kind, String written, String canonical) {
     if (!written.equals(canonical) && USER_TEXT.matcher(place.path()).find()) {
       notes.warn(

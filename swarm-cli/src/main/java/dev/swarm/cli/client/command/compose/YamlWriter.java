@@ -17,7 +17,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Writes values as YAML, keys sorted. */
+/** Writes a parsed Compose file as YAML with sorted keys. */
 final class YamlWriter {
   private YamlWriter() {}
 
@@ -59,7 +59,7 @@ final class YamlWriter {
     };
   }
 
-  /** What of a user's own keys is no number that we know is text. */
+  /** Parses a number, or returns the text if it is not a decimal number. */
   private static Object number(String text) {
     try {
       BigDecimal number = new BigDecimal(text);
@@ -70,8 +70,8 @@ final class YamlWriter {
   }
 
   /**
-   * Knows what a reader of any YAML before or after takes for something else than a string, so that
-   * a string of that kind is put in quotes.
+   * A YAML schema that makes the writer quote every string that a YAML 1.1 or 1.2 parser could read
+   * as another type.
    */
   private static final class WideSchema extends CoreSchema {
     private static final Tag OLD = new Tag("tag:yaml.org,2002:old");

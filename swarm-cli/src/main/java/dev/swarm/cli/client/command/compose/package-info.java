@@ -1,4 +1,4 @@
-/** From Compose files to the Engine API's requests: reading, checking, merging and converting. */
+/** Reads, validates and merges Compose files, and converts them to Engine API requests. */
 @NullMarked
 package dev.swarm.cli.client.command.compose;
 

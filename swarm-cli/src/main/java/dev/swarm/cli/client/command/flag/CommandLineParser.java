@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Splits the words after a command into flags and operands, by the rules Docker's users know:
- * {@code --name value}, {@code --name=value}, {@code -nvalue}, {@code -n=value}, switches together
- * as in {@code -dq}, and {@code --} before operands that look like flags.
+ * Splits a command's arguments into flags and operands, with Docker's syntax: {@code --name value},
+ * {@code --name=value}, {@code -nvalue}, {@code -n=value}, combined switches such as {@code -dq},
+ * and {@code --} before operands that look like flags.
  *
- * <p>Ours rather than picocli's: that library's class files are too old for the JVM's start-up
- * cache and made {@code node ls} three times slower.
+ * <p>Picocli is not used: its class files are too old for the JVM's AOT cache, which made {@code
+ * node ls} three times slower.
  */
 public final class CommandLineParser {
   /**
-   * @param help whether the user asked for the command's help instead
+   * A parsed command line.
+   *
+   * @param help whether the user asked for the command's help
    */
   public record Parsed(Flags flags, List<String> operands, boolean help) {}
 
@@ -42,8 +44,10 @@ public final class CommandLineParser {
   }
 
   /**
+   * Parses a command's arguments.
+   *
    * @param flagsFirst whether everything after the first operand is an operand too
-   * @throws UsageError for an unknown flag or one without its value
+   * @throws UsageError for an unknown flag or a missing value
    */
   public static Parsed parse(List<Flag> flags, boolean flagsFirst, List<String> words) {
     return new CommandLineParser(flags, flagsFirst, words).parse();
@@ -130,7 +134,7 @@ public final class CommandLineParser {
     given.computeIfAbsent(flag.name(), name -> new ArrayList<>()).add(checked);
   }
 
-  /** Of words, any case will do. */
+  /** Validates a value against the flag's allowed values, ignoring case. */
   private static String choice(Flag flag, String value) {
     if (flag.filled() && value.isBlank()) {
       throw UsageError.conflict(flag.display() + " cannot be empty");

@@ -3,15 +3,16 @@ package dev.swarm.cli.client.command.flag;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Parses Go's spelling of durations: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. */
+/** Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. */
 public final class Durations {
   private static final int LENGTH_MAX = 64;
 
   private Durations() {}
 
   /**
-   * @return nanoseconds
-   * @throws Unexpected for what is no duration, or less than none
+   * Returns the duration in nanoseconds.
+   *
+   * @throws Unexpected if the text is invalid or negative
    */
   public static long parseNanos(String text) {
     if (text.length() > LENGTH_MAX) {

@@ -6,25 +6,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The flags of one command line. Asking for a flag the command never declared is our bug. */
+/** The parsed flag values of one command line. Reading an undeclared flag is a bug and throws. */
 public final class Flags {
   private final Map<String, Flag> declared;
   private final Map<String, List<String>> given;
 
   /**
-   * @param given the values by flag name, as typed, {@code "true"} and {@code "false"} for switches
+   * Creates the values.
+   *
+   * @param given the values by flag name; {@code "true"} or {@code "false"} for switches
    */
   public Flags(Map<String, Flag> declared, Map<String, List<String>> given) {
     this.declared = declared;
     this.given = given;
   }
 
-  /** Whether the command has such a flag at all. */
+  /** Returns whether the command declares the flag. */
   public boolean knows(String name) {
     return declared.containsKey(name);
   }
 
-  /** Whether the user typed it, whatever its value. */
+  /** Returns whether the user gave the flag, with any value. */
   public boolean has(String name) {
     return given.containsKey(flag(name).name());
   }
@@ -38,7 +40,7 @@ public final class Flags {
     return false;
   }
 
-  /** The names the user typed. */
+  /** Returns the names of the flags that the user gave. */
   public Iterable<String> names() {
     return given.keySet();
   }
@@ -51,20 +53,20 @@ public final class Flags {
     return last(name).orElse("");
   }
 
-  /** Every value given, in order. */
+  /** Returns all values of the flag, in order. */
   public List<String> all(String name) {
     return given.getOrDefault(flag(name).name(), List.of());
   }
 
   /**
-   * The flag's value read by {@code reader}, which throws {@link IllegalArgumentException} with a
-   * reason when it cannot.
+   * Parses the flag's last value with {@code reader}, which throws {@link IllegalArgumentException}
+   * for an invalid value.
    */
   public <T> Optional<T> value(String name, Function<String, T> reader) {
     return last(name).map(text -> read(name, text, reader));
   }
 
-  /** Every value read by {@code reader}. */
+  /** Parses all values of the flag with {@code reader}. */
   public <T> List<T> values(String name, Function<String, T> reader) {
     return all(name).stream().map(text -> read(name, text, reader)).toList();
   }

@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses counts, CPUs, bytes and ratios of flags. Readers throw {@link Unexpected}. */
+/**
+ * Parses numeric flag values: counts, CPUs, sizes and ratios. Throws {@link Unexpected} for invalid
+ * text.
+ */
 public final class Numbers {
   private static final Pattern BYTES =
       Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?(?:e\\+\\d\\d)?) ?([kKmMgGtTpP]?)(?:[iI]?[bB])?");
@@ -26,12 +29,12 @@ public final class Numbers {
     return value;
   }
 
-  /** Decimal, or with a prefix 0x, 0o, 0b or 0. */
+  /** Parses an integer in decimal, or with the prefix 0x, 0o, 0b or 0. */
   public static long signed(String text) {
     return whole(text, "a whole number");
   }
 
-  /** A port: 0 says that another is to be chosen. */
+  /** Parses a port from {@code least} to 65535. Port 0 requests an automatically assigned port. */
   public static int port(String text, int least) {
     String wanted = "a port from " + least + " to " + PORT_MAX;
     if (!text.matches("[0-9]{1,18}")) {
@@ -76,7 +79,7 @@ public final class Numbers {
         : digits;
   }
 
-  /** CPUs as billionths: {@code 0.5} is 500 000 000. */
+  /** Parses a CPU count into nano-CPUs: {@code 0.5} is 500,000,000. */
   public static long nanoCpus(String text) {
     BigInteger nanos;
     try {
@@ -93,7 +96,7 @@ public final class Numbers {
     return nanos.longValue();
   }
 
-  /** Bytes with an optional binary unit: {@code 512m}, {@code 1.5GiB}. */
+  /** Parses a size with an optional binary unit: {@code 512m}, {@code 1.5GiB}. */
   public static long bytes(String text) {
     Matcher size = BYTES.matcher(text);
     if (!size.matches()) {
@@ -109,12 +112,12 @@ public final class Numbers {
     return bytes.longValue();
   }
 
-  /** As {@link #bytes}, with -1 for no limit. */
+  /** Parses a size like {@link #bytes}, or -1 for unlimited. */
   public static long bytesOrUnlimited(String text) {
     return text.equals("-1") ? -1 : bytes(text);
   }
 
-  /** A share such as {@code 0.25}. */
+  /** Parses a non-negative ratio such as {@code 0.25}. */
   public static BigDecimal ratio(String text) {
     BigDecimal share = decimal(text, "a ratio such as 0.25");
     if (share.signum() < 0) {

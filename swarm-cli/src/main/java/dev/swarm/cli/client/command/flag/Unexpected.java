@@ -1,12 +1,14 @@
 package dev.swarm.cli.client.command.flag;
 
-/** A value of the wrong kind, with the kind that is wanted. */
+/** Thrown for a value that cannot be parsed. The message describes the expected value. */
 public final class Unexpected extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
   /**
-   * @param wanted with its article, {@code a whole number from 0}
-   * @param text what was there instead
+   * Creates the exception.
+   *
+   * @param wanted the expected value with its article, such as {@code a whole number}
+   * @param text the actual value
    */
   public Unexpected(String wanted, String text) {
     super(wanted + ", not " + Words.quoted(text));

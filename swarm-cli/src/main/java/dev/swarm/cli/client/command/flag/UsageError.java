@@ -4,7 +4,7 @@ import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
-/** A command line that cannot be parsed. Nothing was asked of the daemon. */
+/** Thrown for an invalid command line. Carries the exit code. */
 public final class UsageError extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -15,12 +15,12 @@ public final class UsageError extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** A flag that does not exist or has no value. */
+  /** Returns the error for an unknown flag or a missing value. */
   public static UsageError flag(String message) {
     return new UsageError(ExitCode.FLAGS, message);
   }
 
-  /** A flag whose value cannot be read. */
+  /** Returns the error for a flag value that cannot be parsed. */
   public static UsageError value(Flag flag, String text, IllegalArgumentException why) {
     return new UsageError(
         ExitCode.FLAGS,
@@ -29,7 +29,10 @@ public final class UsageError extends RuntimeException {
             : flag.display() + " does not take " + Words.quoted(text) + ": " + why.getMessage());
   }
 
-  /** A value that can be read and is none of those there are: docker's commands end with 1 then. */
+  /**
+   * Returns the error for a value that is not among the flag's choices. It exits with 1, like
+   * Docker.
+   */
   public static UsageError choice(Flag flag, String value) {
     List<String> choices = flag.choices();
     String last = choices.getLast();
@@ -38,7 +41,7 @@ public final class UsageError extends RuntimeException {
         1, flag.display() + " takes " + others + " or " + last + ", not " + Words.quoted(value));
   }
 
-  /** Flags that are fine each by itself, but not together or not for this target. */
+  /** Returns the error for arguments that conflict with each other or with the target object. */
   public static UsageError conflict(String message) {
     return new UsageError(1, message);
   }

@@ -5,10 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Cuts text into words: shell words, comma-separated fields, {@code key=value}. */
+/** Splits text into shell words, CSV fields or {@code key=value} pairs. */
 public final class Words {
   /**
-   * @param value null in spirit but never in fact: empty when there was no {@code =}
+   * A parsed {@code key=value} pair.
+   *
+   * @param value empty if there was no {@code =}
    */
   public record Pair(String key, String value, boolean hasValue) {}
 
@@ -16,7 +18,7 @@ public final class Words {
 
   private Words() {}
 
-  /** Text as messages show it: cut where nobody would read on. */
+  /** Quotes text for a message, truncated to 100 characters. */
   public static String quoted(String text) {
     return "\"" + (text.length() > QUOTED_MAX ? text.substring(0, QUOTED_MAX) + "…" : text) + "\"";
   }
@@ -28,7 +30,10 @@ public final class Words {
         : new Pair(text.substring(0, equals), text.substring(equals + 1), true);
   }
 
-  /** Later pairs win; a word without {@code =} has an empty value. */
+  /**
+   * Parses {@code key=value} pairs. Later pairs win, and a word without {@code =} has an empty
+   * value.
+   */
   public static Map<String, String> map(Iterable<String> words) {
     Map<String, String> map = new LinkedHashMap<>();
     for (String word : words) {
@@ -38,7 +43,7 @@ public final class Words {
     return map;
   }
 
-  /** One CSV record: fields may be quoted, a quote inside is doubled. */
+  /** Splits one CSV record. Fields may be quoted, with inner quotes doubled. */
   public static List<String> csv(String text) {
     List<String> fields = new ArrayList<>();
     StringBuilder field = new StringBuilder();
@@ -71,7 +76,9 @@ public final class Words {
     return fields;
   }
 
-  /** Words as a shell would see them: quotes, backslashes and comments, no expansion. */
+  /**
+   * Splits text like a shell: handles quotes, backslashes and comments, but performs no expansion.
+   */
   public static List<String> shell(String text) {
     return new ShellWords(text).split();
   }

@@ -1,4 +1,4 @@
-/** Command-line flags as data: their declaration, their parsing and the values they spell. */
+/** Parses command lines and flag values such as numbers, sizes and durations. */
 @NullMarked
 package dev.swarm.cli.client.command.flag;
 

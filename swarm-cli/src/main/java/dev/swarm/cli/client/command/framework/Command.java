@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * One command of the client.
+ * The definition of a client command: its name, operands, flags and action.
  *
- * @param path its words, {@code node ls}
- * @param operands how the usage line shows them
- * @param least how many operands it needs
- * @param most how many it takes
+ * @param path the command's name, such as {@code node ls}
+ * @param operands the operands as shown in the usage line
+ * @param least the minimum number of operands
+ * @param most the maximum number of operands
  * @param flagsFirst whether everything after the first operand is an operand, flags included
  */
 public record Command(
@@ -25,7 +25,7 @@ public record Command(
     Action action) {
   public static final int ANY = Integer.MAX_VALUE;
 
-  /** What it does; returns the exit code. */
+  /** Runs a command and returns its exit code. */
   public interface Action {
     int run(Context context, Flags flags, List<String> operands) throws IOException;
   }

@@ -19,13 +19,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/** Environment of a command: the daemon and the terminal. For one thread. */
+/** Gives a running command access to the daemon's API and to the terminal. Not thread-safe. */
 public final class Context {
   /**
-   * The world around the program.
+   * The client's standard streams, environment variables and clocks.
    *
-   * @param environment the program's environment variables
-   * @param terminal whether {@code out} is one, so that lines may be redrawn
+   * @param terminal whether {@code out} is a terminal, so that lines can be redrawn
    */
   public record Surroundings(
       PrintStream out,
@@ -70,7 +69,7 @@ public final class Context {
     print(text + "\n");
   }
 
-  /** Prints warnings that came with an answer. */
+  /** Prints the warnings in a daemon's response to standard error. */
   public void warn(JsonNode answer) {
     for (JsonNode warning : answer.path("Warnings")) {
       warn(warning.asText());
@@ -100,7 +99,7 @@ public final class Context {
     return api.get(Target.of("nodes", reference));
   }
 
-  /** The user's {@code --filter} flags as the API has them: values by key. */
+  /** Converts the {@code --filter} flags to the API's JSON form. */
   public static ObjectNode filters(Flags flags) {
     ObjectNode filters = Json.object();
     for (Words.Pair pair : flags.values("filter", Context::filterPair)) {
@@ -127,14 +126,14 @@ public final class Context {
     return filters.isEmpty() ? target : target.with("filters", Json.text(filters));
   }
 
-  /** {@code self} as this node's id, anything else as it is. */
+  /** Resolves {@code self} to this node's ID, and returns any other reference unchanged. */
   public String nodeReference(String reference) throws IOException {
     if (!reference.equals("self")) {
       return reference;
     }
     String id = info().path("Swarm").path("NodeID").asText();
     if (id.isEmpty()) {
-      // Asks what every node command asks first: a manager says who it is, others say why not.
+      // List the nodes so that the daemon returns the same error as for other node commands.
       api.get(Target.of("nodes"));
       throw new IOException("this node is not part of a swarm");
     }
@@ -142,7 +141,7 @@ public final class Context {
   }
 
   /**
-   * Does {@code each} for every operand, going on after one that fails.
+   * Runs {@code each} for every operand. If the daemon rejects one, prints the error and continues.
    *
    * @return the exit code
    */
@@ -159,14 +158,14 @@ public final class Context {
     return failed;
   }
 
-  /** One operand's work. */
+  /** An action on one operand. */
   public interface Step {
     void run(String operand) throws IOException;
   }
 
-  /** The daemon's refusals are marked as its own words. */
+  /** Prints an error, prefixed with "Error response from daemon" if the daemon sent it. */
   public static void report(PrintStream err, IOException e) {
-    // It may quote what a node or a task said.
+    // The message may contain untrusted text from a node or a task.
     String message = Printable.lines(Reason.of(e));
     err.print(
         e instanceof DaemonRejection

@@ -10,14 +10,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Shared part of the inspect commands. */
+/** Fetches and prints objects for the inspect commands of all object types. */
 public final class Inspect {
-  /** Reads one object. */
+  /** Fetches one object by name or ID. */
   public interface Reader {
     JsonNode read(String reference) throws IOException;
   }
 
-  /** Writes one object for people. */
+  /** Formats one object for {@code --pretty}. */
   public interface Pretty {
     String page(JsonNode object) throws IOException;
   }
@@ -30,7 +30,10 @@ public final class Inspect {
         Flag.toggle("pretty", "Print the information in a human friendly format"));
   }
 
-  /** Prints what can be read and reports the rest. */
+  /**
+   * Prints the objects that were found, then an error for each of the others. Returns the exit
+   * code.
+   */
   public static int run(
       Context context,
       Flags flags,

@@ -3,7 +3,10 @@ package dev.swarm.cli.client.command.framework;
 import java.io.PrintStream;
 import java.util.function.Supplier;
 
-/** Prints the progress of a wait that the user ends with Ctrl-C. Closed when the wait is over. */
+/**
+ * A shutdown hook that prints a message if the user presses Ctrl-C while a command waits. Closing
+ * it removes the hook.
+ */
 public final class InterruptHook implements AutoCloseable {
   private final Thread hook;
 
@@ -11,10 +14,7 @@ public final class InterruptHook implements AutoCloseable {
     this.hook = hook;
   }
 
-  /**
-   * @param message what to say when it happens; the program then ends with 0, for nothing has
-   *     failed
-   */
+  /** Installs a hook that prints {@code message} and exits with 0, because nothing has failed. */
   public static InterruptHook says(PrintStream out, Supplier<String> message) {
     Thread hook =
         new Thread(
@@ -32,7 +32,7 @@ public final class InterruptHook implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The program is ending already, and the hook with it.
+      // The JVM is already shutting down and runs the hook.
       return;
     }
   }

@@ -15,7 +15,7 @@ public final class ListFlags {
         Flag.toggle("quiet", "Only display IDs").or('q'));
   }
 
-  /** The format to list in: {@code -q} asks for ids unless a template was given. */
+  /** Returns the output format. {@code -q} selects IDs only, unless another format was given. */
   public static String format(Flags flags) {
     String format = flags.text("format");
     return flags.on("quiet") && (format.isEmpty() || format.equals("table")) ? "{{.ID}}" : format;

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Names for ids, asked of the daemon once each; an id it does not know stands for itself. Fails
- * with {@link UncheckedIOException} when the daemon cannot be asked.
+ * Resolves node, service and network IDs to names through the daemon, and caches them. Returns the
+ * ID itself if it is unknown, and throws {@link UncheckedIOException} if the daemon is unreachable.
  */
 public final class Names {
   private final Context context;

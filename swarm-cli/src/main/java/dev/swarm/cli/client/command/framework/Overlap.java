@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds a field of a spec that two changes set to different values. */
+/** Detects conflicts between two concurrent edits of a spec, as in a three-way merge. */
 final class Overlap {
-  /** A counter that only says "once more": two who say so do not contradict each other. */
+  /** A counter that forces a redeployment. Two increments do not conflict. */
   private static final String FORCE = "ForceUpdate";
 
   private Overlap() {}
 
   /**
-   * The first field that {@code ours} and {@code theirs} both made something else of, and not the
-   * same. Lists are one field.
+   * Returns the path of the first field that both edits changed to different values. A list counts
+   * as one field.
    *
-   * @param before what both began with
+   * @param before the spec that both edits started from
    */
   static Optional<String> first(JsonNode before, JsonNode ours, JsonNode theirs) {
     return first("", before, ours, theirs);
@@ -50,7 +50,7 @@ final class Overlap {
     return Optional.empty();
   }
 
-  /** What is not there yet is a map without entries. */
+  /** Returns whether the node is an object. A missing node counts as an empty object. */
   private static boolean isMap(JsonNode node) {
     return node.isObject() || node instanceof MissingNode;
   }

@@ -8,9 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Shows lines that change: redrawn in place on a terminal, else each change as one more line. */
+/**
+ * Displays progress lines. On a terminal they are redrawn in place; otherwise each change is
+ * printed as a new line.
+ */
 public final class Screen {
-  /** Where lines are shown. */
+  /** The output mode: redraw in place, append lines, or print nothing. */
   public enum Kind {
     TERMINAL,
     PLAIN,
@@ -25,7 +28,7 @@ public final class Screen {
   private final String prefix;
   private final Map<String, Integer> countdowns = new HashMap<>();
 
-  /** What is to be seen, of all parts. */
+  /** The displayed lines, which a display shares with its prefixed views. */
   private static final class Sheet {
     private final Map<String, String> shown = new LinkedHashMap<>();
     private int drawn;
@@ -42,7 +45,7 @@ public final class Screen {
     this.prefix = prefix;
   }
 
-  /** A part of this screen whose lines begin with {@code name}. */
+  /** Returns a view of this display that prefixes each line with {@code name}. */
   public Screen of(String name) {
     return new Screen(out, kind, sheet, name + " ");
   }
@@ -60,7 +63,7 @@ public final class Screen {
     show(List.of(line));
   }
 
-  /** A line that only counts down: without a terminal its first value is enough. */
+  /** Shows a countdown line. Without a terminal, only its first value is printed. */
   public void countdown(Line line, int value) {
     if (kind == Kind.PLAIN && countdowns.getOrDefault(line.id(), 0) >= value) {
       return;
@@ -69,7 +72,7 @@ public final class Screen {
     show(line);
   }
 
-  /** The next countdown of {@code id} is a new one. */
+  /** Resets the countdown {@code id}, so that its next value is printed. */
   public void restart(String id) {
     countdowns.remove(id);
   }

@@ -9,52 +9,55 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Changes an object's spec, on condition that nobody else has changed it since it was read. If
- * somebody did, the change is made once more on the new spec, unless both changed the same field.
+ * Updates an object's spec with optimistic concurrency control. After a version conflict, it reads
+ * the object again and reapplies the edit.
  *
- * @param what how messages name the object, {@code service web}
- * @param reader reads it
- * @param edit changes its spec in place; asked again for each try
- * @param sender sends it, with the version it was read with
+ * @param what the object's name in messages, such as {@code service web}
+ * @param edit changes the spec in place; called again for each attempt
+ * @param sender sends the spec with the version that was read
  */
 public record VersionedEdit(String what, Reader reader, Edit edit, Sender sender) {
-  /** Reads the object. */
+  /** Fetches the current object from the daemon. */
   public interface Reader {
     JsonNode read() throws IOException;
   }
 
-  /** Changes a spec. */
+  /** Changes a spec in place. */
   public interface Edit {
     void apply(ObjectNode spec) throws IOException;
   }
 
-  /** Sends the object's spec back. */
+  /** Sends the edited spec to the daemon and returns the response. */
   public interface Sender {
     JsonNode send(JsonNode object) throws IOException;
   }
 
-  /** How a second try meets what others did. */
+  /** How a retry treats another client's concurrent change. */
   public enum Policy {
-    /** The last word counts, as for a number of replicas. */
+    /** The last write wins, as for a replica count. */
     OVERRIDE,
-    /** What others changed is left alone. */
+    /** The update fails if both clients changed the same field to different values. */
     MERGE
   }
 
   /**
+   * The result of a successful update.
+   *
    * @param object the object as it was sent
-   * @param answer the daemon's
+   * @param answer the daemon's response
    */
   public record Done(JsonNode object, JsonNode answer) {}
 
-  /** So many can change one object at the same time, and every one of them is heard. */
+  /** Enough attempts for this many concurrent clients to all succeed. */
   private static final int TRIES_MAX = 20;
 
   private static final Duration REST = Duration.ofMillis(20);
 
   /**
-   * @param first the object as it was read already
-   * @throws IOException also when somebody else changed the same
+   * Applies the edit and sends it, with retries.
+   *
+   * @param first the object as already fetched
+   * @throws IOException also if a concurrent change conflicts with the edit
    */
   public Done run(Context context, JsonNode first, Policy policy) throws IOException {
     JsonNode object = first;
@@ -85,7 +88,10 @@ public record VersionedEdit(String what, Reader reader, Edit edit, Sender sender
     }
   }
 
-  /** The same refusal where nothing can be made anew; another rejection as it is. */
+  /**
+   * Explains a version conflict in an update that cannot be retried. Returns other errors
+   * unchanged.
+   */
   public static IOException changedByOthers(String what, DaemonRejection e) {
     return e.outOfSequence()
         ? new IOException(

@@ -9,7 +9,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm network create}. */
+/** Implements {@code swarm network create}. */
 public final class NetworkCreate {
   private NetworkCreate() {}
 

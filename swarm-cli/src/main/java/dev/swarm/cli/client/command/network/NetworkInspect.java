@@ -11,7 +11,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm network inspect}. */
+/** Implements {@code swarm network inspect}. */
 public final class NetworkInspect {
   private NetworkInspect() {}
 

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm network ls}. */
+/** Implements {@code swarm network ls}. */
 public final class NetworkLs {
   private NetworkLs() {}
 

@@ -10,7 +10,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm network prune}. */
+/** Implements {@code swarm network prune}. */
 public final class NetworkPrune {
   private static final String WARNING =
       "WARNING! This will remove all custom networks not used by at least one container or"

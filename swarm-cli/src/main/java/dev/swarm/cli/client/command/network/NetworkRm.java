@@ -11,7 +11,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm network rm}. */
+/** Implements {@code swarm network rm}. */
 public final class NetworkRm {
   private static final String INGRESS_WARNING =
       "WARNING! Without the routing-mesh network, services cannot publish ports in ingress mode.\n"

@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * {@code swarm node add}: makes a node of a machine that ssh reaches. What was done there is undone
- * if anything fails, by the script there, which notices when this program is gone, too.
+ * Implements {@code swarm node add}, which installs Swarm on a machine over SSH and joins it to the
+ * swarm. The remote script undoes its changes if a step fails or the client disconnects.
  */
 public final class NodeAdd {
   private static final String SCRIPT = "add-node.sh";
@@ -44,7 +44,7 @@ public final class NodeAdd {
   private final Context context;
   private final SshTarget target;
 
-  /** The node's id, once it has one. */
+  /** The new node's ID; empty until it has joined. */
   private String id = "";
 
   private NodeAdd(Context context, SshTarget target) {
@@ -98,7 +98,7 @@ public final class NodeAdd {
         install(there);
         join(there, token, flags.text("role").equals("manager"));
       } catch (IOException e) {
-        // The node leaves by itself first, if it still can.
+        // Let the script make the node leave first, if it still can.
         String undone = there.hangUp();
         if (!id.isEmpty()) {
           forget(Target.of("nodes", id).with("force", "1"));
@@ -132,7 +132,10 @@ public final class NodeAdd {
                 + " start at boot.");
   }
 
-  /** Throws the failures of the machine's {@code swarm doctor}, or else prints its warnings. */
+  /**
+   * Throws if the machine's {@code swarm doctor} report has failures; otherwise prints its
+   * warnings.
+   */
   private void requireFit(JsonNode report) throws IOException {
     List<String> failures = DoctorPage.lines(report, Finding.Status.FAILED);
     if (!failures.isEmpty()) {
@@ -142,10 +145,10 @@ public final class NodeAdd {
         .forEach(line -> context.warn("WARNING: " + target + ": " + line));
   }
 
-  /** All of the distribution that this program runs from. */
+  /** Sends the client's own installation directory to the machine as a tar archive. */
   private void copy(SshSession there) throws IOException {
     Path home = home();
-    // Most of it is hard to compress: trying harder takes longer than sending the rest.
+    // The files compress poorly, so a higher gzip level would cost more time than it saves.
     String[] words = {
       "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
     };
@@ -195,7 +198,7 @@ public final class NodeAdd {
         "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
 
-  /** Nobody leaves as a manager, so it becomes one only when all else has gone well. */
+  /** Promotes the node. This is the last step, because a manager cannot leave to undo the join. */
   private void promote() throws IOException {
     context.line("Promoting the node to manager …");
     try {
@@ -239,9 +242,11 @@ public final class NodeAdd {
     }
   }
 
-  /** What programs that run on one machine need of another. */
+  /**
+   * A machine's operating system and CPU architecture, which must match those of the copied build.
+   */
   private record Machine(String system, String processor) {
-    /** As {@code uname} says it. */
+    /** Parses the output of {@code uname}. */
     static Machine of(String text) throws IOException {
       String[] words = text.split(" ", 3);
       if (words.length < 3) {

@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.Inspect;
 import dev.swarm.cli.client.render.NodePage;
 
-/** {@code swarm node inspect}. */
+/** Implements {@code swarm node inspect}. */
 public final class NodeInspect {
   private NodeInspect() {}
 

@@ -11,7 +11,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm node ls}. */
+/** Implements {@code swarm node ls}. */
 public final class NodeLs {
   private NodeLs() {}
 

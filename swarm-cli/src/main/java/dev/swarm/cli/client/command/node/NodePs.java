@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm node ps}. */
+/** Implements {@code swarm node ps}. */
 public final class NodePs {
   private NodePs() {}
 

@@ -8,7 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm node readmit}. */
+/** Implements {@code swarm node readmit}, which lets a node with an expired certificate rejoin. */
 public final class NodeReadmit {
   private NodeReadmit() {}
 

@@ -8,7 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm node rm}. */
+/** Implements {@code swarm node rm}. */
 public final class NodeRm {
   private NodeRm() {}
 

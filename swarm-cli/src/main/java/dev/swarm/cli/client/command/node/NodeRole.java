@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm node promote} and {@code swarm node demote}. */
+/** Implements {@code swarm node promote} and {@code swarm node demote}. */
 public final class NodeRole {
   private NodeRole() {}
 
@@ -37,7 +37,7 @@ public final class NodeRole {
         });
   }
 
-  /** Once the node that we talk to is no manager, it can say nothing of the others. */
+  /** Moves the local node to the end, because after its demotion it cannot update other nodes. */
   private static List<String> thisNodeLast(Context context, List<String> operands)
       throws IOException {
     if (operands.size() == 1) {

@@ -14,7 +14,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm node update}. */
+/** Implements {@code swarm node update}. */
 public final class NodeUpdate {
   private NodeUpdate() {}
 
@@ -45,7 +45,9 @@ public final class NodeUpdate {
     return 0;
   }
 
-  /** Changes a node that was read already. */
+  /**
+   * Applies {@code edit} to a node that was already fetched, and retries after a version conflict.
+   */
   static void change(Context context, String reference, JsonNode node, VersionedEdit.Edit edit)
       throws IOException {
     new VersionedEdit(

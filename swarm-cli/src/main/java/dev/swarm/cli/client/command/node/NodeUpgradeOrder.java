@@ -8,7 +8,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm node upgrade-order}. */
+/** Implements {@code swarm node upgrade-order}, which shows the node to upgrade next. */
 public final class NodeUpgradeOrder {
   private NodeUpgradeOrder() {}
 

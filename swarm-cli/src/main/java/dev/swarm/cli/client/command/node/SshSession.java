@@ -10,8 +10,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A talk with a script on another machine: lines there, lines back. The system's ssh client asks
- * its user for passwords, and says itself why it cannot connect. For one thread.
+ * Exchanges lines of text with a script that runs on another machine over SSH. The system's ssh
+ * client prompts for passwords and prints its own connection errors. Not thread-safe.
  */
 final class SshSession implements Closeable {
   private static final int PIECE_BYTES = 1 << 20;
@@ -32,9 +32,9 @@ final class SshSession implements Closeable {
   }
 
   /**
-   * Connects and starts {@code script}, whose standard input goes on behind it.
+   * Connects and starts {@code script}. Later writes go to the script's standard input.
    *
-   * @param identity a file with a key; empty for ssh's own choice
+   * @param identity a private key file; empty for ssh's default
    */
   static SshSession open(SshTarget target, String identity, String script) throws IOException {
     byte[] bytes = script.getBytes(StandardCharsets.UTF_8);
@@ -53,7 +53,10 @@ final class SshSession implements Closeable {
     return session;
   }
 
-  /** Says a line. None has a space, a backslash or a line end that the script does not expect. */
+  /**
+   * Sends a line, which must have no space, backslash or line break that the script does not
+   * expect.
+   */
   void tell(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
@@ -64,12 +67,12 @@ final class SshSession implements Closeable {
       to.write(bytes, 0, length);
       to.flush();
     } catch (IOException e) {
-      // The script has ended; it has said why.
+      // The script has exited, and its output gives the reason.
       throw ended(e);
     }
   }
 
-  /** Sends all of a stream, in pieces with their lengths before them. */
+  /** Sends a whole stream as length-prefixed chunks. */
   void send(InputStream content) throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     int length = content.readNBytes(piece, 0, piece.length);
@@ -82,9 +85,9 @@ final class SshSession implements Closeable {
   }
 
   /**
-   * Waits for the answer that begins with {@code word}, and returns the rest of it.
+   * Reads the next line, which must begin with {@code word}, and returns the rest of it.
    *
-   * @throws IOException with the script's own reason if it has failed
+   * @throws IOException with the script's error message if the script failed
    */
   String answer(String word) throws IOException {
     String line = from.readLine();
@@ -116,7 +119,7 @@ final class SshSession implements Closeable {
     }
   }
 
-  /** Hangs up, on which the script undoes what it did; returns what it says of that. */
+  /** Closes the script's input, which makes it undo its changes, and returns its report on them. */
   String hangUp() throws IOException {
     closeInput();
     for (String line = from.readLine(); line != null; line = from.readLine()) {
@@ -129,7 +132,7 @@ final class SshSession implements Closeable {
     try {
       to.close();
     } catch (IOException e) {
-      // Nobody reads it any more, which is as good.
+      // The script has stopped reading, which has the same effect.
     }
   }
 

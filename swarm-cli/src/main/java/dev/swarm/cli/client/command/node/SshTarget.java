@@ -8,13 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A machine that the system's ssh client reaches, with the user's own settings and keys.
+ * The destination of an SSH connection. The system's ssh client applies the user's settings and
+ * keys.
  *
- * @param host a name, also one of the user's ssh settings, or an address
- * @param user empty where ssh is to know
+ * @param host a host name, an alias from the user's ssh configuration, or an address
+ * @param user empty for ssh's default
  */
 record SshTarget(String user, String host, Optional<Integer> port) {
-  /** Neither user nor host can be taken for an option. */
+  /** The user and the host cannot start with a hyphen, so ssh never reads them as options. */
   private static final Pattern URL =
       Pattern.compile(
           "ssh://(?:([A-Za-z0-9_][A-Za-z0-9_.-]*)@)?"
@@ -43,13 +44,13 @@ record SshTarget(String user, String host, Optional<Integer> port) {
   }
 
   /**
-   * The words that run {@code command} there.
+   * Returns the ssh command line that runs {@code command} on this host.
    *
-   * @param identity a file with a key; empty for ssh's own choice
-   * @param command for the shell there; never made of what a user typed
+   * @param identity a private key file; empty for ssh's default
+   * @param command a command for the remote shell; must not contain user input
    */
   List<String> command(String identity, String command) {
-    // A connection that is cut ends within half a minute, and a machine that is off at once.
+    // Connecting times out after 10 s, and a broken connection after about 30 s.
     List<String> words = new ArrayList<>(List.of("ssh", "-T", "-o", "ConnectTimeout=10"));
     words.addAll(List.of("-o", "ServerAliveInterval=10", "-o", "ServerAliveCountMax=3"));
     if (!identity.isEmpty()) {
@@ -63,7 +64,7 @@ record SshTarget(String user, String host, Optional<Integer> port) {
     return words;
   }
 
-  /** As messages name it. */
+  /** Returns {@code [user@]host}, for messages. */
   @Override
   public String toString() {
     return user.isEmpty() ? host : user + "@" + host;

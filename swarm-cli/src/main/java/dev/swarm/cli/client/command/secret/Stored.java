@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.secret;
 import dev.swarm.cli.http.Target;
 import java.util.Locale;
 
-/** The two kinds of data the cluster keeps for its services. */
+/** Distinguishes secrets from configs, with the name, size limit and API paths of each. */
 public enum Stored {
   SECRET("Secret", 500),
   CONFIG("Config", 1000);
@@ -16,22 +16,22 @@ public enum Stored {
     this.kibibytesMax = kibibytesMax;
   }
 
-  /** {@code secret}. */
+  /** Returns the lower-case name, such as {@code secret}. */
   public String noun() {
     return word.toLowerCase(Locale.ROOT);
   }
 
-  /** {@code Secret}. */
+  /** Returns the capitalized name, such as {@code Secret}. */
   String capital() {
     return word;
   }
 
-  /** {@code SECRET}. */
+  /** Returns the placeholder for usage lines, such as {@code SECRET}. */
   String operand() {
     return name();
   }
 
-  /** The most data one may have; the managers refuse more, too. */
+  /** Returns the maximum data size in KiB, which the managers also enforce. */
   int kibibytesMax() {
     return kibibytesMax;
   }

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** {@code swarm secret create} and {@code swarm config create}. */
+/** Implements {@code swarm secret create} and {@code swarm config create}. */
 public final class StoredCreate {
   private StoredCreate() {}
 
@@ -102,7 +102,7 @@ public final class StoredCreate {
     }
   }
 
-  /** One byte more than allowed is enough to know. */
+  /** Reads at most one byte more than the limit, which is enough to detect oversized data. */
   private static byte[] readSome(InputStream in, Stored kind) throws IOException {
     return in.readNBytes(kind.kibibytesMax() * 1024 + 1);
   }

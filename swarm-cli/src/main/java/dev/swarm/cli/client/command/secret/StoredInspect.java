@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.Inspect;
 import dev.swarm.cli.client.render.StoredPage;
 
-/** {@code swarm secret inspect} and {@code swarm config inspect}. */
+/** Implements {@code swarm secret inspect} and {@code swarm config inspect}. */
 public final class StoredInspect {
   private StoredInspect() {}
 

@@ -9,7 +9,7 @@ import dev.swarm.cli.client.render.StoredTable;
 import java.io.IOException;
 import java.time.Instant;
 
-/** {@code swarm secret ls} and {@code swarm config ls}. */
+/** Implements {@code swarm secret ls} and {@code swarm config ls}. */
 public final class StoredLs {
   private StoredLs() {}
 

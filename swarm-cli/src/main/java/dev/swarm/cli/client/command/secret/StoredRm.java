@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
-/** {@code swarm secret rm} and {@code swarm config rm}. */
+/** Implements {@code swarm secret rm} and {@code swarm config rm}. */
 public final class StoredRm {
   private StoredRm() {}
 

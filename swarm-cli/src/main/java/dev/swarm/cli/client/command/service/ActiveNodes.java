@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The nodes that are not down, asked for once however many services want to know. */
+/**
+ * Fetches the IDs of the nodes that are not down, and caches them so that several services share
+ * one request.
+ */
 final class ActiveNodes {
   private final Context context;
   private Optional<Set<String>> known = Optional.empty();

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Looks up names at the daemon. */
+/** Resolves network, secret and config names to IDs through the daemon's API. */
 public final class ApiReferences implements References {
   private final ApiClient api;
 

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Waits until a service runs what it should and has done so for a while, or has ended for good.
- * Looks at the daemon every 200 ms; ends when the service is stable or over, when its update stops,
- * or when the user does.
+ * Waits until a service's desired tasks have run for the monitoring period, and shows the progress.
+ * Polls the daemon every 200 ms. Also stops if the tasks end permanently, the update pauses or the
+ * user presses Ctrl-C.
  */
 public final class Convergence {
   private static final Duration LOOK_EVERY = Duration.ofMillis(200);
@@ -33,7 +33,7 @@ public final class Convergence {
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final int FAILURES_KEPT_MAX = 1000;
 
-  /** So many failures in one place are no accident. */
+  /** After this many failures in one slot, the client prints troubleshooting advice. */
   private static final int FAILURES_TO_ADVISE = 3;
 
   private final Context context;
@@ -58,7 +58,7 @@ public final class Convergence {
   /**
    * A service to wait for.
    *
-   * @param name as the user called it
+   * @param name the service's name as the user gave it
    * @param beforeUpdate the service before this command updated it; empty after a create, a scale
    *     or an explicit rollback
    */
@@ -67,7 +67,7 @@ public final class Convergence {
       this(id, name, Optional.empty());
     }
 
-    /** A service whose update has failed if it is rolled back. */
+    /** Returns a service that this command updated, for which a rollback counts as a failure. */
     public static Watched updated(JsonNode before, String name) {
       return new Watched(before.path("ID").asText(), name, Optional.of(before));
     }
@@ -83,17 +83,16 @@ public final class Convergence {
   /**
    * Waits for one service.
    *
-   * @return the exit code: 1 when the update was paused or rolled back, or tasks ended badly for
-   *     good
+   * @return the exit code: 1 if the update was paused or rolled back, or tasks failed permanently
    */
   public static int await(Context context, Watched service, boolean quiet) throws IOException {
     return await(context, List.of(service), quiet);
   }
 
   /**
-   * Waits for several services at the same time.
+   * Waits for several services concurrently.
    *
-   * @return the worst of their exit codes
+   * @return the highest of their exit codes
    */
   public static int await(Context context, List<Watched> services, boolean quiet)
       throws IOException {
@@ -132,7 +131,7 @@ public final class Convergence {
     }
   }
 
-  /** Looks once; the exit code, when there is no more to wait for. */
+  /** Polls the service once. Returns the exit code if the wait is over. */
   private OptionalInt step(ActiveNodes nodes) throws IOException {
     JsonNode now = context.service(service.id());
     if (!now.path("Spec").equals(spec)) {
@@ -161,14 +160,14 @@ public final class Convergence {
     return context.surroundings().sleeper().nanoTime();
   }
 
-  /** What the update's state means for the wait; the exit code, when it ends it. */
+  /** Handles the service's update status. Returns the exit code if that status ends the wait. */
   private OptionalInt update(JsonNode now) throws IOException {
     JsonNode status = now.path("UpdateStatus");
     String message = status.path("Message").asText();
     switch (status.path("State").asText()) {
       case "updating" -> rollingBack = false;
       case "completed" -> {
-        // Nothing to wait for: the daemon has watched the new tasks for as long as we would.
+        // The daemon has already monitored the new tasks for the same period.
         if (!converged && ending.isEmpty()) {
           return finished();
         }
@@ -236,7 +235,10 @@ public final class Convergence {
     return OptionalInt.of(1);
   }
 
-  /** Looks at the tasks; the exit code, when the service is over or a job is done. */
+  /**
+   * Polls the tasks and shows progress. Returns the exit code if all have ended or a job is
+   * complete.
+   */
   private OptionalInt look(JsonNode now, ActiveNodes nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);
     warnings.print(tasks);
@@ -279,7 +281,7 @@ public final class Convergence {
     return state.equals("updating") || state.equals("rollback_started");
   }
 
-  /** All tasks have ended, and none follows them: when that has lasted a moment it is over. */
+  /** Returns the exit code once all tasks have ended and none has been replaced for one second. */
   private OptionalInt over(Ending how) {
     long since = overSince.orElse(nanoTime());
     overSince = Optional.of(since);
@@ -310,7 +312,10 @@ public final class Convergence {
                 .formatted(name, name, name, name));
   }
 
-  /** The service's tasks as they are, and those that were seen to fail and are forgotten there. */
+  /**
+   * Returns the up-to-date tasks, plus failed tasks from earlier polls that the daemon no longer
+   * lists.
+   */
   private List<JsonNode> tasks(JsonNode now) throws IOException {
     ObjectNode filters = Json.object();
     Context.filter(filters, "service", now.path("ID").asText());

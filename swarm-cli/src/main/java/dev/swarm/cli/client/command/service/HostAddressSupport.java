@@ -7,8 +7,8 @@ import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
 
 /**
- * Keeps a spec with a host address from Docker Engine managers and older Swarm managers. They would
- * ignore the address and open the port on every address.
+ * Rejects a spec that publishes a port on one host address if the managers do not support that.
+ * Docker Engine managers and older Swarm managers would open the port on every address.
  */
 public final class HostAddressSupport {
   private HostAddressSupport() {}

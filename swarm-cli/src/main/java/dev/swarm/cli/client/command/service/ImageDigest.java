@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Pins a service's image to what its name means at its registry now, so that every node runs the
- * same image later, too.
+ * Pins a service's image tag to its current registry digest, so that every node runs the same
+ * image.
  */
 public final class ImageDigest {
   private static final int UNAVAILABLE = 503;
@@ -23,12 +23,11 @@ public final class ImageDigest {
   private ImageDigest() {}
 
   /**
-   * Asks the registry, by way of the daemon's engine, and writes the digest and the platforms of
-   * the image into {@code spec}. A name that has its digest, and a task that is no container, stay
-   * as they are.
+   * Queries the registry through the daemon's engine, and writes the image's digest and platforms
+   * into {@code spec}. Does nothing if the image has a digest or the task is not a container.
    *
    * @param withAuth whether {@code --with-registry-auth} was given, which allows credential helpers
-   * @return what to tell the user if the registry did not say
+   * @return a warning for the user if the lookup failed
    */
   public static Optional<String> pin(Context context, ObjectNode spec, boolean withAuth)
       throws IOException {
@@ -46,7 +45,7 @@ public final class ImageDigest {
               .api()
               .get(Target.of("distribution", image, "json"), credentials(context, image, withAuth));
     } catch (DaemonRejection e) {
-      // A manager without an engine of its own asks nobody.
+      // A manager without a container engine cannot query registries, which needs no warning.
       return e.status() == UNAVAILABLE ? Optional.empty() : Optional.of(warning(image, e));
     }
     String digest = found.path("Descriptor").path("digest").asText();
@@ -84,7 +83,7 @@ public final class ImageDigest {
     ArrayNode platforms = JsonNodeFactory.instance.arrayNode();
     for (JsonNode each : described) {
       String architecture = each.path("architecture").asText();
-      // Variants of arm are not told apart, so its name alone would promise too much.
+      // Placement cannot distinguish ARM variants, so leave the architecture unconstrained.
       platforms
           .addObject()
           .put("Architecture", architecture.equals("arm") ? "" : architecture)

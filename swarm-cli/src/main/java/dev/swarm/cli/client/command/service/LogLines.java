@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Formats log lines for people: the task that wrote it, and the line. The daemon puts {@code
- * details} before each line, and a time before those when asked to.
+ * Formats service log lines with the name of the task that wrote them. The daemon prefixes each
+ * line with an optional timestamp and with {@code details}, which include the task's ID.
  */
 final class LogLines {
   private static final String NODE = "com.docker.swarm.node.id";
@@ -44,7 +44,7 @@ final class LogLines {
     this.names = new Names(context, !flags.on("no-resolve"));
   }
 
-  /** One line with its end, as it came, to one as it is shown. */
+  /** Formats one line from the daemon, including its line terminator. */
   byte[] format(byte[] line) throws IOException {
     int from = flags.on("timestamps") ? space(line, 0) + 1 : 0;
     int split = space(line, from);
@@ -122,9 +122,9 @@ final class LogLines {
   }
 
   /**
-   * A time as the API has it, seconds since 1970.
+   * Converts a {@code --since} value to the API's Unix time in seconds.
    *
-   * @param text a time, a date, seconds since 1970, or how long ago
+   * @param text a timestamp, a date, a Unix time, or a duration before {@code now}
    */
   static String since(String text, Instant now) {
     if (text.matches("\\d{1,12}(\\.\\d{1,9})?")) {

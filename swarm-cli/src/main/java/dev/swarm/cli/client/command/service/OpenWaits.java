@@ -4,7 +4,10 @@ import dev.swarm.cli.client.command.service.Convergence.Watched;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Services that are still waited for. Read by the thread that Ctrl-C starts, too. */
+/**
+ * Tracks the services that a command still waits for. Thread-safe, because the Ctrl-C hook reads
+ * it.
+ */
 final class OpenWaits {
   private final List<Watched> open;
 
@@ -16,7 +19,7 @@ final class OpenWaits {
     open.remove(service);
   }
 
-  /** What a user is told who ends the wait. */
+  /** Returns the message to print if the user interrupts the wait. */
   String goesOn() {
     StringBuilder text = new StringBuilder("\n");
     for (Watched service : open) {

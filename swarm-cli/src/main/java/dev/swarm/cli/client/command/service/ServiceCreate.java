@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code swarm service create}. */
+/** Implements {@code swarm service create}. */
 public final class ServiceCreate {
   private ServiceCreate() {}
 

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** {@code swarm service inspect}. */
+/** Implements {@code swarm service inspect}. */
 public final class ServiceInspect {
   private ServiceInspect() {}
 

@@ -14,7 +14,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code swarm service logs}, of a service or of one task. */
+/** Implements {@code swarm service logs}, for a service or a single task. */
 public final class ServiceLogs {
   private ServiceLogs() {}
 

@@ -10,7 +10,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm service ls}. */
+/** Implements {@code swarm service ls}. */
 public final class ServiceLs {
   private ServiceLs() {}
 

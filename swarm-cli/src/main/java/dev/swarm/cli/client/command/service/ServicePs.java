@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm service ps}. */
+/** Implements {@code swarm service ps}. */
 public final class ServicePs {
   private ServicePs() {}
 

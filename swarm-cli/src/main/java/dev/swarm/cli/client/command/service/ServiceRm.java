@@ -7,7 +7,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm service rm}. */
+/** Implements {@code swarm service rm}. */
 public final class ServiceRm {
   private ServiceRm() {}
 

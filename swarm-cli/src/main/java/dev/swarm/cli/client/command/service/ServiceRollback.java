@@ -11,7 +11,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm service rollback}. */
+/** Implements {@code swarm service rollback}. */
 public final class ServiceRollback {
   private ServiceRollback() {}
 
@@ -37,7 +37,7 @@ public final class ServiceRollback {
     try {
       context.warn(context.api().post(target, service.path("Spec")));
     } catch (DaemonRejection e) {
-      // What it would go back to is another thing now.
+      // Do not retry: after a concurrent update, the previous spec is a different one.
       throw VersionedEdit.changedByOthers("service " + reference, e);
     }
     context.line(reference);

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm service scale}. */
+/** Implements {@code swarm service scale}. */
 public final class ServiceScale {
   private ServiceScale() {}
 

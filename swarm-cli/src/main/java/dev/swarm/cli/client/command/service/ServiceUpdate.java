@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** {@code swarm service update}. */
+/** Implements {@code swarm service update}. */
 public final class ServiceUpdate {
   private static final List<String> BESIDE_ROLLBACK =
       List.of("rollback", "detach", "quiet", "host");
@@ -78,7 +78,7 @@ public final class ServiceUpdate {
     return context.api().post(target, spec, RegistryAuth.header(image, environment));
   }
 
-  /** Where an update of the service as it was read goes. */
+  /** Returns the request target that updates the service at the version that was read. */
   public static Target target(JsonNode service) {
     return Target.of("services", service.path("ID").asText(), "update")
         .with("version", service.path("Version").path("Index").asText());

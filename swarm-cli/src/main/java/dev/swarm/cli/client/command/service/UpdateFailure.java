@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Explains why an update stopped: what became of the task that the daemon's message only names by
- * its id.
+ * Explains why a service update stopped, by looking up the failed task that the daemon's message
+ * names only by ID.
  */
 final class UpdateFailure {
   private static final Pattern TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
@@ -25,16 +25,16 @@ final class UpdateFailure {
 
   private UpdateFailure() {}
 
-  /** Whether the daemon's message names a task that failed, rather than somebody's wish. */
+  /** Returns whether the daemon's message reports a task failure rather than a user's request. */
   static boolean isCause(String message) {
     return message.contains("due to failure");
   }
 
   /**
-   * {@code web.2 on node host1: task: non-zero exit (1)}; the message itself where it names no task
-   * or the task is forgotten.
+   * Returns a cause such as {@code task web.2 on node host1: task: non-zero exit (1)}, or {@code
+   * message} if it names no existing task.
    *
-   * @param message the daemon's, of the update's status
+   * @param message the message of the service's update status
    */
   static String why(Context context, String service, String message) throws IOException {
     Matcher named = TASK.matcher(message);
@@ -51,8 +51,8 @@ final class UpdateFailure {
   }
 
   /**
-   * The cause of a completed rollback, whose status no longer names a task: the newest task of the
-   * abandoned specification that has ended by itself since the update.
+   * Returns the cause of a completed rollback, whose status no longer names a task. The cause is
+   * the newest task of the abandoned spec that has exited or failed since the update.
    *
    * @param before the service before the update
    * @param now the service after the rollback
@@ -105,14 +105,14 @@ final class UpdateFailure {
         : status.path("State").asText();
   }
 
-  /** What to do about an update that is paused. */
+  /** Returns the advice to print for a paused update. */
   static String advice(String service) {
     return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
             + " service update', or roll it back with 'swarm service rollback %s'.")
         .formatted(service, service);
   }
 
-  /** What to do about a rollback that is paused. */
+  /** Returns the advice to print for a paused rollback. */
   static String adviceOnRollback(String service) {
     return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
             + " service update'.")

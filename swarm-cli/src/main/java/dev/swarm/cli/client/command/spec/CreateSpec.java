@@ -37,9 +37,11 @@ public final class CreateSpec {
   }
 
   /**
-   * @param operands the image, or the program with {@code --runtime process}, and its arguments
-   * @param environment the caller's own variables
-   * @throws UsageError for flags that make no sense
+   * Builds the spec.
+   *
+   * @param operands the image, or the executable with {@code --runtime process}, and its arguments
+   * @param environment the client's environment variables
+   * @throws UsageError for invalid or conflicting flags
    */
   public static ObjectNode of(
       Flags flags, List<String> operands, Map<String, String> environment, References references)
@@ -162,7 +164,9 @@ public final class CreateSpec {
     }
   }
 
-  /** A config that a credential spec needs, and no file shows. */
+  /**
+   * Returns a reference to a config that a credential spec uses and that is not mounted as a file.
+   */
   static ObjectNode runtimeConfig(String name) {
     ObjectNode reference = Json.object();
     reference.putObject("Runtime");

@@ -11,20 +11,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads environment variables from flags and files; a bare name takes the caller's own value. */
+/**
+ * Reads a service's environment variables from flags and files. A name without a value takes its
+ * value from the client's environment.
+ */
 public final class Environment {
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 
   private final Map<String, String> own;
 
-  /**
-   * @param own the environment of the program itself
-   */
+  /** Creates a reader for the client's environment variables, {@code own}. */
   public Environment(Map<String, String> own) {
     this.own = own;
   }
 
-  /** The files' variables and then {@code words}, the last of each name counting. */
+  /**
+   * Returns the variables from {@code files} and then {@code words}. The last value of a name wins.
+   */
   List<String> collect(List<String> files, List<String> words) throws IOException {
     List<String> all = new ArrayList<>();
     for (String file : files) {
@@ -40,7 +43,7 @@ public final class Environment {
     return List.copyOf(last.values());
   }
 
-  /** {@code NAME} as {@code NAME=value} when the program has such a variable. */
+  /** Expands {@code NAME} to {@code NAME=value} if the client's environment has that variable. */
   String complete(String word) {
     if (word.isEmpty() || word.startsWith("=")) {
       throw new IllegalArgumentException("a variable needs a name");
@@ -50,9 +53,10 @@ public final class Environment {
   }
 
   /**
-   * The variables of one file, a bare name only if the program has it.
+   * Returns the variables in a file. Skips a name without a value unless the client's environment
+   * has it.
    *
-   * @throws UsageError when the file cannot be read
+   * @throws UsageError if the file cannot be read or has an invalid name
    */
   public List<String> read(Path file) throws IOException {
     List<String> variables = new ArrayList<>();

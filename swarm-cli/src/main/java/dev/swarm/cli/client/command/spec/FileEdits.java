@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Edits a container's secrets, configs and the credential spec that may need a config. */
+/**
+ * Applies the secret, config and credential spec flags of {@code service update} to a container
+ * spec.
+ */
 final class FileEdits {
   private static final FileReferences.Kind SECRET = FileReferences.Kind.SECRET;
   private static final FileReferences.Kind CONFIG = FileReferences.Kind.CONFIG;

@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * source=name,target=file,uid=0,gid=0,mode=0444}.
  */
 public final class FileReferences {
-  /** Which of the two kinds of object is meant. */
+  /** Whether a reference is to a secret or to a config. */
   public enum Kind {
     SECRET("Secret"),
     CONFIG("Config");
@@ -43,7 +43,7 @@ public final class FileReferences {
 
   private FileReferences() {}
 
-  /** A reference that has a name but no id yet. */
+  /** Parses a flag value into a reference that has a name but no ID yet. */
   static ObjectNode parse(Kind kind, String text) {
     List<String> fields = Words.csv(text);
     String source = "";
@@ -93,9 +93,9 @@ public final class FileReferences {
   }
 
   /**
-   * The same references with their ids.
+   * Returns copies of the references with their IDs filled in.
    *
-   * @param idOf ids by name, as far as there are such objects
+   * @param idOf the IDs of the existing objects, by name
    */
   public static List<ObjectNode> resolve(
       Kind kind, List<ObjectNode> references, Map<String, String> idOf) {
@@ -121,7 +121,7 @@ public final class FileReferences {
     return resolved;
   }
 
-  /** The names meant, each once. */
+  /** Returns the distinct names of the referenced objects. */
   public static List<String> names(Kind kind, List<ObjectNode> references) {
     return references.stream().map(r -> r.path(kind.nameField()).asText()).distinct().toList();
   }

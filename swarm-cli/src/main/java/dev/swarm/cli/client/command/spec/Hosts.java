@@ -3,14 +3,16 @@ package dev.swarm.cli.client.command.spec;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Edits the spec's host lines, {@code "ip name [alias…]"}. */
+/**
+ * Removes names from a container's extra {@code /etc/hosts} entries, {@code "ip name [alias…]"}.
+ */
 final class Hosts {
   private Hosts() {}
 
   /**
-   * @param removed {@code name}, taken from every line, or {@code name:ip}, only from that
-   *     address's
-   * @return the lines that still have a name
+   * Removes host names and returns the entries that still have a name.
+   *
+   * @param removed {@code name} to remove it from every entry, or {@code name:ip} for one address
    */
   static List<String> without(List<String> lines, List<String> removed) {
     List<String> kept = new ArrayList<>();

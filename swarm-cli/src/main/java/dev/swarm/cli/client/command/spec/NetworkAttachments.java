@@ -9,7 +9,7 @@ import java.util.List;
 final class NetworkAttachments {
   private NetworkAttachments() {}
 
-  /** An attachment whose target is still what the user typed. */
+  /** Parses a flag value into an attachment whose target is not yet resolved to a network ID. */
   static ObjectNode parse(String text) {
     List<String> fields = Words.csv(text);
     ObjectNode network = Json.object();

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /** Builds the Engine API's request from the flags of {@code network create}. */
 public final class NetworkSpecs {
-  /** What one subnet is given besides its range. */
+  /** A subnet and its IPAM settings: IP range, gateway and auxiliary addresses. */
   private static final class Pool {
     private final Subnet subnet;
     private final ObjectNode config = Json.object();
@@ -56,7 +56,9 @@ public final class NetworkSpecs {
   }
 
   /**
-   * @throws UsageError for flags that do not fit together
+   * Builds the request.
+   *
+   * @throws UsageError for invalid or conflicting flags
    */
   public static ObjectNode create(Flags flags, String name) {
     ObjectNode spec = Json.object().put("Name", name).put("CheckDuplicate", true);
@@ -84,7 +86,9 @@ public final class NetworkSpecs {
     return spec;
   }
 
-  /** A configuration network is local to its node, so it cannot be an overlay network. */
+  /**
+   * Returns the default driver. A config-only network is node-local, so it cannot be an overlay.
+   */
   private static String defaultDriver(Flags flags) {
     return flags.on("config-only") ? "bridge" : "overlay";
   }
@@ -130,7 +134,7 @@ public final class NetworkSpecs {
     return Subnet.single(text).orElseThrow(() -> new Unexpected("an IP address", text));
   }
 
-  /** Each flag may hold several values, with commas between them. */
+  /** Parses all values of a repeatable flag, each of which may be a comma-separated list. */
   private static List<Subnet> cut(Flags flags, String name, Function<String, Subnet> reader) {
     List<Subnet> all = new ArrayList<>();
     flags.values(name, text -> Words.csv(text).stream().map(reader).toList()).forEach(all::addAll);

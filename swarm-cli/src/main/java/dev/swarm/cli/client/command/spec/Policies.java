@@ -12,7 +12,10 @@ import dev.swarm.core.spec.RescheduleDelay;
 import java.util.List;
 import java.util.Map;
 
-/** Writes the parts of a spec that create and update share: policies, health, resources. */
+/**
+ * Applies the flags that {@code service create} and {@code service update} share to a spec: update,
+ * rollback and restart policies, health checks and resources.
+ */
 final class Policies {
   private final Flags flags;
 
@@ -21,8 +24,10 @@ final class Policies {
   }
 
   /**
+   * Applies the {@code --update-*} or {@code --rollback-*} flags.
+   *
    * @param word {@code update} or {@code rollback}
-   * @param field where the spec keeps it
+   * @param field the spec field to write
    */
   void updatePolicy(ObjectNode spec, String word, String field) {
     String[] names = {
@@ -140,7 +145,10 @@ final class Policies {
     }
   }
 
-  /** {@code --on-disconnect}, which is a label so that stock clients can say it, too. */
+  /**
+   * Applies {@code --on-disconnect}. It is stored as a label so that Docker's client can set it
+   * too.
+   */
   static void onDisconnect(Flags flags, ObjectNode spec) {
     switch (flags.text("on-disconnect")) {
       case "" -> {}
@@ -149,7 +157,10 @@ final class Policies {
     }
   }
 
-  /** {@code --reschedule-after}, which is a label so that Docker's client can set it, too. */
+  /**
+   * Applies {@code --reschedule-after}. It is stored as a label so that Docker's client can set it
+   * too.
+   */
   static void rescheduleAfter(Flags flags, ObjectNode spec) {
     switch (flags.value("reschedule-after", Policies::rescheduleDelay).orElse("")) {
       case "" -> {}

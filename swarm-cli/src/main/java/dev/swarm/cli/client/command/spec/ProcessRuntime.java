@@ -5,11 +5,14 @@ import dev.swarm.cli.client.command.flag.Flags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import java.util.List;
 
-/** Services whose tasks are plain processes on hosts without a container engine. */
+/**
+ * Validates the flags of services that use the process runtime, whose tasks are host processes
+ * instead of containers.
+ */
 final class ProcessRuntime {
   static final String NAME = "process";
 
-  /** Flags that only mean something to a container engine. */
+  /** Flags that apply only to containers. */
   private static final List<String> CONTAINER_ONLY =
       List.of(
           "cap-add",
@@ -78,9 +81,7 @@ final class ProcessRuntime {
     return template.path("Runtime").asText().equals(NAME);
   }
 
-  /**
-   * @throws UsageError when a flag was given that a process cannot honour
-   */
+  /** Throws {@link UsageError} if a container-only flag was given. */
   static void check(Flags flags) {
     for (String name : flags.names()) {
       if (CONTAINER_ONLY.contains(name)) {

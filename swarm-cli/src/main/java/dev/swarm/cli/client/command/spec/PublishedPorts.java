@@ -31,7 +31,7 @@ public final class PublishedPorts {
 
   private PublishedPorts() {}
 
-  /** One or more ports: a range is a port each. */
+  /** Parses a flag value. A range yields one entry per port. */
   public static List<ObjectNode> parse(String text) {
     return LONG.matcher(text).matches() ? List.of(fields(text)) : shorthand(text);
   }
@@ -67,7 +67,7 @@ public final class PublishedPorts {
     return node(protocol, target, published, mode, address);
   }
 
-  /** A host address without brackets; empty for all addresses. */
+  /** Returns a host address without brackets, or an empty string for all addresses. */
   public static String address(String text) {
     String address = text.replaceFirst("^\\[(.*)]$", "$1");
     if (HostAddresses.isAll(address)) {
@@ -183,7 +183,7 @@ public final class PublishedPorts {
     }
   }
 
-  /** Whether a service spec asks for a host address, in a port or in its labels. */
+  /** Returns whether a service spec sets a host address, in a port or in a label. */
   public static boolean hasHostAddress(JsonNode spec) {
     return spec.path("Labels").has(HostAddresses.LABEL)
         || spec.at("/EndpointSpec/Ports").findValue(HOST_IP) != null;

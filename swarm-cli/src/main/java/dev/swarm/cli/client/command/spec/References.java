@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Looks names up in the cluster. Every method asks the daemon. */
+/** Resolves network, secret and config names to IDs. Every call sends a request to the daemon. */
 public interface References {
-  /** The id of the swarm network of that name or id. */
+  /** Returns the ID of the swarm network with the given name or ID. */
   String networkId(String name) throws IOException;
 
-  /** Ids by name, of those that exist. */
+  /** Returns the IDs of the named secrets that exist, by name. */
   Map<String, String> secretIds(List<String> names) throws IOException;
 
-  /** Ids by name, of those that exist. */
+  /** Returns the IDs of the named configs that exist, by name. */
   Map<String, String> configIds(List<String> names) throws IOException;
 }

@@ -11,12 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The flags of {@code service create} and {@code service update}: Docker's, and our own runtime.
+ * Declares the flags of {@code service create} and {@code service update}: Docker's flags and
+ * extensions.
  */
 public final class ServiceFlags {
   private ServiceFlags() {}
 
-  /** What {@code service create} takes. */
+  /** Returns the flags of {@code service create}. */
   public static List<Flag> create() {
     List<Flag> flags = common();
     flags.addAll(
@@ -67,7 +68,7 @@ public final class ServiceFlags {
     return flags;
   }
 
-  /** What {@code service update} takes. */
+  /** Returns the flags of {@code service update}. */
   public static List<Flag> update() {
     List<Flag> flags = new ArrayList<>(common().stream().map(Flag::ofChange).toList());
     flags.addAll(
@@ -231,7 +232,7 @@ public final class ServiceFlags {
     return flags;
   }
 
-  /** How a command waits for what it asked. */
+  /** Returns {@code --detach} and {@code --quiet}, which control the wait for convergence. */
   public static List<Flag> waiting() {
     return List.of(
         toggle("detach", "Do not wait for the service to converge").or('d'),

@@ -11,14 +11,17 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Parsers for the values of service flags. Each throws with a reason for the user. */
+/**
+ * Parses and validates the values of service flags. An invalid value causes an exception with a
+ * message for the user.
+ */
 public final class Syntax {
   private static final Pattern DOMAIN =
       Pattern.compile("[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,62})(?:\\.[a-zA-Z0-9_-]{1,63})*\\.?");
 
   private Syntax() {}
 
-  /** {@code key=value} whose key can be a label's. */
+  /** Validates the key of a {@code key=value} label. */
   public static String label(String text) {
     String key = Words.pair(text).key().stripLeading();
     if (key.isEmpty()) {
@@ -30,7 +33,7 @@ public final class Syntax {
     return text;
   }
 
-  /** An IPv4 or IPv6 address. */
+  /** Validates an IPv4 or IPv6 address. */
   public static String ip(String text) {
     if (!isIp(text.strip())) {
       throw new Unexpected("an IP address", text);
@@ -42,7 +45,7 @@ public final class Syntax {
     return Subnet.address(text).isPresent();
   }
 
-  /** A domain, or a dot for none. */
+  /** Validates a DNS search domain; a dot means none. */
   public static String dnsSearch(String text) {
     String domain = text.strip();
     if (domain.equals(".") || (domain.length() <= 255 && DOMAIN.matcher(domain).matches())) {
@@ -51,7 +54,7 @@ public final class Syntax {
     throw new Unexpected("a domain, or . for none", text);
   }
 
-  /** {@code host:ip}, as the {@code "ip host"} line the spec has. */
+  /** Converts {@code host:ip} to the spec's {@code "ip host"} form. */
   public static String extraHost(String text) {
     int split = text.indexOf('=') >= 0 ? text.indexOf('=') : text.indexOf(':');
     if (split <= 0) {
@@ -64,7 +67,7 @@ public final class Syntax {
     return address + " " + text.substring(0, split);
   }
 
-  /** {@code name=soft[:hard]}. */
+  /** Parses {@code name=soft[:hard]}. */
   static ObjectNode ulimit(String text) {
     Words.Pair pair = Words.pair(text);
     if (pair.key().isEmpty() || !pair.value().matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
@@ -80,7 +83,7 @@ public final class Syntax {
     return Json.object().put("Name", pair.key()).put("Hard", hard).put("Soft", soft);
   }
 
-  /** {@code kind=count}. */
+  /** Parses {@code kind=count}. */
   static ObjectNode genericResource(String text) {
     Words.Pair pair = Words.pair(text);
     if (pair.key().isBlank() || !pair.value().matches("\\d{1,18}")) {
@@ -94,7 +97,7 @@ public final class Syntax {
     return resource;
   }
 
-  /** {@code spread=descriptor}. */
+  /** Parses {@code spread=descriptor}. */
   static ObjectNode placementPreference(String text) {
     Words.Pair pair = Words.pair(text);
     if (!pair.hasValue() || !pair.key().equals("spread")) {
@@ -105,7 +108,9 @@ public final class Syntax {
     return preference;
   }
 
-  /** A Windows credential spec; empty text makes an empty one, which takes it away. */
+  /**
+   * Parses a Windows credential spec. Empty text yields an empty spec, which removes the setting.
+   */
   static ObjectNode credentialSpec(String text) {
     ObjectNode spec = Json.object();
     if (text.isEmpty()) {
@@ -121,7 +126,9 @@ public final class Syntax {
     };
   }
 
-  /** Capabilities in their full names, sorted, each once. */
+  /**
+   * Returns the distinct, sorted capability names in canonical form, such as {@code CAP_NET_ADMIN}.
+   */
   public static NavigableSet<String> capabilities(Collection<String> names) {
     NavigableSet<String> capabilities = new TreeSet<>();
     for (String name : names) {

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Edits JSON trees and leaves alone what it does not know. */
+/** Edits single fields of a JSON object in place and preserves all other fields. */
 public final class Tree {
   private Tree() {}
 
-  /** The object at {@code name}, made when it is not there. */
+  /** Returns the object in the field {@code name}, creating it if it is missing. */
   public static ObjectNode child(ObjectNode parent, String name) {
     if (parent.path(name) instanceof ObjectNode child) {
       return child;
@@ -32,7 +32,7 @@ public final class Tree {
     return items;
   }
 
-  /** Sets the list, or takes the field away when it is empty. */
+  /** Sets the field to the strings, or removes it if the list is empty. */
   public static void setStrings(ObjectNode parent, String name, List<String> values) {
     if (values.isEmpty()) {
       parent.remove(name);
@@ -41,7 +41,7 @@ public final class Tree {
     }
   }
 
-  /** Sets the list, or takes the field away when it is empty. */
+  /** Sets the field to the items, or removes it if the list is empty. */
   public static void setItems(ObjectNode parent, String name, List<? extends JsonNode> values) {
     if (values.isEmpty()) {
       parent.remove(name);
@@ -65,7 +65,7 @@ public final class Tree {
     }
   }
 
-  /** Takes {@code keys} out of the map and puts {@code added} into it. */
+  /** Removes {@code keys} from the map in the field {@code name}, then adds {@code added}. */
   static void editMap(
       ObjectNode parent, String name, Iterable<String> keys, Map<String, String> added) {
     if (parent.path(name) instanceof ObjectNode map) {

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Edits the spec that the daemon holds by the flags of {@code service update}. What no flag names
- * stays as it is, unknown fields included.
+ * Applies the flags of {@code service update} to an existing service spec. Other fields, including
+ * unknown ones, are preserved.
  */
 public final class UpdateSpec {
   private final Flags flags;
@@ -45,8 +45,8 @@ public final class UpdateSpec {
   /**
    * Edits {@code spec} in place.
    *
-   * @param environment the caller's own variables
-   * @throws UsageError for flags that do not suit the service
+   * @param environment the client's environment variables
+   * @throws UsageError for flags that do not apply to this service
    */
   public static void apply(
       Flags flags, ObjectNode spec, Map<String, String> environment, References references)
@@ -61,7 +61,7 @@ public final class UpdateSpec {
     Policies.onDisconnect(flags, spec);
     Policies.rescheduleAfter(flags, spec);
     if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
-      // A task keeps the labels that it was made with.
+      // A task keeps the labels that it was created with, so the change needs new tasks.
       replaceTasks();
     }
     if (ProcessRuntime.is(template)) {
@@ -226,7 +226,7 @@ public final class UpdateSpec {
     }
   }
 
-  /** Adds to and takes from a list that the spec keeps sorted. */
+  /** Adds and removes entries of a string list, and sorts it. */
   private void edit(ObjectNode node, String field, List<String> added, String add, String remove) {
     if (!flags.hasAny(add, remove)) {
       return;

@@ -1,4 +1,6 @@
-/** From flags to the Engine API's JSON: new service specs and edits of existing ones. */
+/**
+ * Converts command-line flags to Engine API JSON: new specs and edits of existing service specs.
+ */
 @NullMarked
 package dev.swarm.cli.client.command.spec;
 

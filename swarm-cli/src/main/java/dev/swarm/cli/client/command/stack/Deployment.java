@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Creates, updates and removes a stack's objects until the cluster has what a project says, step by
- * step. Asking again changes nothing.
+ * Deploys a stack by creating, updating and removing objects until the cluster matches its Compose
+ * files. Deploying is idempotent.
  */
 final class Deployment {
   private static final Set<String> PREDEFINED = Set.of("default", "bridge", "host", "none");
@@ -43,8 +43,10 @@ final class Deployment {
   private final boolean withAuth;
 
   /**
+   * Creates a deployer.
+   *
    * @param resolveImage {@code always}, {@code changed} or {@code never}
-   * @param withAuth whether to send the registries' credentials along
+   * @param withAuth whether to send registry credentials
    */
   Deployment(Context context, Project project, Stack stack, String resolveImage, boolean withAuth) {
     this.context = context;
@@ -55,7 +57,7 @@ final class Deployment {
     this.withAuth = withAuth;
   }
 
-  /** Removes the services that the project no longer has. */
+  /** Removes the stack's services that are no longer in the Compose files. */
   void prune() throws IOException {
     List<JsonNode> gone = new ArrayList<>();
     for (JsonNode service : selection.all("services")) {
@@ -66,7 +68,9 @@ final class Deployment {
     StackRm.removeAll(context, "services", gone);
   }
 
-  /** Networks first, then what services mount, then the services, which it returns. */
+  /**
+   * Deploys the networks, then the secrets and configs, then the services. Returns the services.
+   */
   List<Convergence.Watched> run() throws IOException {
     StackObjects objects = new StackObjects(project, stack);
     List<ObjectNode> secrets = objects.secrets();
@@ -118,7 +122,7 @@ final class Deployment {
     }
   }
 
-  /** What is there already is only given its labels: the daemon refuses other data. */
+  /** Creates a secret or config, or updates its labels. The daemon rejects a change to its data. */
   private void store(Stored kind, ObjectNode spec) throws IOException {
     String name = spec.path("Name").asText();
     String what = kind.noun() + " " + name;
@@ -190,7 +194,7 @@ final class Deployment {
     boolean same =
         !image.isEmpty() && image.equals(oldSpec.path("Labels").path(Stack.IMAGE_LABEL).asText());
     if (same && !resolveImage.equals("always")) {
-      // With the digest it was given then, or every task would be replaced for nothing.
+      // Keep the previously pinned digest; otherwise every task would be replaced needlessly.
       Tree.child(task, "ContainerSpec")
           .put("Image", oldTask.path("ContainerSpec").path("Image").asText());
     }

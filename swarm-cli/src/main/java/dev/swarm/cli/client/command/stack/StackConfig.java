@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code swarm stack config}: the files as one. */
+/** Implements {@code swarm stack config}, which prints the merged Compose files. */
 public final class StackConfig {
   private StackConfig() {}
 
@@ -38,7 +38,7 @@ public final class StackConfig {
     return 0;
   }
 
-  /** The files that {@code -c} names. */
+  /** Loads the Compose files that {@code -c} names. */
   static Project load(Context context, Flags flags, boolean interpolate) throws IOException {
     List<String> files = new ArrayList<>();
     flags.values("compose-file", Words::csv).forEach(files::addAll);

@@ -11,7 +11,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm stack deploy}. */
+/** Implements {@code swarm stack deploy}. */
 public final class StackDeploy {
   private StackDeploy() {}
 

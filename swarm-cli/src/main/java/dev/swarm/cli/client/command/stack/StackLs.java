@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code swarm stack ls}. */
+/** Implements {@code swarm stack ls}. */
 public final class StackLs {
   private StackLs() {}
 

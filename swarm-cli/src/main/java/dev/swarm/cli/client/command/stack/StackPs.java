@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** {@code swarm stack ps}. */
+/** Implements {@code swarm stack ps}. */
 public final class StackPs {
   private StackPs() {}
 
@@ -35,7 +35,8 @@ public final class StackPs {
     for (JsonNode service : new StackSelection(context, stack).all("services")) {
       services.add(service.path("ID").asText());
     }
-    // The tasks of a service that was removed end a while after it, and have no name any more.
+    // Skip the tasks of removed services: they remain for a while, and their names cannot be
+    // resolved.
     List<JsonNode> tasks = new ArrayList<>();
     for (JsonNode task : context.api().get(target)) {
       if (services.contains(task.path("ServiceID").asText())) {

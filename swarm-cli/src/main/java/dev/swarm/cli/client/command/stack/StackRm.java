@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code swarm stack rm}. */
+/** Implements {@code swarm stack rm}. */
 public final class StackRm {
-  /** In this order, so that nothing goes that is still used. */
+  /** The removal order. Services go first, because they use the other objects. */
   private static final List<String> KINDS = List.of("services", "secrets", "configs", "networks");
 
   private static final Set<String> ENDED =
@@ -83,8 +83,9 @@ public final class StackRm {
   }
 
   /**
-   * @param kind as the API's paths have it
-   * @return whether all went
+   * Removes the objects and returns whether every removal succeeded.
+   *
+   * @param kind the collection's name in API paths
    */
   static boolean removeAll(Context context, String kind, List<JsonNode> objects)
       throws IOException {

@@ -9,7 +9,7 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.Target;
 import java.io.IOException;
 
-/** Finds the objects of a stack at the daemon, by its label. */
+/** Queries the daemon for the objects that carry a stack's label. */
 final class StackSelection {
   private final Context context;
   private final Stack stack;
@@ -28,15 +28,15 @@ final class StackSelection {
   }
 
   /**
-   * Everything of one kind.
+   * Returns the stack's objects of one type.
    *
-   * @param kind as the API's paths have it, {@code services}
+   * @param kind the collection's name in API paths, such as {@code services}
    */
   JsonNode all(String kind) throws IOException {
     return context.api().get(target(kind, Json.object()));
   }
 
-  /** The same as a target, with the user's filters. */
+  /** Returns the request target that lists the stack's objects that also match {@code filters}. */
   Target target(String kind, ObjectNode filters) {
     Context.filter(filters, "label", Stack.LABEL + "=" + stack.name());
     return Context.filtered(Target.of(kind), filters);

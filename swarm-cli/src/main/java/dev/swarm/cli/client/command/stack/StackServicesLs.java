@@ -11,7 +11,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm stack services}. */
+/** Implements {@code swarm stack services}. */
 public final class StackServicesLs {
   private StackServicesLs() {}
 

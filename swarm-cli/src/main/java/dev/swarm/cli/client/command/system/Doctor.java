@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code swarm doctor}: checks this host. Exits with 1 if a check fails; warnings do not count. */
+/**
+ * Implements {@code swarm doctor}, which checks whether this host can be a node. Exits with 1 if a
+ * check fails; warnings do not count.
+ */
 public final class Doctor {
   private Doctor() {}
 

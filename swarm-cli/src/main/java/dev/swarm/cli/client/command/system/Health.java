@@ -17,9 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * {@code swarm health}: whether the swarm is well, and what to do if not. Ends with 0 if it is, 1
- * if something wants to be looked after, 2 without a quorum, and 3 where that cannot be told from
- * here.
+ * Implements {@code swarm health}. Exits with 0 if the swarm is healthy, 1 if it is degraded, 2 if
+ * it has no quorum, and 3 if the status is unknown.
  */
 public final class Health {
   private static final List<String> STATUSES = List.of("healthy", "degraded", "no-quorum");
@@ -60,7 +59,7 @@ public final class Health {
     return code < 0 ? ExitCode.UNKNOWN : code;
   }
 
-  /** A worker knows whom to ask instead. */
+  /** Prints the managers that this node knows, so that the user can query one of them instead. */
   private static void nameManagers(Context context) {
     try {
       JsonNode managers = context.info().path("Swarm").path("RemoteManagers");

@@ -11,7 +11,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm info}: this node, and the swarm it is in. */
+/** Implements {@code swarm info}, which shows the state of this node and its swarm. */
 public final class Info {
   private Info() {}
 

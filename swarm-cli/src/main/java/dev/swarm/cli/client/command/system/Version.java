@@ -12,7 +12,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm version}: the client's and, when it answers, the daemon's. */
+/** Implements {@code swarm version}, which shows the versions of the client and the daemon. */
 public final class Version {
   /** The client's own version. */
   public static final String CLIENT = "0.1.0";

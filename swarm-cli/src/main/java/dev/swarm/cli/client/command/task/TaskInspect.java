@@ -7,7 +7,7 @@ import dev.swarm.cli.http.Target;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
-/** {@code swarm task inspect}. */
+/** Implements {@code swarm task inspect}. */
 public final class TaskInspect {
   private TaskInspect() {}
 

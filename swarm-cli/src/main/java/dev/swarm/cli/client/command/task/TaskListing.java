@@ -9,7 +9,7 @@ import dev.swarm.cli.client.render.TaskTable;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
-/** Shared part of the commands that list tasks. */
+/** Provides the flags and the output that {@code task ls} and the {@code ps} commands share. */
 public final class TaskListing {
   private TaskListing() {}
 

@@ -7,7 +7,7 @@ import dev.swarm.cli.http.Target;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code swarm task ls}: every task of the cluster. */
+/** Implements {@code swarm task ls}, which lists all tasks in the cluster. */
 public final class TaskLs {
   private TaskLs() {}
 
