@@ -15,11 +15,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/**
- * Plays a daemon on a unix socket: raw bytes for each request, so that bad manners can be played.
- */
+/** A fake daemon on a Unix socket. Tests supply raw HTTP responses, which may be malformed. */
 public final class FakeDaemon implements AutoCloseable {
-  /** What was asked: {@code path} with its query decoded, {@code body} as text. */
+  /** A received request. {@code path} includes the decoded query. */
   public record Request(String method, String path, String head, String body) {
     @Override
     public String toString() {
@@ -33,7 +31,9 @@ public final class FakeDaemon implements AutoCloseable {
   private final List<Request> requests = new CopyOnWriteArrayList<>();
 
   /**
-   * @param answers from a request to the whole reply; see {@link #ok} and {@link #error}
+   * Starts the daemon.
+   *
+   * @param answers returns the raw response to a request; see {@link #ok} and {@link #error}
    */
   public FakeDaemon(Path folder, Function<Request, String> answers) throws IOException {
     this.socket = folder.resolve("swarm.sock");
@@ -75,7 +75,7 @@ public final class FakeDaemon implements AutoCloseable {
         Thread.ofVirtual().start(() -> converse(channel));
       }
     } catch (IOException e) {
-      // Closed: the test is over.
+      // The server was closed at the end of the test.
       return;
     }
   }

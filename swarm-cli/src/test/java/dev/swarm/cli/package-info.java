@@ -1,4 +1,4 @@
-/** Tests of the program as a whole. */
+/** Tests of the entry point, the architecture rules and the docs, and a shared fake daemon. */
 @NullMarked
 package dev.swarm.cli;
 

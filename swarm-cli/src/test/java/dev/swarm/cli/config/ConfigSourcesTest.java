@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Files, environment and command line together, and what is said of mistakes in them. */
+/**
+ * Tests how daemon options from files, the environment and the command line are merged and
+ * validated.
+ */
 class ConfigSourcesTest {
   @TempDir Path folder;
 

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What is written for people about options is what the table of them says. */
+/**
+ * Checks the configuration docs and the packaged configuration files against the daemon's options.
+ */
 class ConfigurationPageTest {
   private static final Pattern COMMENTED = Pattern.compile("(?m)^#([a-z-]+:.*)$");
 

@@ -12,7 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Layers, whatever they say. */
+/** Property tests for merging, printing and reloading the daemon's configuration. */
 class SettingsProperties {
   @Provide
   Arbitrary<List<Map<DaemonOption, Setting>>> layers() {

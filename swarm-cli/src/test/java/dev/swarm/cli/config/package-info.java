@@ -1,4 +1,4 @@
-/** Tests of how a daemon's options come together. */
+/** Tests of the daemon's configuration. */
 @NullMarked
 package dev.swarm.cli.config;
 

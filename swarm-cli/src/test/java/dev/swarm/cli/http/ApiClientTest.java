@@ -15,6 +15,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Tests the HTTP client against a fake daemon. */
 class ApiClientTest {
   @TempDir Path folder = Path.of("");
 

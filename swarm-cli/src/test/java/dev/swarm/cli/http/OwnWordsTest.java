@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the daemon says in docker's words, in this program's. */
+/** Tests the rewriting of {@code docker} commands in the daemon's messages. */
 class OwnWordsTest {
   @ParameterizedTest
   @CsvSource(

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Runs command lines of the client against a daemon made of cardboard. */
+/** Runs client command lines against a fake daemon, and captures their output and requests. */
 public final class CommandRun {
   static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
   public record Outcome(int code, String out, String err, List<FakeDaemon.Request> requests) {
-    /** What was asked besides reads, a line each. */
+    /** Returns the requests other than GET, one per line. */
     public String changes() {
       return String.join(
           "\n",

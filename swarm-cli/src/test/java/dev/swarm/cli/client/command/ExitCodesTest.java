@@ -21,13 +21,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What command lines that are wrong end with: the codes that docker's client 28.2 was seen to end
- * with, and in words without its programming language.
+ * Tests that invalid command lines exit with the same codes as Docker CLI 28.2, without its
+ * Go-specific messages.
  */
 class ExitCodesTest {
   @TempDir private Path folder;
 
-  /** Where less than nothing has a meaning. */
+  /** Flags that accept negative values. */
   private static final Set<String> SIGNED =
       Set.of("memory-swap", "memory-swappiness", "oom-score-adj", "task-history-limit");
 

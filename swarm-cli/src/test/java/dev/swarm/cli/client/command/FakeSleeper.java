@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command;
 import dev.swarm.cli.terminal.Sleeper;
 import java.time.Duration;
 
-/** Time that passes only by resting. */
+/** A fake clock whose sleep advances the time and returns immediately. */
 final class FakeSleeper implements Sleeper {
   private long nanos;
 

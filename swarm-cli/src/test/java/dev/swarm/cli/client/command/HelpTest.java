@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The top-level help page. */
+/** Tests the top-level help page. */
 class HelpTest {
   @Test
   void everyCommandBelongsToExactlyOneSubject() {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Every command has a page that says what its help says. */
+/** Tests the generated man pages. */
 class ManualTest {
   private final Map<String, String> pages = Manual.pages();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whole command lines against a daemon made of cardboard. */
+/** Tests complete client command lines against a fake daemon. */
 class ProgramTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final String NODE =
@@ -355,7 +355,7 @@ class ProgramTest {
     assertEquals("Node n1 is already a manager.\n", run(cluster(), "node", "promote", "n1").out());
     assertEquals(
         "Manager n1 demoted in the swarm.\n", run(cluster(), "node", "demote", "n1").out());
-    // The node that answers goes last: afterwards it can say nothing of the others.
+    // The local node is demoted last, because afterwards it cannot update other nodes.
     Outcome demoted = run(cluster(), "node", "demote", "self", "n1", "manager1");
     assertEquals(
         "Node manager1 is already a worker.\nManager self demoted in the swarm.\n"

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Secrets, configs and networks: what is asked of the daemon, what is shown, what is refused. */
+/** Tests the secret, config and network commands against a fake daemon. */
 class StoredAndNetworksTest {
   private static final String TIMES =
       "'CreatedAt':'2026-03-01T11:00:00.5Z','UpdatedAt':'2026-03-01T11:59:28Z'";

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a shell is told could come next. */
+/** Tests shell completion. */
 class SuggestionsTest {
   private static final Map<String, String> LISTS =
       Map.of(
@@ -130,7 +130,10 @@ class SuggestionsTest {
     return new CommandRun(folder, request -> "").run("completion", shell).out();
   }
 
-  /** What bash would offer for {@code line}, whose last word in bash's eyes is {@code last}. */
+  /**
+   * Returns bash's completions for {@code line}, whose last word, as bash splits it, is {@code
+   * last}.
+   */
   private String complete(String script, String line, String last, String answer)
       throws IOException, InterruptedException {
     Path file =

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Tests the Go templates of the {@code --format} flag. */
 class FormatTest {
   private static final String DATA =
       """
@@ -105,7 +106,7 @@ class FormatTest {
     assertEquals(prefix, actual.substring(0, Math.min(prefix.length(), actual.length())));
   }
 
-  /** Any text is a template or an error with a place: nothing else comes out. */
+  /** Any input either renders or throws a {@link TemplateError}. */
   @Property(tries = 1000)
   void noTemplateDoesHarm(@ForAll("pieces") String template) {
     try {

@@ -11,6 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/** Tests the column alignment of tables. */
 class TableProperties {
   private static final int COLUMNS = 4;
 
@@ -26,7 +27,7 @@ class TableProperties {
         .ofMaxSize(8);
   }
 
-  /** Whatever the cells, every column starts at one place and has a gap before it. */
+  /** For any cells, each column starts at the same offset in every row, after a gap. */
   @Property(tries = 300)
   void columnsLineUp(@ForAll("rows") List<List<String>> rows) {
     List<String> lines = new ArrayList<>();

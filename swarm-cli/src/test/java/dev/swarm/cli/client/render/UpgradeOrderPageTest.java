@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests the output of {@code swarm node upgrade-order}. */
 class UpgradeOrderPageTest {
   private static ObjectNode node(String name, String program, int level, String state) {
     ObjectNode node = JsonNodeFactory.instance.objectNode().put("ID", name + "id");
@@ -83,7 +84,7 @@ class UpgradeOrderPageTest {
     return narrow(UpgradeOrderPage.render(List.of(nodes)).replaceAll("(?m) +$", ""));
   }
 
-  /** How wide columns are is another test's matter. */
+  /** Collapses column padding, which other tests cover. */
   private static String narrow(String page) {
     return page.replaceAll(" {2,}", "  ");
   }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Machines take these files, and the script in them does what it is for. */
+/** Tests the generated cloud-init and Ignition files, and runs their join script. */
 class UserDataTest {
   private static final List<String> MANAGERS = List.of("10.0.0.1:2377", "10.0.0.2:2377");
   private static final String TOKEN = "SWMTKN-1-abc-def";
@@ -54,7 +54,7 @@ class UserDataTest {
         StandardCharsets.UTF_8);
   }
 
-  /** An engine that lets the second manager only take it in, after the first has failed. */
+  /** A fake docker CLI whose join succeeds only with the second manager. */
   private static final String ENGINE =
       """
       #!/bin/sh

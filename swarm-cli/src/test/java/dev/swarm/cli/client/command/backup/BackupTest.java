@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the arguments and the file handling of {@code swarm backup} and {@code swarm restore}. */
 class BackupTest {
   @TempDir private Path folder;
 
@@ -54,7 +55,6 @@ class BackupTest {
     assertTrue(outcome.err().contains(words), outcome.err());
   }
 
-  /** A daemon that says something else than a backup, or less of it. */
   @Test
   void whatIsNoWholeBackupLeavesNoFile() throws IOException {
     Path target = Files.createDirectory(folder.resolve("target"));

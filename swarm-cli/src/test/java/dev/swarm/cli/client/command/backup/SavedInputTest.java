@@ -25,7 +25,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client reads files and standard input in the forms that editors and shells produce. */
+/**
+ * Tests that the client reads files and standard input in the encodings and layouts that editors
+ * and shells produce.
+ */
 class SavedInputTest {
   private static final String MARK = "\uFEFF";
   private static final String SERVICE = "services:\n  a:\n    image: x\n";
@@ -41,7 +44,7 @@ class SavedInputTest {
     return client().typing(yaml).run("stack", "config", "-c", "-");
   }
 
-  /** With a byte order mark and CRLF. */
+  /** Writes a file with a byte order mark and CRLF line endings. */
   private Path windowsFile(String name, String text, Charset charset) throws IOException {
     return Files.writeString(folder.resolve(name), MARK + text.replace("\n", "\r\n"), charset);
   }

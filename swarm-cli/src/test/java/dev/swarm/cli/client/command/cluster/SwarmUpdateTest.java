@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code swarm update} has beyond docker's. */
+/** Tests the flags of {@code swarm update} that Docker does not have. */
 class SwarmUpdateTest {
   private static final String SWARM = "{\"ID\":\"c\",\"Version\":{\"Index\":7},\"Spec\":{}}";
   private static final String INFO = "{\"Swarm\":{\"NodeAddr\":\"10.0.0.7\"}}";

@@ -26,13 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What each key of a Compose file becomes, and what is said of those that make no sense. */
+/**
+ * Tests the conversion of Compose files to Engine API requests, and the errors for invalid files.
+ */
 class StackConversionTest {
   private static final Map<String, String> VARIABLES =
       Map.of("TAG", "1.27", "EMPTY", "", "HOME", "/root", "COUNT", "4", "YES", "yes");
   private static final String C = "/TaskTemplate/ContainerSpec";
 
-  /** Knows every name and gives it the id {@code id-name}. */
+  /** Resolves every name to the ID {@code id-name}. */
   private static final References REFERENCES =
       new References() {
         @Override
@@ -76,7 +78,7 @@ class StackConversionTest {
     return Project.load(List.of("-"), in, VARIABLES, true);
   }
 
-  /** A service of these keys, and everything that it may refer to. */
+  /** Converts a service with the given keys, in a file that declares the objects it may use. */
   private static JsonNode web(String keys) throws IOException {
     Project project = project("services:\n  web:\n    image: nginx\n" + keys.indent(4) + DECLARED);
     StackServices services = new StackServices(project, new Stack("app"));

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the parsing of command lines and of flag values. */
 class FlagsTest {
   private static final List<Flag> FLAGS =
       List.of(

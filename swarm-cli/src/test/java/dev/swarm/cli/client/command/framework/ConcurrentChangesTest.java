@@ -17,12 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two clients change one object at the same time: both are heard, or the later one is told. */
+/**
+ * Tests updates that race with another client: either both changes apply, or the later update
+ * fails.
+ */
 @Timeout(30)
 class ConcurrentChangesTest {
   @TempDir private Path folder;
 
-  /** A daemon where somebody else changed the object {@code others} times before ours is taken. */
+  /**
+   * Runs a command while another client changes the object before each of the first {@code others}
+   * attempts.
+   */
   private Outcome run(int others, IntFunction<String> object, String... words) throws IOException {
     AtomicInteger version = new AtomicInteger(1);
     return new CommandRun(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the client says while a service comes to be, and when it stops waiting. */
+/** Tests the progress output and the exit code while the client waits for a service to converge. */
 @Timeout(30)
 class ConvergenceTest {
   private static final String ROLLBACK_COMPLETED =
@@ -54,7 +54,9 @@ class ConvergenceTest {
   }
 
   /**
-   * @param looks what the daemon lists of the tasks, look by look; the last one stays
+   * Runs {@code service create}.
+   *
+   * @param looks the task list for each poll; the last one repeats
    */
   private Outcome create(String mode, List<List<String>> looks) throws IOException {
     AtomicInteger look = new AtomicInteger();
@@ -168,7 +170,7 @@ class ConvergenceTest {
                 List.of(
                     task("t2", 1, "rejected", "shutdown", missing),
                     task("t3", 1, "preparing", "running", "")),
-                // The cluster keeps no history; the client remembers what it saw.
+                // The daemon no longer lists older failed tasks, but the client remembers them.
                 List.of(
                     task("t3", 1, "rejected", "shutdown", missing),
                     task("t4", 1, "assigned", "running", "")),
@@ -259,7 +261,9 @@ class ConvergenceTest {
   }
 
   /**
-   * @param task what the daemon says of the task that the update stopped for
+   * Runs an update that pauses.
+   *
+   * @param task the JSON of the task that caused the pause; empty if it no longer exists
    */
   private Outcome stopped(String state, String what, String task) throws IOException {
     String stopped =
@@ -341,7 +345,7 @@ class ConvergenceTest {
   }
 
   /**
-   * A daemon whose rollback is complete by the client's first poll.
+   * Returns a runner whose daemon completes a rollback before the client's first poll.
    *
    * @param statusBefore the service's update status until a request changes it
    * @param history the tasks besides the running one

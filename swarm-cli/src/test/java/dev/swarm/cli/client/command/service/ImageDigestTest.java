@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Images are pinned to what their names mean when a service is described. */
+/** Tests that creating or updating a service pins its image to a registry digest. */
 class ImageDigestTest {
   private static final String DIGEST = "sha256:" + "ab".repeat(32);
   private static final String FOUND =

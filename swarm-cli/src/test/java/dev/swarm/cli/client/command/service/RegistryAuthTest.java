@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code --with-registry-auth} finds the credentials that {@code docker login} stored. */
+/**
+ * Tests that {@code --with-registry-auth} finds the credentials that {@code docker login} stored.
+ */
 class RegistryAuthTest {
   private static final String IMAGE = "r.example:5000/app";
   private static final String HUB = "https://index.docker.io/v1/";
@@ -47,7 +49,7 @@ class RegistryAuthTest {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** Its secret is the server that it was asked for. */
+  /** Installs a credential helper that returns the requested server name as the password. */
   private void echoingHelper(String name, String user) throws IOException {
     helper(name, "printf '{\"Username\":\"" + user + "\",\"Secret\":\"%s\"}' \"$server\"");
   }

@@ -27,12 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every flag of create and update, and where its value lands in the spec. */
+/** Tests how each flag of {@code service create} and {@code service update} changes the spec. */
 class ServiceFlagsTest {
   private static final Map<String, String> ENVIRONMENT = Map.of("HOME", "/root");
   private static final String C = "/TaskTemplate/ContainerSpec";
 
-  /** Knows every name and gives it the id {@code id-name}. */
+  /** Resolves names to the ID {@code id-name}. The secret and the config "none" do not exist. */
   private static final References REFERENCES =
       new References() {
         @Override
@@ -438,7 +438,7 @@ class ServiceFlagsTest {
     assertSame(json, update(spec, words(words)).at(pointer));
   }
 
-  /** Compares as read, for a number written as int is not equal to the same one as long. */
+  /** Compares after reparsing, because an int node does not equal a long node of the same value. */
   private static void assertSame(String expected, JsonNode actual) throws IOException {
     assertEquals(Json.parse(expected.replace('\'', '"')), Json.parse(Json.text(actual)));
   }
@@ -448,7 +448,7 @@ class ServiceFlagsTest {
         .map(a -> a.get().length == 4 ? a : Arguments.of(a.get()[0], a.get()[1], a.get()[2], ""));
   }
 
-  /** A spec with {@code value} at {@code pointer} and a field nobody knows beside everything. */
+  /** Returns a spec with {@code value} at {@code pointer}. */
   private static String wrapped(String pointer, String value) {
     List<String> names = new ArrayList<>(List.of(pointer.substring(1).split("/")));
     String json = value;
@@ -467,7 +467,7 @@ class ServiceFlagsTest {
     return words.toArray(new String[0]);
   }
 
-  /** A flag without a row above is a flag nobody tested. */
+  /** Every flag needs a row in the tables above. */
   @Test
   void noFlagIsForgotten() {
     assertEquals(

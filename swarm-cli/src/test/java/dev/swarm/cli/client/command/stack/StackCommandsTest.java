@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stacks: what is asked of the daemon, in which order, and what is shown. */
+/** Tests the requests and the output of the stack commands against a fake daemon. */
 class StackCommandsTest {
   private static final String LABELS = "'Labels':{'com.docker.stack.namespace':'app'";
   private static final String WEB =

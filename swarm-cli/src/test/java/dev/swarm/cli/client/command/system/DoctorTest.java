@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command's output and exit codes. Findings that depend on this machine are not asserted. */
+/**
+ * Tests the output and exit codes of {@code swarm doctor}, except findings that depend on the test
+ * host.
+ */
 class DoctorTest {
   @TempDir Path folder;
 

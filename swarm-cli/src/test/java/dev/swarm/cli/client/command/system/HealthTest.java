@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests the output and exit codes of {@code swarm health}. */
 class HealthTest {
   @TempDir private Path folder;
 

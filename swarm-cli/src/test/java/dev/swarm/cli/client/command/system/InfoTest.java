@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node says of itself, and of a swarm that it is not quite in. */
+/** Tests {@code swarm info}, the errors during a pending join, and empty arguments. */
 class InfoTest {
   private static final String MANAGER =
       "{'Name':'one','Warnings':['See docker info'],'Swarm':{'NodeID':'n1','NodeAddr':'10.0.0.1',"
