@@ -18,7 +18,7 @@ class MainTest {
   }
 
   @Test
-  void whatIsWrongIsSaidWhileTheCommandGoesOn() {
+  void standardErrorIsFlushedAfterEachLine() {
     ByteArrayOutputStream seen = new ByteArrayOutputStream();
     PrintStream errors = Main.errors(seen);
     errors.print("tasks fail again and again\n");

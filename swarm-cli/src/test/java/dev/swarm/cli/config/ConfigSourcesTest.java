@@ -46,7 +46,7 @@ class ConfigSourcesTest {
   }
 
   @Test
-  void eachLayerComesBeforeTheOneAboveIt() throws Exception {
+  void flagsOverrideEnvironmentWhichOverridesFiles() throws Exception {
     DaemonOption level = DaemonOption.LOG_LEVEL;
     assertEquals("log-level: info # built in", line(read(Map.of(), Map.of()), level));
     file("daemon.yaml", "# ours\nlog-level: debug\n");
@@ -77,7 +77,7 @@ class ConfigSourcesTest {
         "'a: b: c' | :1: not valid YAML",
         "[data-dir]: x | unknown option",
       })
-  void aMistakeIsSaidWithItsPlace(String text, String words) throws IOException {
+  void configErrorIncludesFileAndLine(String text, String words) throws IOException {
     file("daemon.yaml", text + "\n");
     ConfigError wrong = assertThrows(ConfigError.class, () -> read(Map.of(), Map.of()));
     assertTrue(
@@ -88,7 +88,7 @@ class ConfigSourcesTest {
 
   @ParameterizedTest
   @CsvSource({"True, true", "TRUE, true", "yes, true", "On, true", "False, false", "no, false"})
-  void switchesTakeEverySpellingOfABoolean(String word, boolean on) throws Exception {
+  void switchesAcceptEverySpellingOfABoolean(String word, boolean on) throws Exception {
     file("daemon.yaml", "tlsverify: " + word + "\n");
     assertEquals(on, read(Map.of(), Map.of()).isOn(DaemonOption.TLS_VERIFY));
   }
@@ -108,7 +108,7 @@ class ConfigSourcesTest {
   }
 
   @Test
-  void allMistakesAreSaidAtOnce() throws IOException {
+  void allConfigErrorsAreReportedTogether() throws IOException {
     file("daemon.yaml", "a: 1\nengine: none\nengine: none\n");
     file("daemon.d/x.yaml", "insecure-tcp: 7\n");
     ConfigError wrong =
@@ -119,7 +119,7 @@ class ConfigSourcesTest {
   }
 
   @Test
-  void aFileThatIsAskedForIsThereAndText() throws IOException {
+  void explicitConfigFileMustExistAndBeUtf8() throws IOException {
     Path file = folder.resolve("other.yaml");
     ConfigSources sources = new ConfigSources(file, true, Map.of(), Map.of());
     assertTrue(problem(sources).startsWith(file.toString()));
@@ -132,7 +132,7 @@ class ConfigSourcesTest {
   }
 
   @Test
-  void theEnvironmentHasListsAndItsTypingErrorsAreNoticed() throws Exception {
+  void environmentListsAreSplitAndMisspelledNamesReported() throws Exception {
     Map<String, String> environment =
         Map.of(
             "SWARM_DAEMON_HOST", "unix:///a  tcp://127.0.0.1:1",

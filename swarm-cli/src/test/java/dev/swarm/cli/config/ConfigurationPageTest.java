@@ -18,7 +18,7 @@ class ConfigurationPageTest {
   private static final Pattern COMMENTED = Pattern.compile("(?m)^#([a-z-]+:.*)$");
 
   @Test
-  void thePageHasEveryOption() throws IOException {
+  void configurationDocsListEveryOption() throws IOException {
     String page = Files.readString(Path.of("../docs/configuration.md"));
     StringBuilder table = new StringBuilder("| option | what | variable | reloaded |\n");
     table.append("|---|---|---|---|\n");
@@ -44,13 +44,13 @@ class ConfigurationPageTest {
   }
 
   @Test
-  void theUnitProtectsTheDaemonFromTheOomKiller() throws IOException {
+  void systemdUnitProtectsTheDaemonFromTheOomKiller() throws IOException {
     List<String> unit = Files.readAllLines(Path.of("src/dist/systemd/swarm.service"));
     assertTrue(unit.contains("OOMScoreAdjust=-500"), unit::toString);
   }
 
   @Test
-  void theLinesOfTheInstalledFileCanBeUncommented() throws IOException {
+  void packagedConfigFileIsValidWhenUncommented() throws IOException {
     String file = Files.readString(Path.of("src/dist/daemon.yaml"));
     List<String> problems = new ArrayList<>();
     assertTrue(ConfigFile.read("daemon.yaml", file, problems).isEmpty());

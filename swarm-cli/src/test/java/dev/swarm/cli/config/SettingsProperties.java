@@ -43,8 +43,7 @@ class SettingsProperties {
   }
 
   @Property
-  void theLastLayerThatSaysAnythingIsRight(
-      @ForAll("layers") List<Map<DaemonOption, Setting>> layers) {
+  void lastLayerThatSetsAnOptionWins(@ForAll("layers") List<Map<DaemonOption, Setting>> layers) {
     Settings settings = Settings.of(layers);
     for (DaemonOption option : DaemonOption.values()) {
       List<String> expected = option.standard();
@@ -57,7 +56,7 @@ class SettingsProperties {
   }
 
   @Property
-  void whatIsShownIsAFileThatSetsTheSame(
+  void printedConfigurationParsesToTheSameSettings(
       @ForAll("layers") List<Map<DaemonOption, Setting>> layers) {
     Settings settings = Settings.of(layers);
     List<String> problems = new ArrayList<>();
@@ -67,7 +66,7 @@ class SettingsProperties {
   }
 
   @Property
-  void aReloadChangesWhatItCanAndSaysTheRest(
+  void reloadChangesOnlyReloadableOptions(
       @ForAll("layers") List<Map<DaemonOption, Setting>> before,
       @ForAll("layers") List<Map<DaemonOption, Setting>> after) {
     Settings next = Settings.of(after);

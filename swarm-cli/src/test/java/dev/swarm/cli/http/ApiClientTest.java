@@ -41,7 +41,7 @@ class ApiClientTest {
   }
 
   @Test
-  void readsChunksWithExtensionsAndTrailers() throws IOException {
+  void readsChunkedBodyWithExtensionsAndTrailers() throws IOException {
     String chunked =
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
             + "5;x=y\r\n{\"a\":\r\n3\r\n42}\r\n0\r\nTrailer: t\r\n\r\n";
@@ -54,7 +54,7 @@ class ApiClientTest {
   }
 
   @Test
-  void readsABodyThatTheConnectionEnds() throws IOException {
+  void bodyWithoutLengthIsReadUntilConnectionCloses() throws IOException {
     with(
         request -> "HTTP/1.1 200 OK\r\n\r\n{\"a\":7}",
         (api, daemon) -> {
@@ -64,7 +64,7 @@ class ApiClientTest {
   }
 
   @Test
-  void asksAgainWhenAKeptConnectionHasGone() throws IOException {
+  void getIsRetriedIfTheReusedConnectionFails() throws IOException {
     AtomicInteger count = new AtomicInteger();
     with(
         request ->
@@ -76,7 +76,7 @@ class ApiClientTest {
   }
 
   @Test
-  void neverSendsAChangeTwice() throws IOException {
+  void failedPostIsNotRetried() throws IOException {
     with(
         request -> "",
         (api, daemon) -> {
@@ -86,7 +86,7 @@ class ApiClientTest {
   }
 
   @Test
-  void tellsTheDaemonsReason() throws IOException {
+  void errorResponseThrowsWithTheDaemonsMessage() throws IOException {
     with(
         request -> FakeDaemon.error(404, "service web not found"),
         (api, daemon) -> {
@@ -98,7 +98,7 @@ class ApiClientTest {
   }
 
   @Test
-  void tellsAReasonThatIsNotJson() throws IOException {
+  void plainTextErrorBodyBecomesTheMessage() throws IOException {
     with(
         request -> FakeDaemon.reply("500 Oh", "page not found\n"),
         (api, daemon) -> {
@@ -108,14 +108,14 @@ class ApiClientTest {
   }
 
   @Test
-  void skipsInterimReplies() throws IOException {
+  void interim100ContinueResponseIsSkipped() throws IOException {
     with(
         request -> "HTTP/1.1 100 Continue\r\n\r\n" + FakeDaemon.ok("{'a':1}"),
         (api, daemon) -> assertEquals(1, api.post(Target.of("x"), null).path("a").asInt()));
   }
 
   @Test
-  void boundsTheHead() throws IOException {
+  void oversizedResponseHeadersAreRejected() throws IOException {
     with(
         request ->
             "HTTP/1.1 200 OK\r\nX: " + "x".repeat(HttpConnection.HEAD_BYTES_MAX) + "\r\n\r\n",
@@ -123,7 +123,7 @@ class ApiClientTest {
   }
 
   @Test
-  void refusesWhatIsNotHttp() throws IOException {
+  void nonHttpResponseIsRejected() throws IOException {
     with(
         request -> "SSH-2.0-OpenSSH\r\n",
         (api, daemon) -> {
@@ -133,14 +133,14 @@ class ApiClientTest {
   }
 
   @Test
-  void refusesABodyCutShort() throws IOException {
+  void truncatedBodyIsRejected() throws IOException {
     with(
         request -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\nContent-length: 10\r\n\r\n{}",
         (api, daemon) -> assertThrows(IOException.class, () -> api.get(Target.of("x"))));
   }
 
   @Test
-  void saysWhereNobodyListens() {
+  void connectionErrorIncludesTheAddress() {
     ApiClient api = new ApiClient(Endpoint.parse("unix://" + folder.resolve("none.sock")));
     Exception e = assertThrows(DaemonUnreachable.class, () -> api.get(Target.of("x")));
     assertEquals(
@@ -151,7 +151,7 @@ class ApiClientTest {
   }
 
   @Test
-  void streamsUntilTheEnd() throws IOException {
+  void streamReturnsTheWholeChunkedBody() throws IOException {
     with(
         request -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n",
         (api, daemon) -> {
@@ -162,13 +162,13 @@ class ApiClientTest {
   }
 
   @Test
-  void encodesWhatUsersType() {
+  void pathSegmentsAndQueryValuesArePercentEncoded() {
     Target target = Target.of("services", "a/b c").with("filters", "{\"x\":1}").with("v", "..");
     assertEquals("/services/a%2Fb%20c?filters=%7B%22x%22%3A1%7D&v=%2E%2E", target.toString());
   }
 
   @Test
-  void readsAddresses() {
+  void validEndpointsAreParsedAndInvalidOnesRejected() {
     assertEquals("unix:///a/b", Endpoint.parse("unix:///a/b").toString());
     assertEquals("unix:///a/b", Endpoint.parse("/a/b").toString());
     assertEquals("tcp://h:1", Endpoint.parse("tcp://h:1").toString());

@@ -48,13 +48,13 @@ class JsonProperties {
   }
 
   @Property(tries = 300)
-  void whatIsWrittenReadsBack(@ForAll("json") JsonNode node) throws IOException {
+  void writtenJsonParsesToAnEqualTree(@ForAll("json") JsonNode node) throws IOException {
     assertEquals(node, Json.parse(Json.text(node)));
     assertEquals(node, Json.parse(Json.pretty(node)));
   }
 
   @Property(tries = 500)
-  void noTextDoesHarm(@ForAll String text) {
+  void arbitraryTextParsesOrThrowsIoException(@ForAll String text) {
     try {
       Json.parse(text);
     } catch (IOException expected) {
@@ -69,7 +69,7 @@ class JsonProperties {
   }
 
   @Example
-  void refusesWhatIsNotJson() {
+  void malformedJsonIsRejected() {
     for (String bad :
         new String[] {
           "{",
@@ -92,7 +92,7 @@ class JsonProperties {
   }
 
   @Example
-  void indentsLikeTheEngine() throws IOException {
+  void prettyOutputIsIndentedLikeDockers() throws IOException {
     assertEquals(
         "[\n    {\n        \"a\": {},\n        \"b\": [\n            1\n        ]\n    }\n]",
         Json.pretty(Json.parse("[{\"a\":{},\"b\":[1]}]")));

@@ -19,7 +19,7 @@ class OwnWordsTest {
         "docker run shows docker ps | docker run shows docker ps",
         "no docker here | no docker here"
       })
-  void namesThisProgramsCommands(String theirs, String ours) {
+  void dockerCommandsAreRewrittenIfSwarmHasAnEquivalent(String theirs, String ours) {
     assertEquals(ours, OwnWords.of(theirs));
   }
 }

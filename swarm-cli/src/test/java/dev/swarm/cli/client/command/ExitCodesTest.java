@@ -47,7 +47,7 @@ class ExitCodesTest {
 
   @ParameterizedTest
   @MethodSource("amounts")
-  void lessThanNothingIsRefusedByTheFlagsName(String command, Flag flag) throws IOException {
+  void negativeValueIsRejectedWithTheFlagName(String command, Flag flag) throws IOException {
     List<String> line = new ArrayList<>(List.of(command.split(" ")));
     line.add(flag.display() + "=" + NEGATIVE.get(flag.label()));
     if (command.equals("service create")) {
@@ -134,7 +134,7 @@ class ExitCodesTest {
         "1 | secret create foo",
         "1 | stack ps"
       })
-  void asDockersClientEnds(int code, String line) throws IOException {
+  void invalidCommandLineExitsWithSameCodeAsDockerCli(int code, String line) throws IOException {
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.error(503, "not asked")).run(line.split(" "));
     assertEquals(code, outcome.code(), outcome.err());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the top-level help page. */
 class HelpTest {
   @Test
-  void everyCommandBelongsToExactlyOneSubject() {
+  void everyCommandIsInExactlyOneHelpSection() {
     assertEquals(
         Manual.commands().stream()
             .map(command -> command.path().split(" ", 2)[0])
@@ -20,7 +20,7 @@ class HelpTest {
   }
 
   @Test
-  void commandsAreListedUnderTheirSubjectWithAlignedSummaries() {
+  void helpListsCommandsBySectionWithAlignedSummaries() {
     String page = Help.program();
     assertEquals(
         List.of(

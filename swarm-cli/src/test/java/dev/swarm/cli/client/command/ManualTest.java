@@ -11,7 +11,7 @@ class ManualTest {
   private final Map<String, String> pages = Manual.pages();
 
   @Test
-  void everyCommandHasAPage() {
+  void everyCommandHasAManPage() {
     assertEquals(Catalog.PATHS.size() + 4, pages.size());
     pages.forEach(
         (name, page) -> {
@@ -22,7 +22,7 @@ class ManualTest {
   }
 
   @Test
-  void itsFlagsAreThoseOfTheHelp() {
+  void manPagesListFlagsAndEnvironmentVariables() {
     String page = pages.getOrDefault("swarm-node-update.1", "");
     assertTrue(page.contains("\\fB\\-\\-availability"), page);
     String daemon = pages.getOrDefault("swarm-daemon.1", "");

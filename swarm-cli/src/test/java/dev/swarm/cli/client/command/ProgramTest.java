@@ -128,7 +128,7 @@ class ProgramTest {
   }
 
   @Test
-  void initSaysHowToJoin() throws IOException {
+  void initPrintsTheJoinCommand() throws IOException {
     Outcome outcome =
         run(cluster(), "init", "--advertise-addr", "10.0.0.1", "--task-history-limit", "3");
     assertEquals(
@@ -153,7 +153,7 @@ class ProgramTest {
   }
 
   @Test
-  void initTakesEveryFlag() throws IOException {
+  void initSendsEveryFlagToTheDaemon() throws IOException {
     Outcome outcome =
         run(
             cluster(),
@@ -207,7 +207,7 @@ class ProgramTest {
   }
 
   @Test
-  void joinSaysAsWhat() throws IOException {
+  void joinPrintsTheNodesRole() throws IOException {
     Outcome outcome = run(cluster(), "join", "--token", "T", "10.0.0.9:2377");
     assertEquals("This node joined a swarm as a manager.\n", outcome.out());
     assertTrue(
@@ -220,14 +220,14 @@ class ProgramTest {
   }
 
   @Test
-  void aTerminalIsToldWhomAJoinWaitsFor() throws IOException {
+  void joinPrintsTheManagerAddressOnlyOnATerminal() throws IOException {
     String asking = "Joining the swarm at 10.0.0.9:2377 …\n";
     assertEquals(asking, run(cluster(), true, "join", "--token", "T", "10.0.0.9:2377").err());
     assertEquals("", run(cluster(), "join", "--token", "T", "10.0.0.9:2377").err());
   }
 
   @Test
-  void aRefusalIsTheDaemonsWordAndOne() throws IOException {
+  void daemonErrorIsPrintedWithExitCodeOne() throws IOException {
     Outcome outcome =
         run(
             request -> FakeDaemon.error(503, "This node is already part of a swarm."),
@@ -240,7 +240,7 @@ class ProgramTest {
   }
 
   @Test
-  void joinTokensShowAndRotate() throws IOException {
+  void joinTokenCommandShowsAndRotatesTokens() throws IOException {
     assertEquals("SWMTKN-1-m\n", run(cluster(), "join-token", "-q", "manager").out());
     Outcome rotated = run(cluster(), "join-token", "--rotate", "worker");
     assertTrue(
@@ -252,7 +252,7 @@ class ProgramTest {
   }
 
   @Test
-  void joinTokensWithLimitsSayWhatTheirNodesBeginWith() throws IOException {
+  void joinTokenCreateSendsLimitsLabelsAndAvailability() throws IOException {
     String[] limits = {"--expires", "1h", "--uses", "3", "--label", "zone=a"};
     List<String> words = new ArrayList<>(List.of("join-token", "create", "worker"));
     words.addAll(List.of(limits));
@@ -271,7 +271,7 @@ class ProgramTest {
   }
 
   @Test
-  void userDataIsForMachinesThatCanUseIt() throws IOException {
+  void userDataRejectsDockerEngineManagersAndUnsafeUrls() throws IOException {
     String[] ignition = {"join-token", "worker", "--user-data", "ignition"};
     assertTrue(run(cluster(), ignition).out().startsWith("{"));
     Outcome manager = run(cluster(), "join-token", "manager", "--user-data", "cloud-init");
@@ -293,7 +293,7 @@ class ProgramTest {
     "ssh://root@host;reboot",
     "ssh://root@ho st"
   })
-  void onlyMachinesAreAdded(String target) throws IOException {
+  void nodeAddRejectsInvalidSshAddresses(String target) throws IOException {
     Outcome refused = run(cluster(), "node", "add", target);
     assertEquals(1, refused.code());
     assertTrue(refused.err().contains("takes an address such as ssh://root@HOST"), refused.err());
@@ -301,7 +301,7 @@ class ProgramTest {
   }
 
   @Test
-  void leaveUpdateCaAndLocks() throws IOException {
+  void leaveUpdateCaAndUnlockSendExpectedRequests() throws IOException {
     Outcome left = run(cluster(), "leave", "-f");
     assertEquals("Node left the swarm.\n", left.out());
     assertEquals("POST /swarm/leave?force=1", left.changes());
@@ -321,7 +321,7 @@ class ProgramTest {
   }
 
   @Test
-  void nodesListAndFilter() throws IOException {
+  void nodeLsAppliesFiltersAndFormats() throws IOException {
     Outcome outcome = run(cluster(), "node", "ls", "--filter", "role=manager", "-f", "name=x");
     assertTrue(outcome.out().contains("n1 *      manager0   Ready"), outcome.out());
     assertEquals(
@@ -335,7 +335,7 @@ class ProgramTest {
   }
 
   @Test
-  void nodesChange() throws IOException {
+  void nodeUpdateDemoteAndRmSendExpectedRequests() throws IOException {
     Outcome updated =
         run(
             cluster(),
@@ -369,7 +369,7 @@ class ProgramTest {
   }
 
   @Test
-  void objectsAreInspected() throws IOException {
+  void inspectPrintsObjectsAndReportsMissingOnes() throws IOException {
     assertEquals(
         "manager0\n",
         run(cluster(), "node", "inspect", "self", "-f", "{{.Description.Hostname}}").out());
@@ -388,7 +388,7 @@ class ProgramTest {
   }
 
   @Test
-  void tasksAreListed() throws IOException {
+  void psAndTaskLsCommandsListTasks() throws IOException {
     Outcome outcome = run(cluster(), "service", "ps", "web");
     assertTrue(
         outcome
@@ -410,7 +410,7 @@ class ProgramTest {
   }
 
   @Test
-  void aServiceIsCreatedAndAwaited() throws IOException {
+  void serviceCreatePrintsProgressUntilConverged() throws IOException {
     AtomicInteger looks = new AtomicInteger();
     Function<FakeDaemon.Request, String> rest = cluster();
     Function<FakeDaemon.Request, String> growing =
@@ -450,14 +450,14 @@ class ProgramTest {
   }
 
   @Test
-  void aTerminalIsRedrawn() throws IOException {
+  void progressIsRedrawnInPlaceOnATerminal() throws IOException {
     Outcome outcome = run(cluster(), true, "service", "create", "nginx");
     assertTrue(outcome.out().contains("1/1: running   [" + "=".repeat(50) + ">]\n"), outcome.out());
     assertTrue(outcome.out().contains("\u001b[3A"), outcome.out());
   }
 
   @Test
-  void waitingCanBeSkippedOrSilent() throws IOException {
+  void detachSkipsTheWaitAndQuietHidesProgress() throws IOException {
     Outcome detached = run(cluster(), "service", "create", "-d", "nginx");
     assertEquals("s1\n", detached.out());
     assertEquals(2, detached.requests().size(), "for the digest, and to create it");
@@ -465,7 +465,7 @@ class ProgramTest {
   }
 
   @Test
-  void aPausedUpdateFails() throws IOException {
+  void pausedUpdateExitsWithOneAndPrintsAdvice() throws IOException {
     String paused =
         SERVICE.substring(0, SERVICE.length() - 1)
             + ",'UpdateStatus':{'State':'paused','Message':'too many failures'}}";
@@ -489,7 +489,7 @@ class ProgramTest {
   }
 
   @Test
-  void servicesChange() throws IOException {
+  void serviceUpdateScaleRollbackAndRmSendExpectedRequests() throws IOException {
     Outcome updated = run(cluster(), "service", "update", "-d", "--replicas", "2", "web");
     assertEquals("web\n", updated.out());
     assertEquals(
@@ -521,7 +521,7 @@ class ProgramTest {
   }
 
   @Test
-  void aStaleVersionIsRefused() throws IOException {
+  void repeatedVersionConflictsFailAfterTwentyAttempts() throws IOException {
     Function<FakeDaemon.Request, String> rest = cluster();
     Outcome outcome =
         run(
@@ -541,7 +541,7 @@ class ProgramTest {
   }
 
   @Test
-  void logsSayWhoSpeaks() throws IOException {
+  void logLinesArePrefixedWithTaskAndNode() throws IOException {
     String context =
         "com.docker.swarm.node.id=n1,com.docker.swarm.service.id=s1,com.docker.swarm.task.id=t1";
     String line = context + " hello world\n";
@@ -572,7 +572,7 @@ class ProgramTest {
   }
 
   @Test
-  void aMistypedValueNamesItsFlag() throws IOException {
+  void invalidChoiceErrorNamesTheFlagAndItsValues() throws IOException {
     Outcome outcome = run(cluster(), "node", "update", "--availability", "foo", "n1");
     assertTrue(
         outcome
@@ -588,7 +588,7 @@ class ProgramTest {
   }
 
   @Test
-  void commandLinesAreChecked() throws IOException {
+  void invalidCommandLinesPrintUsageErrors() throws IOException {
     assertEquals(1, run(cluster(), "node", "rm").code());
     assertTrue(
         run(cluster(), "node", "rm")
@@ -619,7 +619,7 @@ class ProgramTest {
   }
 
   @Test
-  void helpOnACommandIsThatCommandsHelp() throws IOException {
+  void helpCommandPrintsTheSameAsTheHelpFlag() throws IOException {
     for (String[] words :
         List.of(
             new String[] {"service", "create"}, new String[] {"service"}, new String[] {"init"})) {
@@ -645,7 +645,7 @@ class ProgramTest {
         "ps | Did you mean 'swarm node ps', 'swarm service ps' or 'swarm stack ps'?",
         "jion | Did you mean 'swarm join'?",
       })
-  void aCommandThatIsNoneLeadsToTheOneThatIsMeant(String line, String hint) throws IOException {
+  void unknownCommandSuggestsSimilarCommands(String line, String hint) throws IOException {
     Outcome outcome = run(cluster(), line.split(" "));
     assertTrue(outcome.err().contains(hint), outcome.err());
     assertEquals(1, outcome.code());
@@ -653,7 +653,7 @@ class ProgramTest {
   }
 
   @Test
-  void helpNamesDefaultsOnlyWhereTheyApply() throws IOException {
+  void helpShowsDefaultsForCreateButNotForUpdate() throws IOException {
     String create = run(cluster(), "service", "create", "--help").out();
     String update = run(cluster(), "service", "update", "--help").out();
     assertTrue(create.contains("Number of tasks (default 1)\n"), create);
@@ -663,7 +663,7 @@ class ProgramTest {
   }
 
   @Test
-  void anAbsentDaemonIsNamed() throws IOException {
+  void unreachableDaemonErrorIncludesItsAddress() throws IOException {
     Outcome outcome = run(cluster(), "-H", "unix:///nowhere/swarm.sock", "node", "ls");
     assertEquals(1, outcome.code());
     assertEquals(
@@ -675,7 +675,7 @@ class ProgramTest {
   }
 
   @Test
-  void versions() throws IOException {
+  void versionPrintsTheServerVersion() throws IOException {
     assertTrue(run(cluster(), "version").out().contains("Server:\n Version:             9.9\n"));
     assertEquals("9.9\n", run(cluster(), "version", "-f", "{{.Server.Version}}").out());
   }

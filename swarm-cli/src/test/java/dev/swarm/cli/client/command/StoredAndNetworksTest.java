@@ -66,7 +66,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void dataComesFromAFileOrFromStandardInput() throws IOException {
+  void createReadsDataFromAFileOrStandardInput() throws IOException {
     Path file = Files.writeString(folder.resolve("data"), "hello\n");
     Outcome fromFile = run("secret", "create", "-l", "a=1", "--label", "b", "key", file.toString());
     assertEquals("sec1\n", fromFile.out(), fromFile.err());
@@ -88,7 +88,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void dataThatWillNotDoIsRefusedBeforeItIsSent() throws IOException {
+  void emptyOversizedOrUnreadableDataIsRejected() throws IOException {
     String big = "x".repeat(500 * 1024 + 1);
     Outcome tooBig = typing(big, "secret", "create", "key", "-");
     assertEquals(1, tooBig.code());
@@ -117,7 +117,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void bothAreListed() throws IOException {
+  void lsListsSecretsAndConfigs() throws IOException {
     assertEquals(
         """
         ID        NAME      DRIVER    CREATED          UPDATED
@@ -139,7 +139,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void bothAreInspected() throws IOException {
+  void inspectPrintsSecretsAndConfigs() throws IOException {
     assertEquals("key\n", run("secret", "inspect", "-f", "{{.Spec.Name}}", "key").out());
     assertEquals("aGVsbG8K\n", run("config", "inspect", "-f", "{{.Spec.Data}}", "motd").out());
     assertEquals(
@@ -166,7 +166,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void severalAreRemovedAndEachFailureIsTold() throws IOException {
+  void rmContinuesAfterFailuresAndReportsEach() throws IOException {
     Outcome outcome = run("secret", "rm", "a", "key", "b");
     assertEquals(1, outcome.code());
     assertEquals("key\n", outcome.out());
@@ -178,7 +178,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void aNetworkIsAnOverlayUnlessToldOtherwise() throws IOException {
+  void networkDriverDefaultsToOverlay() throws IOException {
     Outcome outcome = run("network", "create", "net");
     assertEquals("net1\n", outcome.out());
     assertEquals("mind the gap\n", outcome.err());
@@ -190,7 +190,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void aNetworkTakesEveryFlag() throws IOException {
+  void networkCreateSendsEveryFlagToTheDaemon() throws IOException {
     Outcome outcome =
         run(
             "network create -d weave --attachable --internal --ingress --ipv6 --ipv4=false"
@@ -231,7 +231,7 @@ class StoredAndNetworksTest {
         "--subnet 10.0.0.0/8 --subnet 11.0.0.0/8 --gateway 10.0.0.1,10.0.0.2 | multiple gateways",
         "--opt =x | --opt takes KEY=VALUE, not \"=x\"",
       })
-  void networksThatMakeNoSenseAreRefused(String flags, String message) throws IOException {
+  void invalidNetworkFlagsAreRejected(String flags, String message) throws IOException {
     Outcome outcome = run(("network create " + flags + " net").split(" "));
     assertTrue(outcome.err().contains(message), outcome.err());
     assertTrue(outcome.code() != 0);
@@ -257,7 +257,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void pruningAsksFirst() throws IOException {
+  void networkPruneAsksForConfirmationUnlessForced() throws IOException {
     Outcome refused = typing("\n", "network", "prune");
     assertEquals(1, refused.code());
     assertEquals("network prune has been cancelled\n", refused.err());
@@ -270,7 +270,7 @@ class StoredAndNetworksTest {
   }
 
   @Test
-  void helpAndCompletionKnowThem() throws IOException {
+  void helpAndCompletionIncludeSecretConfigAndNetwork() throws IOException {
     String help = run("--help").out();
     for (String group : new String[] {"secret", "config", "network"}) {
       assertTrue(help.contains("  " + group), help);

@@ -46,7 +46,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void commands() throws IOException {
+  void completesCommandNames() throws IOException {
     List<String> top = after("");
     assertTrue(top.containsAll(List.of("daemon", "demo", "init", "node", "stack")), top::toString);
     assertEquals(List.of("join", "join-token"), after("jo"));
@@ -56,7 +56,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void theDaemonsFlagsAndTheirValues() throws IOException {
+  void completesDaemonFlagsAndTheirValues() throws IOException {
     assertEquals(List.of("--log-level"), after("daemon", "--log"));
     assertEquals(List.of("warn"), after("daemon", "--log-level", "w"));
     assertEquals(List.of("process"), after("daemon", "--runtime", ""));
@@ -65,7 +65,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void namesOfWhatThereIs() throws IOException {
+  void completesNamesOfExistingObjects() throws IOException {
     assertEquals(List.of("self", "one", "two"), after("node", "inspect", ""));
     assertEquals(List.of("two"), after("node", "promote", "t"));
     assertEquals(List.of("shop_web", "web"), after("service", "logs", "-f", ""));
@@ -81,7 +81,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void valuesOfFlagsAndOperands() throws IOException {
+  void completesAllowedValuesOfFlagsAndOperands() throws IOException {
     assertEquals(
         List.of("active", "pause", "drain"), after("node", "update", "--availability", ""));
     assertEquals(
@@ -97,7 +97,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void aDaemonThatIsAwaySuggestsNothing() throws IOException {
+  void daemonErrorYieldsNoCompletions() throws IOException {
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.error(503, "not a manager"))
             .run("__complete", "node", "rm", "o");
@@ -106,7 +106,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void bashTakesTheAnswers() throws IOException, InterruptedException {
+  void bashScriptOffersTheClientsCompletions() throws IOException, InterruptedException {
     String script = script("bash");
     assertEquals("drain|", complete(script, "swarm node update --availability ", "", "drain"));
     assertEquals(
@@ -117,7 +117,7 @@ class SuggestionsTest {
   }
 
   @Test
-  void scriptsAskThisProgram() throws IOException {
+  void completionScriptsCallTheCompleteCommand() throws IOException {
     for (String shell : List.of("bash", "zsh", "fish")) {
       String script = script(shell);
       assertTrue(script.contains("__complete"), script);

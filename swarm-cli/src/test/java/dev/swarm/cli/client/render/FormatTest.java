@@ -64,7 +64,7 @@ class FormatTest {
 
   @ParameterizedTest
   @MethodSource("good")
-  void renders(String template, String expected) {
+  void validTemplateRendersExpectedText(String template, String expected) {
     if (expected.endsWith("error")) {
       assertThrows(TemplateError.class, () -> Format.parse(template).render(data()));
     } else {
@@ -98,7 +98,7 @@ class FormatTest {
 
   @ParameterizedTest
   @MethodSource("bad")
-  void saysWhatIsWrongAndWhere(String template, String message) {
+  void invalidTemplateReportsPositionAndCause(String template, String message) {
     TemplateError e =
         assertThrows(TemplateError.class, () -> Format.parse(template).render(data()));
     String prefix = "template parsing error: template: " + message;
@@ -108,7 +108,7 @@ class FormatTest {
 
   /** Any input either renders or throws a {@link TemplateError}. */
   @Property(tries = 1000)
-  void noTemplateDoesHarm(@ForAll("pieces") String template) {
+  void arbitraryTemplateRendersOrThrowsTemplateError(@ForAll("pieces") String template) {
     try {
       Format.parse(template).render(data());
     } catch (TemplateError expected) {

@@ -40,7 +40,7 @@ class ListingsTest {
           """);
 
   @Test
-  void nodesAsATable() {
+  void nodeTableIsSortedByHostnameAndMarksThisNode() {
     assertEquals(
         """
         ID        HOSTNAME   STATUS    AVAILABILITY   MANAGER STATUS   ENGINE VERSION
@@ -54,7 +54,7 @@ class ListingsTest {
   }
 
   @Test
-  void nodesAsTheUserLikes() {
+  void nodeTableSupportsTemplatesAndJson() {
     JsonNode info = json("{'NodeID':'m0'}");
     assertEquals("m0\nm1\nw2\nw10\n", NodeTable.render(NODES, info, "{{.ID}}"));
     assertEquals(
@@ -73,14 +73,14 @@ class ListingsTest {
   }
 
   @Test
-  void anEmptyListHasAHead() {
+  void emptyListPrintsOnlyTheHeader() {
     assertEquals(
         "ID        NAME      MODE      REPLICAS   IMAGE     PORTS\n",
         ServiceTable.render(Json.array(), ""));
   }
 
   @Test
-  void servicesAsATable() {
+  void serviceTableShowsModeReplicasImageAndPorts() {
     JsonNode services =
         json(
             """
@@ -126,7 +126,7 @@ class ListingsTest {
   }
 
   @Test
-  void tasksWithTheirHistory() {
+  void taskTableIndentsOlderTasksOfASlot() {
     assertEquals(
         """
         ID        NAME        IMAGE            NODE      DESIRED STATE   CURRENT STATE                  ERROR                              PORTS
@@ -139,7 +139,7 @@ class ListingsTest {
   }
 
   @Test
-  void whyATaskWasCalledOffIsToldToPeopleOnly() {
+  void shutdownReasonAppearsOnlyInUntruncatedDefaultTable() {
     Iterable<JsonNode> tasks =
         json(
             """
@@ -159,7 +159,7 @@ class ListingsTest {
   }
 
   @Test
-  void theFullTableSaysThatARunningTaskLeftItsVolumeBehind() {
+  void untruncatedTableShowsThatATaskStartedWithoutItsVolume() {
     String reason = "node down: worker0; volume data stayed behind on node worker0";
     Iterable<JsonNode> tasks =
         json(
@@ -173,14 +173,14 @@ class ListingsTest {
   }
 
   @Test
-  void onlyATableMarksHistory() {
+  void templateOutputDoesNotIndentOlderTasks() {
     assertEquals(
         "new web.1\nold web.1\nten web.10\n",
         TaskTable.render(TASKS, options("{{.ID}} {{.Name}}", true)));
   }
 
   @Test
-  void aServiceForPeople() {
+  void prettyServicePageShowsSpecAndUpdateStatus() {
     JsonNode service =
         json(
             """
@@ -242,7 +242,7 @@ class ListingsTest {
   }
 
   @Test
-  void aNodeForPeople() {
+  void prettyNodePageShowsStatusResourcesAndPlugins() {
     JsonNode node =
         json(
             """
@@ -282,7 +282,7 @@ class ListingsTest {
   }
 
   @Test
-  void progressOfAReplicatedService() {
+  void replicatedProgressCountsRunningTasksOnActiveNodes() {
     JsonNode service = json("{'Spec':{'Mode':{'Replicated':{'Replicas':2}}}}");
     JsonNode tasks =
         json(
@@ -310,7 +310,7 @@ class ListingsTest {
   }
 
   @Test
-  void progressOfOtherModes() {
+  void progressIsComputedForGlobalServicesAndJobs() {
     JsonNode global = json("{'Spec':{'Mode':{'Global':{}}}}");
     assertEquals(
         "waiting for new tasks",

@@ -29,7 +29,7 @@ class TableProperties {
 
   /** For any cells, each column starts at the same offset in every row, after a gap. */
   @Property(tries = 300)
-  void columnsLineUp(@ForAll("rows") List<List<String>> rows) {
+  void columnsStartAtTheSameOffsetInEveryRow(@ForAll("rows") List<List<String>> rows) {
     List<String> lines = new ArrayList<>();
     rows.forEach(row -> lines.add(String.join("\t", row)));
     String[] aligned = Table.align(String.join("\n", lines) + "\n").split("\n", -1);
@@ -46,7 +46,7 @@ class TableProperties {
   }
 
   @Example
-  void theLastCellIsNotPaddedAndBlocksAreIndependent() {
+  void lastCellsAndLinesWithoutTabsAreNotPadded() {
     assertEquals(
         "a                 b\nlonger than ten   c\n", Table.align("a\tb\nlonger than ten\tc\n"));
     assertEquals("plain\nx         y\n", Table.align("plain\nx\ty\n"));

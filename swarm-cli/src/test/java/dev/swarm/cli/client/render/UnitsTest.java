@@ -32,7 +32,7 @@ class UnitsTest {
     "P729D, 24 months",
     "P730D, 2 years"
   })
-  void saysDurationsAsPeopleDo(Duration duration, String words) {
+  void durationsAreFormattedAsApproximateText(Duration duration, String words) {
     assertEquals(words, Units.human(duration));
   }
 
@@ -45,7 +45,7 @@ class UnitsTest {
     "2095874048, 1.952GiB",
     "1572864, 1.5MiB"
   })
-  void saysSizes(long bytes, String words) {
+  void sizesAreFormattedWithBinaryUnits(long bytes, String words) {
     assertEquals(words, Units.bytes(bytes));
   }
 
@@ -60,12 +60,12 @@ class UnitsTest {
     "7776000000000000, 2160h0m0s",
     "-1000000000, -1s"
   })
-  void writesDurationsAsGoDoes(long nanos, String text) {
+  void durationsAreFormattedInGoSyntax(long nanos, String text) {
     assertEquals(text, Units.goDuration(nanos));
   }
 
   @Test
-  void ordersDigitsAsNumbers() {
+  void naturalOrderSortsDigitsNumerically() {
     List<String> sorted =
         List.of("node-10", "node-2", "node-02b", "node", "alpha").stream()
             .sorted(NaturalOrder.NATURAL)
@@ -74,7 +74,7 @@ class UnitsTest {
   }
 
   @Test
-  void cutsByColumnsNotCharacters() {
+  void truncationCountsTerminalColumnsNotCharacters() {
     assertEquals("short", Width.cut("short", 5));
     assertEquals("shor…", Width.cut("shorter", 5));
     assertEquals(10, Width.of("日本語のe\u0301"));

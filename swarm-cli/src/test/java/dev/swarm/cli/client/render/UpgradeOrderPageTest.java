@@ -26,7 +26,7 @@ class UpgradeOrderPageTest {
   }
 
   @Test
-  void workersGoFirstAndTheLeaderLast() {
+  void workersAreUpgradedFirstAndTheLeaderLast() {
     assertEquals(
         narrow(
             """
@@ -49,7 +49,7 @@ class UpgradeOrderPageTest {
   }
 
   @Test
-  void nobodyIsNextWhileAManagerIsAway() {
+  void noNodeIsNextWhileAManagerIsUnreachable() {
     assertEquals(
         narrow(
             """
@@ -66,7 +66,7 @@ class UpgradeOrderPageTest {
   }
 
   @Test
-  void whenAllAreDoneItSaysWhoWouldBeTheFirst() {
+  void equalVersionsSuggestTheFirstNodeToUpgrade() {
     assertEquals(
         narrow(
             """

@@ -68,7 +68,7 @@ class UserDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"cloud-init", "ignition"})
-  void theScriptTriesEveryManagerAndGoes(String format) throws Exception {
+  void joinScriptTriesEachManagerAndDeletesItself(String format) throws Exception {
     String text = format.equals("ignition") ? ignitionScript() : cloudScript(Optional.empty());
     Path script = folder.resolve("join");
     Files.writeString(script, text.replace("/etc/join-swarm", script.toString()));
@@ -89,7 +89,7 @@ class UserDataTest {
   }
 
   @Test
-  void aPackageIsInstalledFirst() {
+  void packageIsInstalledBeforeJoining() {
     String script = cloudScript(Optional.of("https://example.org/swarm.deb"));
     assertTrue(
         script.indexOf("'https://example.org/swarm.deb'") < script.indexOf("swarm join --token"),

@@ -43,7 +43,7 @@ class BackupTest {
         "restore /no/such/file | no such file: /no/such/file",
         "join --rejoin --availability drain 10.0.0.1 | any flag except --token",
       })
-  void whatIsWrongIsSaidBeforeAnythingIsAsked(String line, String words) throws IOException {
+  void invalidArgumentsAreRejectedBeforeAnyRequest(String line, String words) throws IOException {
     Outcome outcome =
         new CommandRun(
                 folder,
@@ -56,7 +56,7 @@ class BackupTest {
   }
 
   @Test
-  void whatIsNoWholeBackupLeavesNoFile() throws IOException {
+  void invalidDownloadLeavesNoFile() throws IOException {
     Path target = Files.createDirectory(folder.resolve("target"));
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.ok("{}"))
@@ -106,7 +106,7 @@ class BackupTest {
   }
 
   @Test
-  void whatIsNoBackupIsNotWrittenOver() throws IOException {
+  void existingNonBackupFileIsNotOverwritten() throws IOException {
     Path file = Files.writeString(folder.resolve("notes"), "mine");
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.ok("{}")).run("backup", file.toString());
@@ -117,7 +117,7 @@ class BackupTest {
   }
 
   @Test
-  void whatIsNoBackupIsNotInspected() throws IOException {
+  void inspectRejectsANonBackupFile() throws IOException {
     Path file = Files.writeString(folder.resolve("notes"), "swarm-notes 1\n");
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.ok("{}"))

@@ -135,7 +135,7 @@ class SavedInputTest {
   }
 
   @Test
-  void anEmojiMayStandAtAnyOffset() throws IOException {
+  void emojiIsParsedAtAnyBufferOffset() throws IOException {
     for (int padding : List.of(0, 1)) {
       String value = "x".repeat(padding) + "🐳".repeat(1100);
 
@@ -201,7 +201,7 @@ class SavedInputTest {
 
   @ParameterizedTest(name = "{index}: {1}")
   @MethodSource("invalidFiles")
-  void anInvalidFileGetsOneLineOfExplanation(String yaml, String message) throws IOException {
+  void invalidComposeFileProducesAOneLineError(String yaml, String message) throws IOException {
     Outcome outcome = config(yaml);
 
     assertNotEquals(0, outcome.code());

@@ -34,7 +34,7 @@ class SwarmUpdateTest {
 
   @ParameterizedTest
   @CsvSource({"4, 4", "newest, 0"})
-  void theFeatureLevelGoesBesideTheSettings(String given, String sent) throws IOException {
+  void featureLevelIsSentAsAQueryParameter(String given, String sent) throws IOException {
     Outcome outcome = run("update --feature-level " + given);
     assertEquals(0, outcome.code(), outcome.err());
     assertTrue(
@@ -43,7 +43,7 @@ class SwarmUpdateTest {
   }
 
   @Test
-  void anAddressIsThisNodes() throws IOException {
+  void advertiseAddrChangesThisNodesAddress() throws IOException {
     Outcome outcome = run("update --advertise-addr 10.0.0.7 --listen-addr 10.0.0.7");
     assertEquals("This node's address is now 10.0.0.7.\n", outcome.out(), outcome.err());
     assertTrue(outcome.changes().contains("/swarm/address"), outcome.changes());
@@ -59,7 +59,7 @@ class SwarmUpdateTest {
         "update --feature-level 0 | newest",
         "update --feature-level high | a whole number",
       })
-  void whatIsWrongChangesNothing(String line, String words) throws IOException {
+  void invalidFlagsFailWithoutSendingAnUpdate(String line, String words) throws IOException {
     Outcome outcome = run(line);
     assertNotEquals(0, outcome.code());
     assertTrue(outcome.err().contains(words), outcome.err());

@@ -294,7 +294,7 @@ class StackConversionTest {
 
   @ParameterizedTest
   @MethodSource("converted")
-  void keysBecomeFields(String keys, String pointer, String json) throws IOException {
+  void eachComposeKeySetsItsSpecField(String keys, String pointer, String json) throws IOException {
     String own = keys.equals("{}") ? "" : keys;
     String text = own.startsWith("image:") ? "hostname: x\n" : own;
     JsonNode spec =
@@ -355,7 +355,7 @@ class StackConversionTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void errorsSayWhereAndWhatToDo(String keys, String message, String end) {
+  void invalidServiceKeyIsReportedWithPositionAndCause(String keys, String message, String end) {
     ComposeError error = assertThrows(ComposeError.class, () -> web(keys));
     String text = String.valueOf(error.getMessage());
     assertTrue(text.startsWith("stdin:"), text);
@@ -383,7 +383,7 @@ class StackConversionTest {
 
   @ParameterizedTest
   @MethodSource("wholeFiles")
-  void filesAreCheckedAsAWhole(String yaml, String message) {
+  void invalidFileStructureIsRejected(String yaml, String message) {
     ComposeError error =
         assertThrows(
             ComposeError.class, () -> new StackServices(project(yaml), new Stack("app")).check());
@@ -433,7 +433,7 @@ class StackConversionTest {
   }
 
   @Test
-  void whatHasNoEffectIsToldOnce() throws IOException {
+  void eachIgnoredOptionIsReportedOnce() throws IOException {
     Project project =
         project(
             "services:\n  a: {image: x, build: ., links: [b], container_name: n}\n"
@@ -447,7 +447,7 @@ class StackConversionTest {
   }
 
   @Test
-  void onlyUsedNetworksAreMade() throws IOException {
+  void onlyNetworksThatServicesUseAreCreated() throws IOException {
     Project project =
         project(
             """
@@ -470,7 +470,7 @@ class StackConversionTest {
   }
 
   @Test
-  void secretsAndConfigsBringTheirData() throws IOException {
+  void secretAndConfigRequestsIncludeTheirData() throws IOException {
     Files.writeString(folder.resolve("key"), "hello\n");
     Files.writeString(
         folder.resolve("c.yml"),
@@ -502,7 +502,7 @@ class StackConversionTest {
   }
 
   @Test
-  void dataMustBeThere() {
+  void secretWithMissingOrConflictingDataSourceIsRejected() {
     for (String[] pair :
         new String[][] {
           {"file: /nowhere", "open /nowhere: no such file or directory"},
@@ -527,7 +527,7 @@ class StackConversionTest {
   }
 
   @Test
-  void laterFilesGoOverEarlierOnes() throws IOException {
+  void laterComposeFilesOverrideEarlierOnes() throws IOException {
     Files.writeString(folder.resolve("web.env"), "# some\nX=file\nY=file\nEMPTY=\n");
     Files.writeString(
         folder.resolve("a.yml"),
@@ -627,7 +627,7 @@ class StackConversionTest {
 
   @ParameterizedTest
   @MethodSource("interpolated")
-  void variablesArePutIn(String text, String expected) throws IOException {
+  void environmentVariablesAreInterpolated(String text, String expected) throws IOException {
     ObjectNode file = Json.object();
     file.putObject("services").putObject("a").put("image", "x").put("hostname", text + "!");
     Project project = project(Json.text(file));

@@ -25,7 +25,7 @@ class FlagsTest {
   }
 
   @Test
-  void readsEverySpelling() {
+  void shortLongAndCombinedFlagsAreParsed() {
     CommandLineParser.Parsed parsed =
         parse(
             false,
@@ -47,26 +47,26 @@ class FlagsTest {
   }
 
   @Test
-  void stopsAtTheFirstOperandWhenItMust() {
+  void flagsFirstModeStopsParsingAtTheFirstOperand() {
     CommandLineParser.Parsed parsed = parse(true, "-d", "nginx", "-q", "--", "--name", "x");
     assertEquals(List.of("nginx", "-q", "--", "--name", "x"), parsed.operands());
     assertFalse(parsed.flags().has("quiet"));
   }
 
   @Test
-  void twoDashesEndTheFlags() {
+  void doubleDashEndsFlagParsing() {
     assertEquals(List.of("-d", "-"), parse(false, "--", "-d", "-").operands());
     assertEquals(List.of("-"), parse(false, "-").operands());
   }
 
   @Test
-  void aValueMayLookLikeAFlag() {
+  void flagValueMayStartWithADash() {
     assertEquals("-d", parse(false, "--name", "-d").flags().text("name"));
     assertEquals("", parse(false, "--name=").flags().text("name"));
   }
 
   @Test
-  void switchesTakeTruthValues() {
+  void switchesAcceptExplicitBooleanValues() {
     CommandLineParser.Parsed parsed = parse(false, "--detach=false", "-q=1");
     assertTrue(parsed.flags().has("detach"));
     assertFalse(parsed.flags().on("detach"));
@@ -74,7 +74,7 @@ class FlagsTest {
   }
 
   @Test
-  void asksForHelp() {
+  void helpFlagIsRecognized() {
     assertTrue(parse(false, "x", "--help").help());
     assertTrue(parse(false, "-h").help());
     assertFalse(parse(true, "x", "--help").help());
@@ -88,7 +88,7 @@ class FlagsTest {
     "-e, --env needs a value",
     "--detach=maybe, '--detach takes true or false, not \"maybe\"'"
   })
-  void saysWhatIsWrong(String word, String message) {
+  void malformedFlagIsReportedWithExitCode125(String word, String message) {
     UsageError e = assertThrows(UsageError.class, () -> parse(false, word));
     assertEquals(message, e.getMessage());
     assertEquals(125, e.exitCode());
@@ -99,13 +99,13 @@ class FlagsTest {
     "0, 0", "1s, 1000000000", "1h30m, 5400000000000", "1.5s, 1500000000", "300ms, 300000000",
     "2us, 2000", "7ns, 7", "-0s, 0", ".5s, 500000000", "1m0.5s, 60500000000"
   })
-  void readsDurations(String text, long nanos) {
+  void validDurationsAreParsed(String text, long nanos) {
     assertEquals(nanos, Durations.parseNanos(text));
   }
 
   @ParameterizedTest
   @CsvSource({"''", "1", "s", "1x", "1.2.3s", "--1s", "9999999999h", "1s 2s", "."})
-  void refusesOtherDurations(String text) {
+  void invalidDurationsAreRejected(String text) {
     assertThrows(IllegalArgumentException.class, () -> Durations.parseNanos(text));
   }
 
@@ -119,13 +119,13 @@ class FlagsTest {
     "2 gb, 2147483648",
     "1T, 1099511627776"
   })
-  void readsBytes(String text, long bytes) {
+  void validSizesAreParsed(String text, long bytes) {
     assertEquals(bytes, Numbers.bytes(text));
   }
 
   @ParameterizedTest
   @CsvSource({"''", "m", "-1", "1x", "1.2.3m", "99999p"})
-  void refusesOtherBytes(String text) {
+  void invalidSizesAreRejected(String text) {
     assertThrows(IllegalArgumentException.class, () -> Numbers.bytes(text));
   }
 
@@ -139,7 +139,7 @@ class FlagsTest {
         "99999999999999999999 | a whole number of 0 or more, below 2^63, not"
             + " \"99999999999999999999\""
       })
-  void saysWhatCountsAre(String text, String message) {
+  void invalidCountErrorDescribesTheExpectedValue(String text, String message) {
     assertEquals(message, assertThrows(Unexpected.class, () -> Numbers.uint(text)).getMessage());
   }
 
@@ -151,13 +151,13 @@ class FlagsTest {
         "soon | a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h), not \"soon\"",
         "-5s | a duration of 0 or more, not \"-5s\""
       })
-  void saysWhatDurationsAre(String text, String message) {
+  void invalidDurationErrorDescribesTheExpectedValue(String text, String message) {
     assertEquals(
         message, assertThrows(Unexpected.class, () -> Durations.parseNanos(text)).getMessage());
   }
 
   @Test
-  void saysWhatSizesAndSharesAre() {
+  void invalidSizeCpuAndRatioErrorsDescribeTheExpectedValue() {
     String said =
         String.valueOf(assertThrows(Unexpected.class, () -> Numbers.bytes("abc")).getMessage());
     assertTrue(said.startsWith("a size such as 512m or 2g"), said);
@@ -172,7 +172,7 @@ class FlagsTest {
   }
 
   @Test
-  void readsNumbers() {
+  void validNumbersAreParsedAndInvalidOnesRejected() {
     assertEquals(500_000_000, Numbers.nanoCpus("0.5"));
     assertThrows(IllegalArgumentException.class, () -> Numbers.nanoCpus("0.0000000001"));
     assertThrows(IllegalArgumentException.class, () -> Numbers.nanoCpus("one"));
@@ -184,7 +184,7 @@ class FlagsTest {
   }
 
   @Test
-  void splitsWords() {
+  void shellAndCsvSplittingRespectQuotes() {
     assertEquals(
         List.of("a", "b c", "d\"e", "", "f\\g"),
         Words.shell("a 'b c' d\\\"e \"\" \"f\\\\g\" # rest"));

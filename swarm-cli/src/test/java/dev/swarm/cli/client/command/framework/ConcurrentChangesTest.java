@@ -60,7 +60,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void scaleIsTheLastWordAndKeepsWhatOthersDid() throws IOException {
+  void scaleOverridesConcurrentReplicasAndKeepsOtherChanges() throws IOException {
     Outcome outcome =
         run(
             3,
@@ -75,7 +75,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void anUpdateIsMadeAnewOnWhatOthersLeft() throws IOException {
+  void updateIsReappliedAfterAVersionConflict() throws IOException {
     Outcome outcome =
         run(
             2,
@@ -94,7 +94,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void whatBothChangedIsNotOverwritten() throws IOException {
+  void updateFailsIfAnotherClientChangedTheSameField() throws IOException {
     Outcome label =
         run(
             1,
@@ -125,7 +125,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void whatOthersAddedIsNotRemovedWithTheRest() throws IOException {
+  void removingAConcurrentlyChangedFieldIsAConflict() throws IOException {
     JsonNode before = Json.parse("{\"Check\":{\"Test\":1}}");
     JsonNode ours = Json.parse("{}");
     JsonNode theirs = Json.parse("{\"Check\":{\"Test\":1,\"Retries\":2}}");
@@ -134,7 +134,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void anotherServiceOfTheSameNameIsLeftAlone() throws IOException {
+  void scaleFailsIfTheServiceWasRecreated() throws IOException {
     Outcome outcome =
         run(
             1,
@@ -151,7 +151,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void aRollbackOfAnotherUpdateIsNotAskedFor() throws IOException {
+  void rollbackIsNotRetriedAfterAVersionConflict() throws IOException {
     Outcome outcome =
         run(1, version -> service(version, "{}", 1), "service", "rollback", "-d", "web");
     assertEquals(1, outcome.code());
@@ -160,7 +160,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void nodesAndTheSwarmAreChangedAlike() throws IOException {
+  void nodeAndSwarmUpdatesAreRetriedAfterAVersionConflict() throws IOException {
     IntFunction<String> node =
         version ->
             ("{'ID':'n1','Version':{'Index':%d},'Spec':{'Role':'worker','Availability':'active',"

@@ -13,7 +13,7 @@ class SshTargetTest {
   }
 
   @Test
-  void whatIsNotSaidIsLeftToSsh() {
+  void userPortAndIdentityArePassedToSshOnlyIfGiven() {
     assertEquals(List.of("--", "web1", "true"), words("ssh://web1", ""));
     assertEquals(
         List.of("-i", "a b", "-l", "root", "-p", "2222", "--", "10.0.0.1", "true"),

@@ -81,7 +81,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void aServiceThatHasEndedWellForGoodIsComplete() throws IOException {
+  void serviceWhoseTasksAllCompletedIsReportedComplete() throws IOException {
     Outcome outcome =
         create(
             replicated(1),
@@ -93,7 +93,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void aServiceThatHasEndedBadlyForGoodSaysWhy() throws IOException {
+  void permanentTaskFailureExitsWithOneAndPrintsTheError() throws IOException {
     Outcome outcome =
         create(
             replicated(2),
@@ -109,7 +109,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void onePlaceThatHasEndedDoesNotKeepTheOthersFromConverging() throws IOException {
+  void waitEndsIfOneTaskHasExitedAndTheOthersRun() throws IOException {
     Outcome outcome =
         create(
             replicated(2),
@@ -131,7 +131,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void aJobThatCannotBeCompletedIsOver() throws IOException {
+  void jobFailsUnlessItsFailedTaskIsRetried() throws IOException {
     String mode = "{'ReplicatedJob':{'MaxConcurrent':1,'TotalCompletions':1}}";
     Outcome outcome =
         create(
@@ -156,7 +156,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void whyATaskFailedIsShownAndAdviceIsGivenOnce() throws IOException {
+  void repeatedFailuresShowTheErrorAndPrintAdviceOnce() throws IOException {
     String missing = "No such image: bb";
     Outcome outcome =
         create(
@@ -200,7 +200,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void severalServicesAreWatchedTogether() throws IOException {
+  void severalServicesAreAwaitedConcurrently() throws IOException {
     AtomicInteger looks = new AtomicInteger();
     Outcome outcome =
         new CommandRun(
@@ -248,7 +248,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void whoEndsTheWaitIsToldOfWhatIsStillWaitedFor() {
+  void interruptMessageListsOnlyUnfinishedServices() {
     Convergence.Watched web = new Convergence.Watched("1", "web");
     Convergence.Watched db = new Convergence.Watched("2", "db");
     OpenWaits waits = new OpenWaits(List.of(web, db));
@@ -287,7 +287,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void anUpdateThatStoppedSaysWhichTaskWhereAndWhy() throws IOException {
+  void pausedUpdateNamesTheFailedTaskNodeAndError() throws IOException {
     String task =
         "{'ID':'t7','Slot':2,'NodeID':'n1','Status':{'State':'failed','Err':'task: non-zero exit"
             + " (1)'}}";
@@ -315,7 +315,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void anUpdateThatWasTakenBackHasFailed() throws IOException {
+  void rolledBackUpdateExitsWithOne() throws IOException {
     AtomicInteger looks = new AtomicInteger();
     Function<FakeDaemon.Request, String> daemon =
         request ->

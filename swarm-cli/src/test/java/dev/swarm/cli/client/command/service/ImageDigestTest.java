@@ -67,7 +67,7 @@ class ImageDigestTest {
   }
 
   @Test
-  void whatTheRegistryDoesNotTellIsSaid() throws IOException {
+  void failedDigestLookupWarnsUnlessDaemonHasNoEngine() throws IOException {
     registry = FakeDaemon.error(500, "no route to it");
     Outcome outcome = run("service", "create", "-d", "nginx");
     assertEquals(0, outcome.code());
@@ -82,7 +82,7 @@ class ImageDigestTest {
   }
 
   @Test
-  void nobodyIsAskedWhereNothingIsToBeKnown() throws IOException {
+  void registryIsNotQueriedIfNoDigestIsNeeded() throws IOException {
     assertEquals(List.of(), asked(run("service", "create", "-d", "--no-resolve-image", "nginx")));
     assertEquals(List.of(), asked(run("service", "create", "-d", "nginx@" + DIGEST)));
     assertEquals(List.of(), asked(run("service", "create", "-d", "ab".repeat(32))));
@@ -90,7 +90,7 @@ class ImageDigestTest {
   }
 
   @Test
-  void anUpdateOfTheImagePinsIt() throws IOException {
+  void updatedImageIsPinnedUnlessResolutionIsDisabled() throws IOException {
     Outcome outcome = run("service", "update", "-d", "--image", "nginx:2", "web");
     assertTrue(
         outcome.changes().contains("\"Image\":\"nginx:2@" + DIGEST + "\""), outcome.changes());

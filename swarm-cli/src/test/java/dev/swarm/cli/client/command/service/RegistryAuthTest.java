@@ -77,7 +77,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void aRegistrysHelperOverridesTheStoreWhichOverridesTheFile() throws IOException {
+  void credHelpersOverrideCredsStoreWhichOverridesAuths() throws IOException {
     echoingHelper("store", "store");
     echoingHelper("own", "own");
     config(
@@ -99,7 +99,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void tokensAreSentAsTokens() throws IOException {
+  void identityAndRegistryTokensAreSentInTheirOwnFields() throws IOException {
     echoingHelper("own", "<token>");
     config(
         "{'credHelpers':{'a.example':'own'},'auths':{'b.example':{'identitytoken':'i'},"
@@ -119,7 +119,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void theEnvironmentOverridesTheFile() throws IOException {
+  void dockerAuthConfigVariableOverridesTheConfigFile() throws IOException {
     config("{'auths':{'a.example':%s,'b.example':%s}}".formatted(auth("file:a"), auth("file:b")));
     String inline = "{'auths':{'a.example':" + auth("ci:a") + "}}";
     environment.put("DOCKER_AUTH_CONFIG", inline.replace('\'', '"'));
@@ -136,7 +136,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void errorsNameTheCauseAndNoSecret() throws IOException {
+  void errorsNameTheCauseWithoutLeakingSecrets() throws IOException {
     config("{'credsStore':'store'}");
     assertTrue(error().endsWith("docker-credential-store was not found on the PATH"));
     helper("store", "echo hunter2; exit 2");
@@ -164,7 +164,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void theHelperServesTheDigestLookupAndTheServiceOnlyWithTheFlag() throws IOException {
+  void helperCredentialsAreSentOnlyWithTheRegistryAuthFlag() throws IOException {
     echoingHelper("store", "store");
     config("{'credsStore':'store'}");
     assertEquals(

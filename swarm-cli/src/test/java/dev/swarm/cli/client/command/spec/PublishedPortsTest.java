@@ -23,7 +23,7 @@ class PublishedPortsTest {
         ":80 '' 0",
         "host_ip=192.0.2.1,published=81,target=80,mode=host 192.0.2.1 81"
       })
-  void readsTheHostAddress(String text, String address, int published) {
+  void hostAddressIsParsedFromShortAndLongSyntax(String text, String address, int published) {
     ObjectNode port = PublishedPorts.parse(text).getFirst();
     assertEquals(address, port.path("HostIP").asText());
     assertEquals(published, port.path("PublishedPort").asInt());
@@ -31,7 +31,7 @@ class PublishedPortsTest {
   }
 
   @Test
-  void aPortIsMarkedAsOpenOnlyIfTheServiceHasAnAddress() {
+  void newPortGetsWildcardAddressOnlyIfServiceHasAHostAddress() {
     ObjectNode current = Json.object();
     List<ObjectNode> added = PublishedPorts.parse("81:80");
     PublishedPorts.markAllAddresses(added, current);

@@ -238,7 +238,8 @@ class ServiceFlagsTest {
 
   @ParameterizedTest
   @MethodSource("created")
-  void createPutsEachFlagInItsPlace(String words, String pointer, String json) throws IOException {
+  void eachCreateFlagSetsItsSpecField(String words, String pointer, String json)
+      throws IOException {
     assertSame(json, create(words(words, "nginx", "-g", "x")).at(pointer));
   }
 
@@ -432,7 +433,7 @@ class ServiceFlagsTest {
 
   @ParameterizedTest
   @MethodSource("updatedFull")
-  void updateEditsEachFlagInItsPlace(String words, String pointer, String json, String before)
+  void eachUpdateFlagEditsItsSpecField(String words, String pointer, String json, String before)
       throws IOException {
     String spec = before.isEmpty() ? "{'Name':'web'}" : wrapped(pointer, before);
     assertSame(json, update(spec, words(words)).at(pointer));
@@ -469,7 +470,7 @@ class ServiceFlagsTest {
 
   /** Every flag needs a row in the tables above. */
   @Test
-  void noFlagIsForgotten() {
+  void everySpecFlagHasATestCase() {
     assertEquals(
         Set.of("detach", "quiet", "env-file", "no-resolve-image", "with-registry-auth"),
         untested(ServiceFlags.create(), created()));
@@ -494,7 +495,7 @@ class ServiceFlagsTest {
   }
 
   @Test
-  void aBareCreateSaysWhatDockerSays() throws IOException {
+  void createWithoutFlagsBuildsTheSameSpecAsDocker() throws IOException {
     assertEquals(
         "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"nginx:latest\",\"Init\":false,\"DNSConfig\":{}},"
             + "\"Resources\":{\"Limits\":{},\"Reservations\":{}},\"Placement\":{}},"
@@ -511,7 +512,7 @@ class ServiceFlagsTest {
   }
 
   @Test
-  void editsAProcessInItsOwnWords() throws IOException {
+  void updateOfAProcessServiceEditsItsProcessSpec() throws IOException {
     String spec =
         "{'TaskTemplate':{'Runtime':'process','ProcessSpec':{'Command':['/bin/a','-x'],'Env':['A=1'],'Unknown':7}},"
             + "'Mode':{'Replicated':{'Replicas':1}}}";
@@ -528,7 +529,7 @@ class ServiceFlagsTest {
   }
 
   @Test
-  void readsFilesOfVariables(@TempDir Path folder) throws IOException {
+  void envFileIsReadAndInvalidFilesAreRejected(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("env");
     Files.writeString(file, "# comment\n\n  A=1\nHOME\nMISSING\nB=x y\n");
     assertEquals(
@@ -581,7 +582,7 @@ class ServiceFlagsTest {
 
   @ParameterizedTest
   @MethodSource("refused")
-  void refusesWhatMakesNoSense(int code, String words) {
+  void invalidOrConflictingFlagsAreRejected(int code, String words) {
     UsageError e = assertThrows(UsageError.class, () -> create(words(words, "nginx")));
     assertEquals(code, e.exitCode(), e.getMessage());
     assertTrue(e.getMessage() != null && !e.getMessage().isBlank());

@@ -84,7 +84,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void aServiceMayBeAProgramOfItsHosts() throws IOException {
+  void deploySupportsTheProcessRuntime() throws IOException {
     Outcome outcome =
         deploy(
             """
@@ -119,7 +119,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void aNewStackIsMadeFromTheGroundUp() throws IOException {
+  void firstDeployCreatesNetworksSecretsConfigsThenServices() throws IOException {
     Outcome outcome = deploy(FILE);
     assertEquals(0, outcome.code(), outcome.err());
     assertEquals(
@@ -154,7 +154,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void imagesArePinnedUnlessToldNotTo() throws IOException {
+  void imagesArePinnedUnlessResolveImageIsNever() throws IOException {
     String digest = "sha256:" + "ab".repeat(32);
     answers.put(
         "GET /distribution/nginx:latest/json", "{'Descriptor':{'digest':'" + digest + "'}}");
@@ -164,7 +164,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void whatIsThereIsUpdated() throws IOException {
+  void redeployUpdatesExistingObjectsAndPrunesServices() throws IOException {
     answers.put("GET /services", "[" + WEB + "," + OLD + "]");
     answers.put("GET /networks", "[{'Id':'n1','Name':'app_default'}]");
     answers.put("GET /configs/app_motd", "{'ID':'con1','Version':{'Index':4}}");
@@ -191,7 +191,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void aHostAddressIsNotSentToManagersThatWouldIgnoreIt() throws IOException {
+  void portHostAddressIsRejectedIfManagersLackSupport() throws IOException {
     String file = "services: {web: {image: nginx, ports: ['127.0.0.1:81:80']}}\n";
     answers.put("GET /swarm", "{'FeatureLevel':5}");
     Outcome refused = deploy(file, "-d");
@@ -204,7 +204,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void removingAHostAddressFromTheFileAsksForAllAddresses() throws IOException {
+  void removingAPortsHostAddressSendsTheWildcardAddress() throws IOException {
     String ports = "'EndpointSpec':{'Ports':[{'PublishedPort':81,'HostIP':'127.0.0.1'}]},";
     answers.put("GET /services", "[" + WEB.replace("'Mode':", ports + "'Mode':") + "]");
     answers.put("GET /swarm", "{'FeatureLevel':6}");
@@ -213,7 +213,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void externalNetworksMustBeThere() throws IOException {
+  void externalNetworksMustExistWithSwarmScope() throws IOException {
     String file =
         "services: {a: {image: x, networks: [out, host]}}\n"
             + "networks: {out: {external: true}, host: {external: true}}\n";
@@ -236,7 +236,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void aDeploymentIsAwaitedUnlessItIsToBeDetached() throws IOException {
+  void deployWaitsForConvergenceByDefault() throws IOException {
     answers.put("GET /nodes", "[{'ID':'n1','Status':{'State':'ready'}}]");
     answers.put(
         "GET /tasks",
@@ -250,7 +250,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void nothingIsAskedForAFileThatIsWrong() throws IOException {
+  void invalidComposeFileOrArgumentsAreRejected() throws IOException {
     Outcome outcome = deploy("services:\n  web:\n    image: nginx\n    ports: [a]\n");
     assertEquals(1, outcome.code());
     assertEquals(
@@ -273,7 +273,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void theDaemonsRefusalNamesWhatItWasAbout() throws IOException {
+  void daemonErrorDuringDeployNamesTheObject() throws IOException {
     Function<FakeDaemon.Request, String> rest = daemon();
     Outcome outcome =
         new CommandRun(
@@ -290,7 +290,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void stacksAreListed() throws IOException {
+  void lsServicesAndPsListAStacksObjects() throws IOException {
     answers.put("GET /services", "[" + WEB + "," + OLD + "]");
     Outcome outcome = run("stack", "ls");
     assertEquals("NAME      SERVICES\napp       2\n", outcome.out());
@@ -315,7 +315,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void anAbsentStackIsToldOf() throws IOException {
+  void missingStackPrintsNothingFound() throws IOException {
     answers.put("GET /secrets", "[]");
     Outcome services = run("stack", "services", "app");
     assertEquals(0, services.code());
@@ -329,7 +329,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void aStackGoesInOrder() throws IOException {
+  void stackRmRemovesServicesThenSecretsThenNetworks() throws IOException {
     answers.put("GET /services", "[" + WEB + "," + OLD + "]");
     answers.put("GET /networks", "[{'Id':'n1','Name':'app_default'}]");
     Outcome outcome = run("stack", "rm", "app");
@@ -357,7 +357,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void theFilesAreShownAsOne() throws IOException {
+  void stackConfigInterpolatesUnlessSkipped() throws IOException {
     Path file = Files.writeString(folder.resolve("c.yml"), "services: {a: {image: 'x:${TAG}'}}\n");
     CommandRun run = new CommandRun(folder, daemon()).in(Map.of("TAG", "7"));
     assertEquals(
@@ -370,7 +370,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void whatOtherReadersNeedIsKeptAndUnmistakable() throws IOException {
+  void stackConfigKeepsIgnoredKeysAndQuotesAmbiguousStrings() throws IOException {
     String shown =
         """
         services:

@@ -48,8 +48,8 @@ class HealthTest {
         "no-quorum | 3 | 2 | No leader: 3 of 3 managers answer",
         "newer | 3 | 3 | Unknown",
       })
-  void theCodeSaysHowTheSwarmIs(String status, int answering, int code, String verdict)
-      throws IOException {
+  void exitCodeAndFirstLineReflectTheHealthStatus(
+      String status, int answering, int code, String verdict) throws IOException {
     Outcome outcome = health(status, answering);
     assertEquals(code, outcome.code());
     assertEquals(verdict, outcome.out().lines().findFirst().orElse(""));
@@ -57,7 +57,7 @@ class HealthTest {
   }
 
   @Test
-  void theFiguresAreInTables() throws IOException {
+  void measurementsArePrintedInTables() throws IOException {
     assertEquals(
         """
         Healthy: 3 of 3 managers answer, 1 more can fail without losing quorum
@@ -81,7 +81,7 @@ class HealthTest {
   }
 
   @Test
-  void aWorkerNamesTheManagers() throws IOException {
+  void healthOnAWorkerExitsWithThreeAndListsManagers() throws IOException {
     Outcome outcome =
         new CommandRun(
                 folder,
@@ -98,7 +98,7 @@ class HealthTest {
   }
 
   @Test
-  void withoutADaemonNothingIsKnown() throws IOException {
+  void unreachableDaemonExitsWithThree() throws IOException {
     Outcome outcome =
         new CommandRun(folder, request -> FakeDaemon.ok("{}"))
             .run("--host", "unix:///nowhere.sock", "health");

@@ -46,7 +46,7 @@ class InfoTest {
   }
 
   @Test
-  void aManagerTellsOfNodeAndSwarm() throws IOException {
+  void infoOnAManagerShowsNodeAndSwarmSettings() throws IOException {
     assertEquals(
         """
         Node:
@@ -75,7 +75,7 @@ class InfoTest {
   }
 
   @Test
-  void templatesAndJsonGetTheDaemonsWholeAnswer() throws IOException {
+  void formatFlagReceivesTheFullInfoResponse() throws IOException {
     assertEquals(
         "active 3\n",
         run(MANAGER, "info", "--format", "{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").out());
@@ -83,7 +83,7 @@ class InfoTest {
   }
 
   @Test
-  void aNodeOnItsWaySaysSo() throws IOException {
+  void infoShowsAPendingJoinAndItsError() throws IOException {
     Outcome outcome = run(PENDING, "info");
     assertTrue(
         outcome.out().contains(" State:                 pending (joining a swarm"), outcome.out());
@@ -92,7 +92,7 @@ class InfoTest {
   }
 
   @Test
-  void onlyAMemberIsAlreadyPartOfASwarm() throws IOException {
+  void pendingJoinIsNotReportedAsAlreadyPartOfASwarm() throws IOException {
     String told =
         "this node is already joining a swarm (nobody answers at 10.0.0.9:2377): run 'swarm info'"
             + " to check progress, or 'swarm leave' to cancel\n";
@@ -105,7 +105,7 @@ class InfoTest {
   }
 
   @Test
-  void aJoinThatNobodyAnswersSaysWhatItHeard() throws IOException {
+  void joinTimeoutIncludesTheConnectionError() throws IOException {
     Outcome outcome =
         new CommandRun(
                 folder,
@@ -126,7 +126,7 @@ class InfoTest {
   }
 
   @Test
-  void emptyReferencesAreNotSent() throws IOException {
+  void emptyArgumentsAreRejectedBeforeAnyRequest() throws IOException {
     for (String line :
         List.of(
             "service rm",

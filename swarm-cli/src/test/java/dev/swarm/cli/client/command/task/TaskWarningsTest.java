@@ -55,17 +55,17 @@ class TaskWarningsTest {
   }
 
   @Test
-  void theTaskTableIsFollowedByEachWarningOnce() throws IOException {
+  void servicePsPrintsEachWarningOnce() throws IOException {
     assertEquals(EXPECTED, warnings("service", "ps", "web"));
   }
 
   @Test
-  void aCommandThatWaitsPrintsEachWarningOnce() throws IOException {
+  void serviceUpdatePrintsEachWarningOnce() throws IOException {
     assertEquals(EXPECTED, warnings("service", "update", "--force", "web"));
   }
 
   @Test
-  void outputForScriptsHasNoWarnings() throws IOException {
+  void quietAndFormatFlagsSuppressWarnings() throws IOException {
     assertEquals("", warnings("service", "ps", "-q", "web"));
     assertEquals("", warnings("service", "ps", "--format", "{{.Name}}", "web"));
   }
