@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code swarm} program. Client commands run here; {@code daemon}, {@code dashboard} and {@code
- * demo} are looked up by name, because their class path is another one.
+ * The entry point of the {@code swarm} executable. Runs client commands directly, and loads {@code
+ * daemon}, {@code dashboard} and {@code demo} by reflection, because they are not on the client's
+ * class path.
  */
 public final class Main {
   private static final int OUTPUT_BUFFER_BYTES = 8 * 1024;
@@ -33,7 +34,7 @@ public final class Main {
 
   public static void main(String[] arguments) throws Exception {
     int code = run(arguments);
-    // Not exit, which sets up a logger to log itself with; everything has been flushed.
+    // System.exit would initialize a logger, which is slow. All output is already flushed.
     Runtime.getRuntime().halt(code);
   }
 
@@ -58,7 +59,7 @@ public final class Main {
     };
   }
 
-  /** Where the command stands: behind the flags that say which host is meant. */
+  /** Returns the index of the command name, after any leading flags. */
   private static int command(String[] arguments) {
     int at = 0;
     while (at < arguments.length && arguments[at].startsWith("-")) {
@@ -67,7 +68,7 @@ public final class Main {
     return Math.min(at, arguments.length);
   }
 
-  /** The flags before a command are its own. */
+  /** Removes the command name, so that flags before it are passed to the command. */
   private static String[] without(String[] arguments, int at) {
     List<String> rest = new ArrayList<>(Arrays.asList(arguments));
     rest.remove(at);
@@ -101,7 +102,7 @@ public final class Main {
     }
   }
 
-  /** One line instead of a stack trace, with enough detail for a bug report. */
+  /** Formats an exception as one line, with enough detail for a bug report. */
   static String internalError(Throwable error) {
     String origin =
         Arrays.stream(error.getStackTrace())
@@ -112,18 +113,20 @@ public final class Main {
     return "swarm: internal error: " + Printable.of(Reason.of(error)) + origin + "\n";
   }
 
-  /** Writes each line at once: advice during a wait is of no use after it. */
+  /**
+   * Returns a stream that flushes each line, so that advice appears while a command still waits.
+   */
   static PrintStream errors(OutputStream to) {
     return stream(to, true);
   }
 
-  /** UTF-8 whatever the locale: names, ellipses and log lines are UTF-8 everywhere else. */
+  /** Returns a UTF-8 stream regardless of the locale, because names and log lines are UTF-8. */
   private static PrintStream stream(OutputStream to, boolean byLine) {
     return new PrintStream(
         new BufferedOutputStream(to, OUTPUT_BUFFER_BYTES), byLine, StandardCharsets.UTF_8);
   }
 
-  /** Calls {@code public static int run(String[])} of a class that this one must not link to. */
+  /** Calls {@code public static int run(String[])} by reflection, to avoid linking to the class. */
   private static int handOff(String className, String[] arguments) throws Exception {
     Class<?> command;
     try {
