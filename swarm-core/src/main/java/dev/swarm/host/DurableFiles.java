@@ -12,11 +12,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/**
- * Writes files durably and atomically: once a method has returned, the file is whole on the disk.
- */
+/** Writes files durably (with fsync) and replaces them atomically. */
 public final class DurableFiles {
-  /** Ends the name of a file that is being written; after a crash one may be left. */
+  /** The suffix of a temporary file that is being written. A crash may leave such a file behind. */
   public static final String UNFINISHED = "~";
 
   private static final Set<PosixFilePermission> OWNER_DIRECTORY =
@@ -36,14 +34,14 @@ public final class DurableFiles {
     }
   }
 
-  /** Makes {@code directory} and its parents where absent, for its owner only. */
+  /** Creates {@code directory} and any missing parents with owner-only permissions. */
   public static void createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
       Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_DIRECTORY));
     }
   }
 
-  /** A new, empty file that only its owner can read; an older one of that name is dropped. */
+  /** Creates an empty, owner-only file, replacing any existing file. */
   public static FileChannel create(Path file) throws IOException {
     return create(file, Readers.OWNER);
   }
@@ -56,14 +54,14 @@ public final class DurableFiles {
         PosixFilePermissions.asFileAttribute(readers.mode));
   }
 
-  /** Puts {@code content} in the place of {@code file}: a crash leaves the old or the new one. */
+  /** Atomically replaces the content of {@code file}: a crash leaves the old or the new content. */
   public static void replace(Path file, byte[] content) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + UNFINISHED);
     write(unfinished, content, Readers.OWNER);
     publish(unfinished, file);
   }
 
-  /** A file that nobody looks at before it is {@link #publish published}. */
+  /** Writes and syncs a file, not atomically: it must not be read before {@link #publish}. */
   public static void write(Path file, byte[] content, Readers readers) throws IOException {
     try (FileChannel out = create(file, readers)) {
       ByteBuffer buffer = ByteBuffer.wrap(content);
@@ -74,14 +72,14 @@ public final class DurableFiles {
     }
   }
 
-  /** Renames a file that is already on the disk, and puts the rename on the disk. */
+  /** Atomically renames an already synced file, then syncs the directory. */
   public static void publish(Path unfinished, Path file) throws IOException {
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     force(file.resolveSibling("."));
   }
 
-  /** Puts what is in a file, or a directory's names, on the disk. */
+  /** Flushes a file's content, or a directory's entries, to disk (fsync). */
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);

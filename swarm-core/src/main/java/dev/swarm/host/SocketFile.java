@@ -16,7 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  * @param flag the option that selects another path, for error messages
  */
 public record SocketFile(Path path, String flag) {
-  /** Of the address structure of Linux, without its final zero. */
+  /** The longest path that fits Linux's {@code sockaddr_un}, excluding the final NUL. */
   private static final int PATH_BYTES_MAX = 107;
 
   /**

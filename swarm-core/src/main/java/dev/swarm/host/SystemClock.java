@@ -3,7 +3,7 @@ package dev.swarm.host;
 import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
-/** The machine's clock. */
+/** A {@code Clock} that reads the system's wall clock and monotonic clock. */
 public final class SystemClock implements Clock {
   @Override
   public Instant now() {

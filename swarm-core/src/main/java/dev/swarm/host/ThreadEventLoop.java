@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Event loop with a thread of its own. A task that throws is a bug: it is handed to the fault
- * handler, and the loop goes on with the next task. After {@link #close} nothing runs.
+ * An event loop that runs on its own thread. If a task throws, the loop passes the exception to an
+ * error handler and continues. No task starts after {@link #close}.
  */
 public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private final ScheduledThreadPoolExecutor executor;
@@ -21,8 +21,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private volatile Optional<Thread> thread = Optional.empty();
 
   /**
-   * @param name of the thread
-   * @param faults is told, on the loop, what a task threw
+   * @param name the thread's name
+   * @param faults receives each exception that a task throws, on the loop's thread
    */
   public ThreadEventLoop(String name, Consumer<Throwable> faults) {
     this.faults = faults;
@@ -42,14 +42,14 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
     try {
       executor.execute(() -> run(task));
     } catch (RejectedExecutionException e) {
-      // Closed: what comes now comes too late for anyone.
+      // The loop is closed, so the task is dropped.
     }
   }
 
   @Override
   public Cancellable schedule(Duration delay, Runnable task) {
     try {
-      // What is longer than a number of nanoseconds can say never comes.
+      // The conversion saturates instead of overflowing on huge delays.
       long nanos = TimeUnit.NANOSECONDS.convert(delay);
       Future<?> future = executor.schedule(() -> run(task), nanos, TimeUnit.NANOSECONDS);
       return () -> future.cancel(false);
@@ -60,7 +60,7 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
 
   private void run(Runnable task) {
     if (closed) {
-      return; // The executor drops on closing only what is not due yet.
+      return; // Shutdown discards only the tasks that are not due yet.
     }
     try {
       task.run();
@@ -70,8 +70,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   }
 
   /**
-   * Drops what has not begun and lets what runs finish: an interrupt would close the file that it
-   * is just writing to. Does not wait.
+   * Discards queued tasks and returns without waiting. The running task is not interrupted, because
+   * that would close any file channel it is writing to.
    */
   @Override
   public void close() {

@@ -1,6 +1,7 @@
 /**
- * The machine that managers and workers run on: its disk, its clock, its threads. Implements core's
- * ports for both of them, since neither may use the other; core itself uses nothing of it.
+ * Access to the host's disk, clock and threads. Implements the interfaces of {@code core.port} for
+ * both managers and workers, which may not depend on each other. The core does not use this
+ * package.
  */
 @NullMarked
 package dev.swarm.host;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is on the disk after a file was written, and who can read it. */
+/** Tests the content and permissions of durably written files. */
 class DurableFilesTest {
   @TempDir Path directory;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** One thread, one task after the other, and how that ends. */
+/** Tests the event loop's exception handling and shutdown. */
 class ThreadEventLoopTest {
   @Test
   void whatThrowsIsToldAndTheLoopGoesOn() throws Exception {

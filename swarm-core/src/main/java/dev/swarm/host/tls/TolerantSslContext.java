@@ -61,7 +61,7 @@ public final class TolerantSslContext extends SslContext {
   }
 
   /**
-   * @param serverName what to put into SNI: a DNS name, or nothing
+   * @param serverName the DNS name to send in SNI, if any
    */
   public static SslContext client(Supplier<SSLContext> contexts, Optional<String> serverName) {
     return new TolerantSslContext(contexts, true, serverName);
@@ -84,7 +84,7 @@ public final class TolerantSslContext extends SslContext {
     parameters.setCipherSuites(cipherSuites);
     parameters.setApplicationProtocols(new String[] {HTTP2});
     if (client) {
-      // Java leaves names without a dot out of SNI unless told.
+      // By default, Java omits names without a dot from SNI.
       parameters.setServerNames(
           serverName
               .<List<SNIServerName>>map(name -> List.of(new SNIHostName(name)))

@@ -6,7 +6,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Finds the address of this machine that another one sees. */
+/** Finds the local IP address that this machine uses to reach a manager. */
 public final class LocalAddress {
   private LocalAddress() {}
 

@@ -16,10 +16,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Everything assigned to this node. Immutable; {@link #apply} makes the next one.
+ * The immutable set of tasks, secrets and configs assigned to this node. {@link #apply} returns an
+ * updated set.
  *
- * @param reference names this state in the manager's sequence; empty when an incremental message
- *     cannot be applied, as at the start of a session
+ * @param reference the manager's version of this set; empty if only a complete message can be
+ *     applied, as at the start of a session
  */
 public record AssignmentSet(
     String reference,
@@ -36,19 +37,19 @@ public record AssignmentSet(
     configs = Collections.unmodifiableSortedMap(configs);
   }
 
-  /** The tasks a restarted node remembers, before any manager spoke. */
+  /** Returns a set of the tasks restored from disk, for use until a manager sends assignments. */
   public static AssignmentSet remembered(Collection<Task> tasks) {
     TreeMap<String, Task> byId = new TreeMap<>();
     tasks.forEach(task -> byId.put(task.getId(), task));
     return new AssignmentSet("", byId, new TreeMap<>(), new TreeMap<>());
   }
 
-  /** The same assignments at the start of a new session: only a complete message may follow. */
+  /** Returns the same assignments for a new session, which must begin with a complete message. */
   public AssignmentSet newSession() {
     return new AssignmentSet("", tasks, secrets, configs);
   }
 
-  /** What {@code message} makes of this set. */
+  /** Applies {@code message} and returns the new set, or a gap if the message does not fit. */
   public Outcome apply(AssignmentsMessage message) {
     return switch (message.getType()) {
       case COMPLETE -> change(message, EMPTY, tasks.keySet());
@@ -60,7 +61,7 @@ public record AssignmentSet(
     };
   }
 
-  /** Secrets and configs are in the same new set as the tasks, so their order does not matter. */
+  /** Applies all changes in one step, so the order of tasks, secrets and configs is irrelevant. */
   private Outcome change(
       AssignmentsMessage message, AssignmentSet base, Collection<String> suspects) {
     TreeMap<String, Task> nextTasks = new TreeMap<>(base.tasks);
@@ -81,8 +82,7 @@ public record AssignmentSet(
         case SECRET -> put(nextSecrets, item.getSecret().getId(), item.getSecret(), remove);
         case CONFIG -> put(nextConfigs, item.getConfig().getId(), item.getConfig(), remove);
         case VOLUME, ITEM_NOT_SET -> {
-          // Cluster volumes need a CSI plugin, which no node of ours offers; newer kinds are
-          // unknown.
+          // Cluster volumes need a CSI plugin, which native nodes lack. Unknown kinds are skipped.
         }
       }
     }

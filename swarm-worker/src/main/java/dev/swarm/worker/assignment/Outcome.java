@@ -2,9 +2,9 @@ package dev.swarm.worker.assignment;
 
 /** Result of applying an assignments message. */
 public sealed interface Outcome {
-  /** The message applied; {@code delta} is what changed for tasks. */
+  /** The message was applied; {@code delta} lists the task changes. */
   record Applied(AssignmentSet next, TaskChanges delta) implements Outcome {}
 
-  /** The message builds on a state that this node does not have: the session must start again. */
+  /** The message is based on a version that this node lacks, so the session must restart. */
   record Gap(String have, String wanted) implements Outcome {}
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
-/** Changes of tasks between two assignment sets, each list in the order of task ids. */
+/** The tasks added, updated and removed between two assignment sets, each sorted by task ID. */
 public record TaskChanges(List<Task> started, List<Task> updated, List<String> removed) {
   public TaskChanges {
     started = List.copyOf(started);
@@ -14,7 +14,7 @@ public record TaskChanges(List<Task> started, List<Task> updated, List<String> r
     removed = List.copyOf(removed);
   }
 
-  /** What is on the node's list and was not, or was otherwise. */
+  /** Returns the updated and the newly assigned tasks. */
   public List<Task> wanted() {
     return Stream.concat(updated.stream(), started.stream()).toList();
   }
@@ -31,7 +31,7 @@ public record TaskChanges(List<Task> started, List<Task> updated, List<String> r
       Task before = old.tasks().get(id);
       Task after = next.tasks().get(id);
       if (after == null) {
-        // Even one this set never held is passed on: the node may remember it from before.
+        // Report even a task that the old set lacks: the node may still have a record of it.
         removed.add(id);
       } else if (before == null) {
         started.add(after);

@@ -1,4 +1,4 @@
-/** Assignments of this node: a value, and how messages change it. */
+/** The tasks, secrets and configs assigned to this node, and how manager messages update them. */
 @NullMarked
 package dev.swarm.worker.assignment;
 

@@ -18,11 +18,11 @@ public final class FileDisk implements Disk {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
   private final Path directory;
 
-  /** Creates {@code directory} if it is absent and clears what a crash left half written. */
+  /** Creates {@code directory} if it is missing, and deletes temporary files left by a crash. */
   public FileDisk(Path directory) throws IOException {
     this.directory = directory;
     DurableFiles.createDirectory(directory);
-    // No name ends so: what does is a write that a crash cut short.
+    // No valid name has this suffix, so these files are incomplete writes.
     try (DirectoryStream<Path> files =
         Files.newDirectoryStream(directory, "*" + DurableFiles.UNFINISHED)) {
       for (Path file : files) {

@@ -15,13 +15,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Removes a directory of ours with things in it that are not: files that a task wrote, and may
- * still be writing. It is removed through open directories and names in them, never by a path of
- * more than one name, so that nothing outside of it is touched whatever is a link by the time it is
- * reached.
+ * Safely deletes a directory tree that an untrusted task wrote and may still be modifying. Deletion
+ * is relative to open directory handles, so replacing an entry with a symlink cannot redirect it
+ * outside the tree.
  *
- * <p>No tree is too deep: a directory is brought up to the top, where only we can write, before it
- * is looked into, so that two levels are open at a time.
+ * <p>Depth is unlimited: each nested directory is first moved to the top level, which only the
+ * daemon can write, so only two levels are open at a time.
  */
 public final class ForeignTree {
   private static final Path HERE = Path.of(".");
@@ -41,10 +40,10 @@ public final class ForeignTree {
   }
 
   /**
-   * Removes {@code directory} and everything below it, if it is there.
+   * Deletes {@code directory} recursively, if it exists.
    *
-   * @param directory in which, itself, nobody else may write
-   * @throws IOException if something in it cannot be removed; removing it again goes on from there
+   * @param directory a directory whose top level no other user can write
+   * @throws IOException if an entry cannot be deleted; a retry resumes the deletion
    */
   public static void delete(Path directory) throws IOException {
     Path absolute = directory.toAbsolutePath();
@@ -82,7 +81,7 @@ public final class ForeignTree {
             + " removes them");
   }
 
-  /** Returns whether there was anything. */
+  /** Makes one deletion pass over the top level, and returns whether it had any entries. */
   private boolean clearWhatIsThere() throws IOException {
     boolean any = false;
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
@@ -110,12 +109,15 @@ public final class ForeignTree {
       }
       top.deleteDirectory(name);
     } catch (NoSuchFileException | DirectoryNotEmptyException e) {
-      // Somebody is at work in there. The next pass looks again.
+      // The directory was modified concurrently. The next pass retries.
     }
   }
 
   /**
-   * @param path of {@code below}
+   * Deletes one entry of {@code below}, or moves it to the top level if it is a non-empty
+   * directory.
+   *
+   * @param path the path of {@code below}
    */
   private void takeOut(SecureDirectoryStream<Path> below, Path name, Path path) throws IOException {
     if (!isDirectory(below, name)) {
@@ -133,8 +135,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Whether a directory keeps out this very daemon, as its tasks can make one where they run as its
-   * own user. Nothing keeps out root.
+   * Returns whether the daemon lacks full access to a directory. A task that runs as the daemon's
+   * user can cause this, unless the daemon is root.
    */
   private static boolean closed(Path directory) {
     return !Files.isWritable(directory)
@@ -143,8 +145,8 @@ public final class ForeignTree {
   }
 
   /**
-   * By its path: where that has become a link, it leads to what every task may open as well, for
-   * they run as this daemon does.
+   * Restores the owner's permissions, unless the daemon is root. Following a symlink is harmless
+   * here, because the tasks then run as the daemon's user.
    */
   private static void reopen(Path directory) throws IOException {
     if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
@@ -178,7 +180,7 @@ public final class ForeignTree {
     return in.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS);
   }
 
-  @SuppressWarnings("StreamResourceLeak") // it is given away
+  @SuppressWarnings("StreamResourceLeak") // the caller closes the stream
   private static SecureDirectoryStream<Path> open(Path directory) throws IOException {
     DirectoryStream<Path> stream = Files.newDirectoryStream(directory);
     if (stream instanceof SecureDirectoryStream<Path> secure) {

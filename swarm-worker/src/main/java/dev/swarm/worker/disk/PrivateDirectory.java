@@ -18,9 +18,9 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Creates a directory that is this daemon's alone, in a place where others may write too. Somebody
- * may have been there first with a directory or a link of that name: what was there already is only
- * taken if it is ours, and closed to all others.
+ * Creates an owner-only directory inside a shared one, such as {@code /dev/shm}. Another user could
+ * have created a directory or symlink of that name first, so an existing path is accepted only if
+ * it is an owner-only directory of the daemon's user.
  */
 public final class PrivateDirectory {
   private static final Set<PosixFilePermission> OWNER =
@@ -32,10 +32,9 @@ public final class PrivateDirectory {
   private PrivateDirectory() {}
 
   /**
-   * Makes {@code directory}, or makes sure of it. It stays what it is: only its owner can rename
-   * it.
+   * Creates {@code directory}, or verifies an existing one. Other users cannot rename it later.
    *
-   * @throws IOException in a sentence, if it is somebody else's or open to others
+   * @throws IOException if another user owns or can access the directory
    */
   public static void make(Path directory) throws IOException {
     requireKept(above(directory));
@@ -47,10 +46,10 @@ public final class PrivateDirectory {
   }
 
   /**
-   * Whether {@code directory} is there and ours, so that what is in it can be removed. Opened to
-   * others since it was made, it is closed again.
+   * Restores owner-only permissions on {@code directory}, so that its content is safe to delete.
    *
-   * @throws IOException in a sentence, if it is ours and others could put another in its place
+   * @return false if the directory is missing or belongs to another user
+   * @throws IOException if other users could replace the directory
    */
   public static boolean close(Path directory) throws IOException {
     if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
@@ -79,7 +78,7 @@ public final class PrivateDirectory {
     return above;
   }
 
-  /** Who may write to the directory above, and rename what is not theirs in it, decides it all. */
+  /** Rejects a parent directory in which other users can rename the daemon's entries. */
   private static void requireKept(Path above) throws IOException {
     int mode = Files.getAttribute(above, "unix:mode") instanceof Integer bits ? bits : WRITABLE;
     if ((mode & WRITABLE) != 0 && (mode & STICKY) == 0) {
@@ -91,7 +90,7 @@ public final class PrivateDirectory {
     }
   }
 
-  /** Looks at the directory that was opened, not at whatever has its name a moment later. */
+  /** Verifies owner and permissions through an open handle, to avoid racing with a rename. */
   private static void check(Path directory) throws IOException {
     PosixFileAttributes found = attributes(directory);
     if (!found.owner().equals(self())) {

@@ -1,4 +1,6 @@
-/** Files and directories of a node: durable named values, and trees that tasks wrote. */
+/**
+ * A node's local storage: durable named values, private directories and safe recursive deletion.
+ */
 @NullMarked
 package dev.swarm.worker.disk;
 

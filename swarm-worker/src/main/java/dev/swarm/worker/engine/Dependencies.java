@@ -7,7 +7,7 @@ import java.util.Optional;
 /** The secrets and configs that were assigned to this node. An immutable view. */
 public interface Dependencies {
   /**
-   * The secret {@code id} as {@code taskId} may see it: one made for the task alone comes first.
+   * Returns the secret {@code id}, preferring a version created specifically for {@code taskId}.
    */
   Optional<Secret> secret(String id, String taskId);
 

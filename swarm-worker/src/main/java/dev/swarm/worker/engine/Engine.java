@@ -8,60 +8,58 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
- * Runs the programs of tasks. A task is known by its id; every operation may be repeated, and
- * repeating it after a restart of this process takes over what is already there.
+ * A runtime that executes tasks, for example as containers or processes. Tasks are identified by
+ * ID. Every operation is idempotent, and after a daemon restart it adopts what already exists.
  *
- * <p>No method blocks. Stages complete on a thread of the adapter's choosing; a stage fails with an
- * {@link EngineException} whose message is shown to the user as the task's error; if that says that
- * the engine was away, the operation is tried again. {@link #stop} and {@link #remove} overtake a
- * {@link #prepare} or {@link #start} that is still under way: what that one would have made later
- * is not made, or undone.
+ * <p>No method blocks, and stages may complete on any thread. A stage fails with an {@link
+ * EngineException}, whose message becomes the task's error; if the engine was unreachable, the
+ * worker retries instead. {@link #stop} and {@link #remove} cancel a {@link #prepare} or {@link
+ * #start} in progress, whose remaining effects must be skipped or undone.
  *
- * <p>A worker takes a method that throws, a stage that is missing or completes with null, and one
- * that stays silent for longer than stated, for a failure of that operation. A {@link #prepare},
- * {@link #start} and {@link #await} may take as long as they like.
+ * <p>The worker treats an exception, a null stage, a null result or a missed time limit as a
+ * failure of that operation. {@link #prepare}, {@link #start} and {@link #await} have no time
+ * limit.
  */
 public interface Engine extends AutoCloseable {
-  /** Whether this engine knows the runtime that {@code spec} asks for. */
+  /** Returns whether this engine supports the runtime that {@code spec} requests. */
   boolean runs(TaskSpec spec);
 
-  /** What the node can offer through this engine. Completes within 10 s. */
+  /** Returns the engine's platform, resources and plugins. Must complete within 10 s. */
   CompletionStage<EngineOffer> describe();
 
   /**
-   * Has {@code look} called, on any thread, when {@link #describe} may say something else than
-   * before. An engine that never calls it is asked now and then all the same.
+   * Registers a callback to run, on any thread, when the result of {@link #describe} may have
+   * changed. The worker also polls periodically, so calling it is optional.
    */
   default void whenOfferChanges(Runnable changed) {}
 
   /**
-   * Fetches and creates whatever the task needs, short of starting it. What then stands for the
-   * task is told to users while it starts; nothing ({@link Unit#NONE}) if the engine has no name
-   * for it yet.
+   * Pulls and creates everything the task needs, without starting it. The resulting container
+   * appears in the task's status; return {@link Unit#NONE} if there is none yet.
    */
   CompletionStage<Unit> prepare(Task task, Dependencies dependencies);
 
-  /** Starts a prepared task; completes once it runs, with a health check once it is healthy. */
+  /** Starts a prepared task. Completes when it is running, or healthy if it has a health check. */
   CompletionStage<Unit> start(Task task);
 
-  /** Completes when the task's program has ended. Fails if there is no such program. */
+  /** Completes when the task exits. Fails if the engine does not know the task. */
   CompletionStage<Exit> await(Task task);
 
   /**
-   * Asks the program to end, after the task's grace period ends it. Completes when it has ended,
-   * within 30 s after that period.
+   * Signals the task to stop, and kills it after its grace period. Completes when the task has
+   * exited, at most 30 s after the grace period.
    */
   CompletionStage<Unit> stop(Task task);
 
   /**
-   * Ends the program if it runs and removes every trace. Does nothing for an unknown task. Within
-   * 30 s.
+   * Kills the task if it is running and deletes its resources. Does nothing for an unknown task.
+   * Must complete within 30 s.
    */
   CompletionStage<Void> remove(String taskId);
 
   /**
-   * Delivers the task's log from the start or as {@code options} say, as fast as is requested. By
-   * default a task has none.
+   * Streams the task's log as selected by {@code options}, honoring the subscriber's demand. The
+   * default log is empty.
    */
   default void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     subscriber.onSubscribe(
@@ -75,10 +73,10 @@ public interface Engine extends AutoCloseable {
     subscriber.onComplete();
   }
 
-  /** The ids of all tasks of this node that have left something with the engine. Within 30 s. */
+  /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */
   CompletionStage<List<String>> list();
 
-  /** Lets go of the engine. Tasks keep running. */
+  /** Releases the engine's resources. Tasks keep running. */
   @Override
   void close();
 }

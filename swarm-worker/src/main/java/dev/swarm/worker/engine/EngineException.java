@@ -29,19 +29,19 @@ public final class EngineException extends RuntimeException {
   }
 
   /**
-   * The engine gave no answer, so nothing is known, and nothing has failed: what was asked is to be
-   * asked again until it does.
+   * Creates an exception for an unreachable engine. The outcome is unknown, so the caller must
+   * retry the operation instead of failing the task.
    */
   public static EngineException away(String message, Throwable cause) {
     return new EngineException(message, cause, true);
   }
 
-  /** Whether the engine was not there to answer. */
+  /** Returns whether the engine was unreachable. */
   public boolean isAway() {
     return away;
   }
 
-  /** What is left of the task in the engine; the default instance if nothing is. */
+  /** Returns the status of the task's container, or the default instance if there is none. */
   public ContainerStatus container() {
     return container;
   }

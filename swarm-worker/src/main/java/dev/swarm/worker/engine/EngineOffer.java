@@ -10,10 +10,10 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * An engine's part of a node's description.
+ * The platform, resources and capabilities that an engine contributes to a node's description.
  *
- * @param engine version, labels and plugins; a plugin of type {@link #RUNTIME} names a runtime that
- *     the node can run. A node that names none runs containers only.
+ * @param engine version, labels and plugins; a plugin of type {@link #RUNTIME} names a supported
+ *     runtime. A node that lists no runtime runs only containers.
  */
 public record EngineOffer(Platform platform, Resources resources, EngineDescription engine) {
   /** The plugin type under which runtimes are advertised. */
@@ -37,7 +37,9 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
     return new EngineOffer(platform, resources, extended.build());
   }
 
-  /** The same node while the engine that had this to offer does not answer. */
+  /**
+   * Returns a copy for an unreachable engine, with {@code engine-away} in place of its runtimes.
+   */
   public EngineOffer away() {
     EngineDescription.Builder less = engine.toBuilder().clearPlugins();
     less.addPluginsBuilder().setType(RUNTIME).setName(Node.ENGINE_AWAY);

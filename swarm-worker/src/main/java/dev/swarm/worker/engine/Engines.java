@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
 
-/** Several engines as one: each task goes to the first that knows its runtime. */
+/** A composite engine that routes each task to the first engine that supports its runtime. */
 public final class Engines implements Engine {
   private static final Comparator<PluginDescription> PLUGIN_ORDER =
       Comparator.comparing(PluginDescription::getType).thenComparing(PluginDescription::getName);
   private final List<Engine> engines;
 
-  /** The first engine of {@code engines} also speaks for the node's platform and resources. */
+  /** Combines {@code engines}. The first one supplies the node's platform and resources. */
   public Engines(List<? extends Engine> engines) {
     if (engines.isEmpty()) {
       throw new IllegalArgumentException("a worker needs at least one engine to run tasks");

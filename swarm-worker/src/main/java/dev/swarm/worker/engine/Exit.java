@@ -3,9 +3,9 @@ package dev.swarm.worker.engine;
 import java.util.Objects;
 
 /**
- * The end of a task's program.
+ * The exit status of a task.
  *
- * @param failure empty if it ended well, else the error to show
+ * @param failure the error to show, or empty if the task succeeded
  */
 public record Exit(Unit unit, String failure) {
   public Exit {

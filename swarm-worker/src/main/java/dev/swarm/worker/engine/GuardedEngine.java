@@ -19,20 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps an engine and holds it to its contract: every call returns a stage, and a stage that is not
- * completed in time fails. An engine that throws, gives null or falls silent costs the operation it
- * was asked for and nothing else. Safe for use by many threads.
+ * An engine decorator that enforces the {@link Engine} contract. An exception, a null result or a
+ * timeout fails only the affected operation. Thread-safe.
  *
- * <p>A preparation, a start and a running program may take as long as they like: a stop overtakes
- * them.
+ * <p>Preparing, starting and awaiting a task have no timeout, because a stop cancels them.
  */
 public final class GuardedEngine implements Engine {
-  /** A look at what is there. */
+  /** The timeout for listing tasks and for opening a log stream. */
   static final Duration LOOK = Duration.ofSeconds(30);
 
   static final Duration DESCRIBE = Duration.ofSeconds(10);
 
-  /** Beyond the task's own grace period. */
+  /** The timeout for a removal, and for a stop in addition to the task's grace period. */
   static final Duration END = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(GuardedEngine.class);
@@ -41,7 +39,7 @@ public final class GuardedEngine implements Engine {
   private final EventLoop loop;
 
   /**
-   * @param loop measures how long the engine takes
+   * @param loop schedules the timeouts
    */
   public GuardedEngine(Engine engine, EventLoop loop) {
     this.engine = engine;
@@ -128,7 +126,7 @@ public final class GuardedEngine implements Engine {
     return limited(limit, what, checked(what, call));
   }
 
-  /** Fails a stage that completes with nothing. */
+  /** Invokes {@code call}, and fails the stage if it completes with null. */
   private static <T> CompletionStage<T> checked(String what, Supplier<CompletionStage<T>> call) {
     return begin(what, call)
         .thenApply(
@@ -181,7 +179,7 @@ public final class GuardedEngine implements Engine {
     return result;
   }
 
-  /** A subscriber that hears of one end only, and wants nothing from who comes after it. */
+  /** Forwards at most one terminal signal, and cancels a subscription that arrives after it. */
   private static final class OnceSubscriber implements Flow.Subscriber<LogMessage> {
     private final Flow.Subscriber<LogMessage> behind;
     private final AtomicBoolean over = new AtomicBoolean();

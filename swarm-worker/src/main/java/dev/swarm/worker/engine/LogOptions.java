@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Selects a part of a log.
+ * Selects the streams and lines of a task's log to read.
  *
- * @param tail only the last so many lines; negative means all
- * @param since only what was logged at that time or later
+ * @param tail the number of most recent lines; negative means all
+ * @param since the earliest timestamp to include
  */
 public record LogOptions(
     boolean stdout, boolean stderr, boolean follow, long tail, Optional<Instant> since) {}

@@ -5,7 +5,7 @@ import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Resources;
 import java.lang.management.ManagementFactory;
 
-/** Describes this machine, as far as it is known without asking an engine. */
+/** Reports this machine's platform, CPUs and memory as the JVM sees them. */
 public final class Machine {
   private Machine() {}
 

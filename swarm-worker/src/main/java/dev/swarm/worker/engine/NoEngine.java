@@ -17,7 +17,7 @@ public final class NoEngine implements Engine {
   private final String version;
 
   /**
-   * @param version what the node calls its engine's version
+   * @param version the engine version that the node reports
    */
   public NoEngine(String version) {
     this.version = version;
@@ -39,7 +39,7 @@ public final class NoEngine implements Engine {
             Resources.getDefaultInstance(),
             EngineDescription.newBuilder()
                 .setEngineVersion(version)
-                // Naming a runtime, if only this one, says that no container can run here.
+                // Without any runtime entry, the scheduler would assume that containers can run.
                 .addPlugins(PluginDescription.newBuilder().setType("Runtime").setName("none"))
                 .build()));
   }

@@ -4,8 +4,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 
 /**
- * The subscription of a subscriber whose messages one blocking reader delivers: the reader takes a
- * permit for each message and waits while none was requested.
+ * A {@code Flow.Subscription} that applies back-pressure to one blocking producer. The producer
+ * takes a permit for each message, and waits while the subscriber has no demand.
  */
 public final class Permits implements Flow.Subscription {
   private static final int PERMITS_MAX = 1 << 20;
@@ -14,7 +14,7 @@ public final class Permits implements Flow.Subscription {
   private volatile boolean cancelled;
 
   /**
-   * @param onCancel makes a reader that waits for its source give up
+   * @param onCancel unblocks a producer that is waiting for its source
    */
   public Permits(Runnable onCancel) {
     this.onCancel = onCancel;
@@ -38,7 +38,7 @@ public final class Permits implements Flow.Subscription {
     return cancelled;
   }
 
-  /** Waits until one more message is wanted. Returns false once nothing is wanted any more. */
+  /** Waits until the subscriber requests another message. Returns false if it has cancelled. */
   public boolean take() throws InterruptedException {
     requested.acquire();
     return !cancelled;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Counterpart of a task in its engine, such as a container.
+ * The state of a task's container or process, as reported by its engine.
  *
- * @param ports the host-published ports with the numbers they really got
+ * @param ports the host-mode ports, with the port numbers actually bound
  * @param warnings problems that did not stop the task; the worker adds them to the task's status
  */
 public record Unit(ContainerStatus container, List<PortConfig> ports, List<String> warnings) {

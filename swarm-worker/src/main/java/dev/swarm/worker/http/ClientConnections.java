@@ -12,12 +12,12 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
- * Jetty's HTTP connections with two differences that it has no settings for. They take a Host
- * header without a value, which Docker's client up to 20.10 sends when it is about to take a
- * connection over (exec, attach). And one thread at a time reads from a client.
+ * A Jetty HTTP connection factory with two workarounds. It accepts an empty Host header, which
+ * Docker clients up to 20.10 send before hijacking a connection (exec, attach). It also lets only
+ * one thread at a time read from a connection.
  */
 public final class ClientConnections extends HttpConnectionFactory {
-  /** What newer clients send on a unix socket. */
+  /** The Host header that newer clients send on a Unix socket. */
   private static final HttpField HOST = new HostPortHttpField("docker");
 
   public ClientConnections(HttpConfiguration configuration, int inputBufferBytes) {
@@ -41,10 +41,9 @@ public final class ClientConnections extends HttpConnectionFactory {
     }
 
     /**
-     * Once a request was refused that is no HTTP, Jetty goes on reading in the thread that has
-     * written the reply, while the first may still be at it. The first then gives its buffer back
-     * to the pool, the next client's connection takes it, and the second thread wipes out what that
-     * client says.
+     * Serializes reads. After rejecting a malformed request, Jetty resumes reading on the replying
+     * thread while the first thread may still be reading. The first thread then releases its buffer
+     * to the pool, and the second corrupts the data of the next connection that takes the buffer.
      */
     @Override
     public void onFillable() {

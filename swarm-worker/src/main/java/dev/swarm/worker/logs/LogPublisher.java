@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the log broker's subscriptions with the logs of this node's tasks, also of those that
- * begin while a subscription follows. Touched only from the event loop.
+ * Serves the log broker's subscriptions with the logs of this node's tasks. A following
+ * subscription also covers tasks that start later. Confined to the event loop.
  */
 public final class LogPublisher {
   static final int SUBSCRIPTIONS_MAX = 64;
@@ -35,8 +35,8 @@ public final class LogPublisher {
   private @Nullable AgentLink link;
 
   /**
-   * @param tasks the tasks of this node now
-   * @param state the state of one of them
+   * @param tasks supplies this node's current tasks
+   * @param state returns a task's state by ID
    */
   public LogPublisher(
       Engine engine,
@@ -51,12 +51,12 @@ public final class LogPublisher {
     this.state = state;
   }
 
-  /** A session is open; its publications go over {@code session}. */
+  /** Starts publishing over a newly opened session. */
   public void open(AgentLink session) {
     link = session;
   }
 
-  /** The session is over, and with it all subscriptions. */
+  /** Cancels all subscriptions when the session ends. */
   public void close() {
     link = null;
     List<SubscribedLogs> all = new ArrayList<>(subscriptions.values());
@@ -98,7 +98,7 @@ public final class LogPublisher {
     subscription.offered();
   }
 
-  /** A task's status changed: whoever follows it may read its log from now on. */
+  /** Adds the task to matching {@code follow} subscriptions once its status shows it has a log. */
   public void changed(Task task, TaskStatus status) {
     for (SubscribedLogs subscription : List.copyOf(subscriptions.values())) {
       if (subscription.follows()) {

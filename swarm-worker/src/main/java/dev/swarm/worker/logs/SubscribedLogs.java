@@ -25,8 +25,8 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription and its publication. Each log is read only as fast as the manager takes it: at
- * most {@link #WINDOW} messages of a task wait here. Touched only from the event loop.
+ * Streams task logs to the manager for one subscription, with back-pressure: at most {@link
+ * #WINDOW} messages per task are buffered. Confined to the event loop.
  */
 final class SubscribedLogs {
   static final int WINDOW = 64;
@@ -69,7 +69,7 @@ final class SubscribedLogs {
     return message.getOptions().getFollow();
   }
 
-  /** Reads the log of {@code task}, unless that was begun already. */
+  /** Starts reading the log of {@code task}, unless it is already being read. */
   void add(Task task) {
     if (over || sources.containsKey(task.getId())) {
       return;
@@ -79,13 +79,13 @@ final class SubscribedLogs {
     engine.logs(task, options(message.getOptions()), source);
   }
 
-  /** All tasks there are have been added; those that follow may come later. */
+  /** Signals that all current tasks were added. A following subscription may get more later. */
   void offered() {
     offered = true;
     wake();
   }
 
-  /** The subscriber is gone or satisfied: end in good order. */
+  /** Ends the subscription gracefully by sending a close message. */
   void finish() {
     if (over) {
       return;
@@ -166,7 +166,7 @@ final class SubscribedLogs {
             : Optional.empty());
   }
 
-  /** The log of one task; its callbacks come on the engine's thread. */
+  /** Receives one task's log. The engine calls it on the engine's own threads. */
   private final class Source implements Flow.Subscriber<LogMessage> {
     private final LogContext context;
     private Flow.@Nullable Subscription upstream;

@@ -1,4 +1,4 @@
-/** Publishes the logs of this node's tasks to those who subscribed at the manager's log broker. */
+/** Publishes the logs of this node's tasks to subscribers of the manager's log broker. */
 @NullMarked
 package dev.swarm.worker.logs;
 

@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports task statuses to the manager: the newest of each task, in batches, one batch under way at
- * a time. What did not arrive stays pending for the next session. Touched only from the event loop.
+ * Reports each task's latest status to the manager, with one batch in flight at a time. Undelivered
+ * statuses stay pending for the next session. Confined to the event loop.
  */
 public final class StatusReporter {
-  /** Keeps a batch far below the 4 MiB a manager takes. */
+  /** Keeps a batch far below the manager's 4 MiB message limit. */
   static final int BATCH_MAX = 200;
 
   private final EventLoop loop;
@@ -25,7 +25,7 @@ public final class StatusReporter {
   private @Nullable Session session;
   private boolean sending;
 
-  /** Compared by identity: an answer belongs to the session it was asked in. */
+  /** An open manager session. Compared by identity, to ignore replies from earlier sessions. */
   private static final class Session {
     private final AgentLink link;
     private final String id;
@@ -42,26 +42,26 @@ public final class StatusReporter {
     this.loop = loop;
   }
 
-  /** A session is open. {@code failed} is told when a report does not get through. */
+  /** Starts reporting over a new session, and calls {@code failed} if a report fails. */
   public void open(AgentLink link, String sessionId, Consumer<String> failed) {
     session = new Session(link, sessionId, failed);
     sending = false;
     send();
   }
 
-  /** The session is over; what is pending waits for the next one. */
+  /** Stops reporting. Pending statuses wait for the next session. */
   public void close() {
     session = null;
     sending = false;
   }
 
-  /** Reports {@code status} soon; a newer one of the same task takes its place. */
+  /** Queues {@code status}, replacing any pending status of the same task. */
   public void report(String taskId, TaskStatus status) {
     pending.put(taskId, status);
     send();
   }
 
-  /** Reports nothing more of {@code taskId}. */
+  /** Discards the pending status of {@code taskId}. */
   public void forget(String taskId) {
     pending.remove(taskId);
   }
@@ -72,7 +72,7 @@ public final class StatusReporter {
       return;
     }
     sending = true;
-    // Once more around the loop, so that what happens in this turn travels together.
+    // Defer the send, so that all changes from this event loop turn share a batch.
     loop.execute(() -> flush(current));
   }
 

@@ -1,4 +1,4 @@
-/** Reports of task statuses to the manager, batched and repeated until they arrived. */
+/** Reports task statuses to the manager in batches, and retries until they are delivered. */
 @NullMarked
 package dev.swarm.worker.report;
 

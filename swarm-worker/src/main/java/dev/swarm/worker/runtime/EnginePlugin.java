@@ -32,10 +32,10 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Makes a socket and serves on it.
+   * Creates the plugin socket and serves on it.
    *
-   * @param directory where the engine looks for plugins; made if absent
-   * @throws IOException if the socket cannot be made, or another daemon has it
+   * @param directory the engine's plugin directory; created if missing
+   * @throws IOException if the socket cannot be created, or another daemon listens on it
    */
   public static EnginePlugin in(Path directory) throws IOException {
     Path socket = directory.resolve(NetworkPlugin.DRIVER + ".sock");
@@ -44,8 +44,9 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Serves on the socket that the service manager listens on and gave us as our standard input, if
-   * it did. There is always an answer then: endpoints that cannot be read are taken for none.
+   * Serves on the socket inherited as standard input (socket activation), if there is one. The
+   * plugin must then answer, so it falls back to an empty in-memory store if its files are
+   * unusable.
    */
   public static Optional<EnginePlugin> handedIn() throws IOException {
     if (System.inheritedChannel() instanceof ServerSocketChannel listening
@@ -57,17 +58,17 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Containers are gone after a restart of the machine, and so is what lies beside the socket. Who
-   * answers there owns it, whatever the daemon was told of its other files.
+   * Returns the endpoint store, beside the socket: like containers, it vanishes at a reboot. It
+   * belongs to whichever daemon serves the socket, regardless of the data directory.
    */
   private static Path endpoints(Path socket) {
     return socket.toAbsolutePath().resolveSibling(NetworkPlugin.DRIVER + ".endpoints");
   }
 
   /**
-   * Keeps the engine's networks with the daemon's other files, for the engine keeps them, too.
+   * Stores the engine's networks in the data directory, because the engine persists them too.
    *
-   * @param data the daemon's directory
+   * @param data the daemon's data directory
    */
   public void keepNetworksIn(Path data) throws IOException {
     plugin.keepNetworks(new FileDisk(data.resolve("engine-networks")));
@@ -87,8 +88,8 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Stops answering. A socket that was handed in is left to the end of the process: who calls until
-   * then is answered, and who calls later waits for the next daemon.
+   * Stops serving. An inherited socket stays open until the process exits, so earlier calls are
+   * answered and later calls wait for the next daemon.
    */
   @Override
   public void close() throws IOException {

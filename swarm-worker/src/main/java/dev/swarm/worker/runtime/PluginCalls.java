@@ -19,7 +19,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Hands each request's path and JSON to the plugin, and its answer back. */
+/** An HTTP handler that passes the engine's JSON requests to the network plugin. */
 final class PluginCalls extends Handler.Abstract {
   private static final String MEDIA_TYPE = "application/vnd.docker.plugins.v1.2+json";
   private static final int BODY_BYTES_MAX = 1 << 20;

@@ -12,7 +12,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
-/** HTTP server for the engine's calls to a plugin, on one unix socket that only its owner opens. */
+/** The HTTP server for the engine's calls to the network plugin, on an owner-only Unix socket. */
 final class PluginServer {
   private static final int HEADER_BYTES_MAX = 8 << 10;
   private static final int INPUT_BUFFER_BYTES = 32 << 10;
@@ -25,7 +25,7 @@ final class PluginServer {
   }
 
   /**
-   * Makes the socket and serves.
+   * Creates the socket and starts serving.
    *
    * @throws IOException if the socket cannot be created, or another daemon listens on it
    */
@@ -76,7 +76,7 @@ final class PluginServer {
     var connector =
         new UnixDomainServerConnector(
             server, SELECTORS, SELECTORS, new ClientConnections(configuration, INPUT_BUFFER_BYTES));
-    // An engine keeps its connections, and takes a second to get over one that was closed.
+    // The engine reuses its connections, and takes a second to recover from a closed one.
     connector.setIdleTimeout(0);
     server.addConnector(connector);
     return connector;

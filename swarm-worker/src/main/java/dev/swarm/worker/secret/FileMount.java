@@ -3,8 +3,8 @@ package dev.swarm.worker.secret;
 import java.nio.file.Path;
 
 /**
- * A file of the node that a task sees.
+ * A host file that is mounted into a task's container.
  *
- * @param target the absolute path inside the task
+ * @param target the absolute path inside the container
  */
 public record FileMount(Path source, String target) {}

@@ -27,9 +27,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Writes the secrets and configs of a task as files, each task's in a directory of its own that
- * only the node's user can enter, in memory where the host has a tmpfs. Safe for use by many
- * threads as long as each task is handled by one.
+ * Writes each task's secrets and configs to a directory that only the daemon's user can enter, on a
+ * tmpfs if the host has one. Thread-safe if each task is handled by one thread at a time.
  */
 public final class SecretFiles {
   private static final FileAttribute<?> OWNER =
@@ -44,9 +43,7 @@ public final class SecretFiles {
     this.root = root;
   }
 
-  /**
-   * A place for the files of the node whose data is in {@code data}: a tmpfs, if one is writable.
-   */
+  /** Chooses the secrets directory for the data directory {@code data}, preferring a tmpfs. */
   public static Path place(Path data) {
     String name = "swarm-" + Integer.toHexString(data.toAbsolutePath().normalize().hashCode());
     for (Path candidate : List.of(Path.of("/run"), Path.of("/dev/shm"))) {
@@ -55,22 +52,22 @@ public final class SecretFiles {
           return candidate.resolve(name);
         }
       } catch (IOException e) {
-        // What cannot be looked at is no candidate.
+        // Skip a directory that cannot be inspected.
       }
     }
     return data.resolve("task-secrets");
   }
 
   /**
-   * Writes what {@code task} refers to.
+   * Writes the secrets and configs that {@code task} references.
    *
-   * @throws EngineException if something it refers to was not assigned to this node
+   * @throws EngineException if one of them is not assigned to this node
    */
   public List<FileMount> write(Task task, Dependencies dependencies) {
     return write(task, dependencies, RootIds.UNMAPPED);
   }
 
-  /** Like {@link #write(Task, Dependencies)}, with owners counted from {@code ids}. */
+  /** Like {@link #write(Task, Dependencies)}, with file owners offset by {@code ids}. */
   public List<FileMount> write(Task task, Dependencies dependencies, RootIds ids) {
     ContainerSpec spec = task.getSpec().getContainer();
     List<FileMount> mounts = new ArrayList<>();
@@ -144,7 +141,7 @@ public final class SecretFiles {
     return new FileMount(path, target);
   }
 
-  /** Into a file that was not there before. */
+  /** Writes an owner-only file, which must not exist yet. */
   private static void write(Path path, byte[] data) throws IOException {
     try (FileChannel file =
         FileChannel.open(
@@ -163,7 +160,7 @@ public final class SecretFiles {
     return root.resolve(taskId);
   }
 
-  /** Only root can give files away; for anyone else they stay the node's own. */
+  /** Sets the file's UID or GID if the daemon is root. Other users cannot change ownership. */
   private static void own(Path path, String attribute, long rootId, String id) throws IOException {
     int number;
     try {
@@ -181,7 +178,7 @@ public final class SecretFiles {
   /** Removes everything written for {@code taskId}. */
   public void remove(String taskId) {
     try {
-      // In what is not ours there is nothing of ours.
+      // The daemon never writes secrets into another user's directory.
       if (TASK_ID.matcher(taskId).matches() && PrivateDirectory.close(root)) {
         ForeignTree.delete(root.resolve(taskId));
       }

@@ -1,4 +1,4 @@
-/** Secrets and configs as files for one task. */
+/** Writes a task's secrets and configs to files for mounting into its container. */
 @NullMarked
 package dev.swarm.worker.secret;
 

@@ -31,58 +31,55 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a session with one of the managers: registers, registers again with a growing wait after
- * whatever goes wrong, and passes on the manager's messages. Touched only from the event loop.
+ * Maintains this node's session with a manager. It registers, dispatches the manager's messages,
+ * and registers again with exponential backoff after any failure. Confined to the event loop.
  */
 public final class Agent {
-  /** The parts of the worker that live with a session. Called on the event loop. */
+  /** The worker's handler for session events and manager messages. Called on the event loop. */
   public interface Work {
-    /** Why a manager is not to be listened to, by its first message; empty if it is. */
+    /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
     default String refusal(SessionMessage first) {
       return "";
     }
 
     /**
-     * @param failed ends the session, with the cause
+     * @param failed ends the session with the given cause
      */
     void opened(AgentLink link, String sessionId, Consumer<String> failed);
 
-    /**
-     * @return what is wrong with the message, empty if it applied
-     */
+    /** Applies an assignments message, and returns an error or an empty string. */
     String assignments(AssignmentsMessage message);
 
-    /** Whether this node is to be told of networks that span nodes; by default it is not. */
+    /** Returns whether this node wants overlay network updates. False by default. */
     default boolean followsNetworks() {
       return false;
     }
 
     /**
-     * Comes in place of assignments to a node that follows networks.
-     *
-     * @return what is wrong with the message, empty if it applied
+     * Applies a combined assignment and network update, which replaces plain assignments if the
+     * node follows networks. Returns an error or an empty string.
      */
     default String update(NodeUpdate update) {
       return "the manager sent a network update, but this node does not handle network updates";
     }
 
-    /** The manager is a stock engine: it sends assignments, and tells nothing of networks. */
+    /** Called if the manager is a Docker Engine, which sends assignments but no network updates. */
     default void assignsOnly() {}
 
-    /** Every message of a session, the first one before it is opened. */
+    /** Receives every session message. The first one arrives before {@link #opened}. */
     default void message(SessionMessage message) {}
 
     /**
-     * A manager answered a beat.
+     * Called when a manager acknowledges a heartbeat.
      *
-     * @param sentNanos when it was sent first, by the clock that only goes on
-     * @param sentAt the same by the clock that people read
+     * @param sentNanos when the heartbeat was first sent, by the monotonic clock
+     * @param sentAt the same moment by the wall clock
      */
     default void answered(long sentNanos, Instant sentAt) {}
 
     void subscription(SubscriptionMessage message);
 
-    /** There is no session now. */
+    /** Called when a session is lost or cannot be established. */
     void refused(String cause);
 
     void closed();
@@ -117,8 +114,8 @@ public final class Agent {
   private boolean closed;
 
   /**
-   * @param random only spreads waits and choices
-   * @param describe what this node is; called at each registration and every 20 s
+   * @param random used only for jitter and for choosing a manager
+   * @param describe supplies the node's description; called at each registration and every 20 s
    */
   public Agent(
       EventLoop loop,
@@ -144,8 +141,8 @@ public final class Agent {
   }
 
   /**
-   * Ends the session, if there is one, and registers again at once, for instance with a new
-   * certificate.
+   * Ends the current session and immediately registers again, for example with a new certificate.
+   * Does nothing without a session.
    */
   public void restart(String why) {
     Session current = session;
@@ -157,7 +154,7 @@ public final class Agent {
     connect();
   }
 
-  /** Looks for a manager at {@code addresses} and nowhere else, at once. */
+  /** Replaces the known managers with {@code addresses} and reconnects immediately. */
   public void seek(List<String> addresses) {
     if (closed) {
       return;
@@ -172,7 +169,7 @@ public final class Agent {
     connect();
   }
 
-  /** This node may be something else than it was: says so to the manager if it is. */
+  /** Checks the node's description, and registers again if it has changed. */
   public void describeAgain() {
     if (session != null && session.isRegistered()) {
       checkDescription(session);
@@ -180,10 +177,9 @@ public final class Agent {
   }
 
   /**
-   * Ends the session for good, as {@link #close} does, but says first that this node will be back
-   * soon.
+   * Like {@link #close}, but first notifies the manager that this node will restart soon.
    *
-   * @param ended run when it is over, whether or not a manager has heard that; perhaps twice
+   * @param ended runs when the session has ended, even if no manager replied; may run twice
    */
   public void takeBreak(Runnable ended) {
     Session current = session;
@@ -218,7 +214,7 @@ public final class Agent {
             });
   }
 
-  /** Ends the session for good. The manager is told nothing: the stream just ends. */
+  /** Ends the session permanently, without notifying the manager. */
   public void close() {
     closed = true;
     attempt++;
@@ -310,7 +306,7 @@ public final class Agent {
     timer = loop.schedule(wait, this::connect);
   }
 
-  /** Whatever was to go on does not, so all of it begins anew. */
+  /** Recovers from an internal error by ending the session and registering again. */
   private void fault(RuntimeException fault) {
     LOG.error(
         "internal error in this node's agent, please report it; registering again with a manager",
@@ -352,7 +348,7 @@ public final class Agent {
                                 + " details) changed");
                         return;
                       }
-                      // An engine that does not answer now may be about to be restarted.
+                      // An error keeps the session, because the engine may just be restarting.
                       timer.cancel();
                       timer = loop.schedule(Timing.DESCRIPTION_CHECK, () -> recheck(current));
                     }));
@@ -464,12 +460,13 @@ public final class Agent {
       if (silent) {
         silentSince.put(address, clock.nanoTime());
       }
-      // Its silence was pause enough.
+      // After a timeout, which already took long enough, try another manager without delay.
       if (proven || (silent && managers.hasOtherThan(silentSince.keySet()))) {
         pauses.reset();
       }
       if (proven && !silent) {
-        // It lives: most often another leads now, to whom it passes on. Others may be the lost one.
+        // Reconnect to the same manager: it is alive and can forward to a new leader, whereas
+        // another address may be the failed leader's.
         back = Optional.of(address);
       } else {
         managers.observe(address, false);

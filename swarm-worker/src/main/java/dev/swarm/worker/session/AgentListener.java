@@ -7,26 +7,26 @@ import docker.swarmkit.v1.WeightedPeer;
 import java.time.Duration;
 import java.util.List;
 
-/** Listener to an agent, for the program around it. Called on the event loop; must not block. */
+/** Receives an agent's session and cluster events. Called on the event loop; must not block. */
 public interface AgentListener {
-  /** The first message of a session arrived. */
+  /** Called when the first message of a session arrives. */
   default void registered(String sessionId) {}
 
-  /** There is no session now; another is tried after {@code retryIn}. */
+  /** Called when a session is lost or cannot be opened. The agent retries after {@code retryIn}. */
   default void sessionLost(String cause, Duration retryIn) {}
 
-  /** The complete list of managers, never empty: worth keeping on disk. */
+  /** Receives the complete, non-empty list of managers, which the listener should persist. */
   default void managers(List<WeightedPeer> managers) {}
 
-  /** The cluster's root certificates as PEM, byte for byte, when they differ from the last ones. */
+  /** Receives the cluster's root CA certificates as unmodified PEM, when they change. */
   default void rootCertificates(ByteString pem) {}
 
-  /** The keys of the engines' networks, when they differ from the last ones. */
+  /** Receives the network encryption keys, when they change. */
   default void networkKeys(List<EncryptionKey> keys) {}
 
-  /** This node's object, when it changed in more than its status. */
+  /** Receives this node's object when anything but its status or metadata changes. */
   default void node(Node node) {}
 
-  /** The manager wants this node's certificate renewed now. */
+  /** Called when the manager requests an immediate renewal of this node's certificate. */
   default void renewCertificate() {}
 }

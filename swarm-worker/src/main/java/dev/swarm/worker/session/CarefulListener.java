@@ -9,10 +9,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Wraps the listener of the program around the agent: an exception of it is logged and does not
- * stop the agent.
- */
+/** An {@link AgentListener} decorator that logs exceptions, so that they do not stop the agent. */
 public final class CarefulListener implements AgentListener {
   private static final Logger LOG = LoggerFactory.getLogger(CarefulListener.class);
   private final AgentListener behind;

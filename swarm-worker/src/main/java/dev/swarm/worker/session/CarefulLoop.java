@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Wraps the worker's event loop: the agent recovers from what a task of it throws. A heartbeat or a
- * retry that threw would otherwise be the last one, and the node silent for good.
+ * An event loop decorator that passes task exceptions to a recovery handler. Otherwise a heartbeat
+ * or retry that throws would never be rescheduled, and the node would stay disconnected.
  */
 final class CarefulLoop implements EventLoop {
   private final EventLoop loop;
   private final Consumer<RuntimeException> faults;
 
   /**
-   * @param faults is told, on the loop, what a task threw
+   * @param faults receives each exception that a task throws, on the loop's thread
    */
   CarefulLoop(EventLoop loop, Consumer<RuntimeException> faults) {
     this.loop = loop;

@@ -9,15 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest generation of its cluster that this node worked for. Managers of an earlier one were
- * left over when the cluster was restored from a backup: what they want is not wanted any more.
- * Touched only from the event loop.
+ * Fences off managers that predate a restore from backup. Stores the highest cluster generation
+ * that this node has seen, and rejects managers with a lower one. Confined to the event loop.
  */
 public final class Generation {
   private static final Logger LOG = LoggerFactory.getLogger(Generation.class);
   private static final String NAME = "generation";
 
-  /** Why nobody works for a manager that is left over. */
+  /** The error for a manager of an earlier generation. */
   public static final String LEFT_OVER =
       "this manager is left over from before the swarm was restored from a backup: run 'swarm leave"
           + " --force' on its host";
@@ -29,7 +28,7 @@ public final class Generation {
     this.disk = disk;
   }
 
-  /** Remembers what an earlier life of this node was told. */
+  /** Loads the stored generation from disk. */
   public void restore() throws IOException {
     byte[] stored = disk.readAll().get(NAME);
     if (stored != null && stored.length == Long.BYTES) {
@@ -37,7 +36,9 @@ public final class Generation {
     }
   }
 
-  /** Why the manager that sent {@code first} is not to be listened to; empty if it is. */
+  /**
+   * Returns an error if the manager's generation is outdated; otherwise stores it and returns "".
+   */
   public String refusal(SessionMessage first) {
     long told = Integer.toUnsignedLong(first.getGeneration());
     if (told < latest) {

@@ -44,14 +44,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link AgentLink} over gRPC. The channels come with identity and trust; give the standing one
- * keep-alive pings, for a stream over a dead connection is otherwise never noticed. Safe for use by
- * many threads.
+ * An {@link AgentLink} over gRPC. The caller configures TLS on the channels. The persistent channel
+ * needs keep-alive pings, or a stream on a dead connection would never fail. Thread-safe.
  */
 public final class GrpcAgentLink implements AgentLink {
   private static final long BEAT_TIMEOUT_MILLIS = 5_000;
   private static final long REPORT_TIMEOUT_MILLIS = 10_000;
-  // Stock managers send what fits them; a node's whole assignment can be far above gRPC's 4 MiB.
+  // Docker Engine managers do not limit message size, and a full assignment can exceed 4 MiB.
   private static final int INBOUND_BYTES_MAX = 256 << 20;
 
   private final ManagedChannel standing;
@@ -59,8 +58,8 @@ public final class GrpcAgentLink implements AgentLink {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * @param standing asked once; the link shuts that channel down when it is closed
-   * @param fresh asked for each hedged heartbeat; each of those channels is shut down after it
+   * @param standing called once for the persistent channel, which the link shuts down on close
+   * @param fresh called for each hedged heartbeat; that channel is shut down after the call
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -198,7 +197,7 @@ public final class GrpcAgentLink implements AgentLink {
     return () -> call.cancel("the stream was cancelled by this node's agent", null);
   }
 
-  /** {@code CODE: description}, beginning with the name of the gRPC status. */
+  /** Formats a gRPC error as {@code CODE: description}. */
   private static String text(Throwable error) {
     Status status = Status.fromThrowable(error);
     String description = status.getDescription();

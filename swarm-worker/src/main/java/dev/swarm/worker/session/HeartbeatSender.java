@@ -13,14 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends heartbeats for one session at the period that the manager hands out. A beat that stays
- * unanswered is sent again on fresh connections: after a short cut of the network the standing one
- * is still silent for seconds while its segments wait to be sent again, and a beat belongs to the
- * session, not to a connection. Only when nothing gets through is the session lost. Touched only
- * from the event loop.
+ * Sends one session's heartbeats at the period that the manager sets. An unanswered heartbeat is
+ * hedged (repeated on new connections), because after a short partition TCP retransmission stalls
+ * the persistent connection for seconds. The session is lost if no attempt succeeds, or if the
+ * persistent connection stays stalled. Confined to the event loop.
  */
 final class HeartbeatSender {
-  /** Why a session is lost whose manager says nothing at all any more. */
+  /** The cause reported when a heartbeat and all its hedges time out. */
   static final String NO_ANSWER = "the manager did not answer a heartbeat";
 
   private final EventLoop loop;
@@ -32,7 +31,7 @@ final class HeartbeatSender {
   private Duration period = Timing.FEW_NODES_PERIOD_MAX;
   private long standingAnsweredAt;
 
-  /** The round-trip time of the last reply on the standing connection. */
+  /** The round-trip time of the last reply on the persistent connection. */
   private Duration roundTrip = Duration.ZERO;
 
   private long beat;
@@ -46,15 +45,17 @@ final class HeartbeatSender {
   private Cancellable timer = () -> {};
   private boolean stopped;
 
-  /** Told of each beat that is answered. */
+  /** A callback for each acknowledged heartbeat. */
   @FunctionalInterface
   interface Answered {
-    /** When it was sent first, by the clock that only goes on and by the one that people read. */
+    /**
+     * Receives the time at which the heartbeat was first sent, by the monotonic and wall clocks.
+     */
     void answered(long sentNanos, Instant sentAt);
   }
 
   /**
-   * @param lost told once, why no beat gets through
+   * @param lost called once with the cause if heartbeats fail
    */
   HeartbeatSender(
       EventLoop loop,
@@ -96,8 +97,8 @@ final class HeartbeatSender {
   }
 
   /**
-   * The answer did not come in time, unless this node was held up itself: then it may wait to be
-   * read, and there is one more time for it.
+   * Handles a heartbeat timeout. If the timer fired late, this node was paused and the reply may be
+   * unread, so the heartbeat is resent with a new timeout.
    */
   private void unanswered() {
     Duration late = Duration.ofNanos(clock.nanoTime() - sentAt).minus(Timing.beatTimeout(period));

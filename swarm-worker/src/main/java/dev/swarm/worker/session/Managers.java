@@ -10,26 +10,26 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * The managers this node knows, each with a weight by how well it was reached lately. Touched only
- * from the event loop.
+ * The managers that this node knows, weighted by recent connection success for random selection.
+ * Confined to the event loop.
  */
 public final class Managers {
   private static final int WEIGHT_DEFAULT = 10;
   private static final double OBSERVED = 10;
   private static final double SMOOTHING = 0.5;
-  // Keeps one that failed from being forgotten altogether.
+  // Gives a manager that failed a small chance of being chosen again.
   private static final double BIAS = 0.1;
 
   private final LinkedHashMap<Peer, Double> weights = new LinkedHashMap<>();
 
   /**
-   * @param addresses host:port of what this node was told when it joined
+   * @param addresses the initial managers, as host:port
    */
   public Managers(List<String> addresses) {
     replace(at(addresses));
   }
 
-  /** Managers of which only the addresses are known. */
+  /** Converts addresses to peers with the default weight and no node ID. */
   static List<WeightedPeer> at(List<String> addresses) {
     return addresses.stream()
         .map(
@@ -41,7 +41,7 @@ public final class Managers {
         .toList();
   }
 
-  /** Knows these and no others from now on; an empty list changes nothing. */
+  /** Replaces the known managers, keeping existing weights. An empty list is ignored. */
   public void replace(List<WeightedPeer> managers) {
     Map<Peer, Double> old = new LinkedHashMap<>(weights);
     LinkedHashMap<Peer, Double> next = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ public final class Managers {
   }
 
   /**
-   * The address of one of them, the heavier the likelier; nothing if none is known.
+   * Returns a manager's address by weighted random choice, or empty if none is known.
    *
    * @param avoided addresses that are chosen only if there are no others
    */
@@ -87,7 +87,7 @@ public final class Managers {
     return !addresses.containsAll(addresses());
   }
 
-  /** Remembers how a conversation with the manager at {@code address} went. */
+  /** Updates a manager's weight, a moving average, after a successful or failed session. */
   public void observe(String address, boolean good) {
     weights.replaceAll(
         (peer, weight) ->

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Decides which of many failures in a row are logged: those of a new cause, and of a known one now
- * and then, less and less often.
+ * Throttles the logging of consecutive failures. A new cause is logged immediately, and a repeated
+ * cause with exponential backoff.
  */
 final class Repeats {
   private static final Backoff AGAIN = new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(16));
@@ -20,9 +20,10 @@ final class Repeats {
   private long failures;
 
   /**
-   * Another failure.
+   * Records a failure.
    *
-   * @return how many there were so far, this one included, if a line is to say so
+   * @return the number of consecutive failures including this one, or empty if it must not be
+   *     logged
    */
   OptionalLong count(String cause, long nowNanos) {
     failures++;
@@ -38,7 +39,7 @@ final class Repeats {
     return OptionalLong.of(failures);
   }
 
-  /** It worked: whatever fails next is new. */
+  /** Resets the throttle after a success. */
   void over() {
     causes.clear();
     failures = 0;

@@ -22,39 +22,35 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One registration with one manager, from the first request until the first thing that goes wrong:
- * any error on any of its calls ends it as a whole. Touched only from the event loop.
+ * One registration with one manager, including its heartbeats and message streams. A failure of any
+ * of them ends the whole session. Confined to the event loop.
  */
 final class Session {
-  /** What a session tells its agent; nothing after {@link #lost}. Called on the event loop. */
+  /** Receives a session's events on the event loop. No event follows {@link #lost}. */
   interface Listener {
-    /** The first message arrived. */
+    /** Called after the first message has arrived. */
     void registered(Session session);
 
     void message(SessionMessage message);
 
-    /** Why this manager is not to be listened to, by its first message; empty if it is. */
+    /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
     String refusal(SessionMessage first);
 
-    /**
-     * @return what is wrong with the message, empty if it applied
-     */
+    /** Applies an assignments message, and returns an error or an empty string. */
     String assignments(AssignmentsMessage message);
 
-    /** Whether this node wants to be told of networks that span nodes. */
+    /** Returns whether this node wants overlay network updates. */
     boolean followsNetworks();
 
-    /**
-     * @return what is wrong with the message, empty if it applied
-     */
+    /** Applies an assignment and network update, and returns an error or an empty string. */
     String update(NodeUpdate update);
 
-    /** The manager cannot tell of such networks, and sends assignments alone. */
+    /** Called if the manager sends only assignments, without network updates. */
     void assignsOnly();
 
     void subscription(SubscriptionMessage message);
 
-    /** A beat was answered that was sent first at that moment, by either clock. */
+    /** Called for an acknowledged heartbeat, with its first send time by both clocks. */
     void answered(long sentNanos, Instant sentAt);
 
     void lost(Session session, String cause);
@@ -97,8 +93,8 @@ final class Session {
   }
 
   /**
-   * @param previousId of the session before, which the manager may take up again; or empty
-   * @param patience with a manager that says nothing
+   * @param previousId the previous session's ID, which the manager may resume; or empty
+   * @param patience the timeout for the manager's first message
    */
   void register(String previousId, Duration patience) {
     open.add(
@@ -117,7 +113,7 @@ final class Session {
         this::message);
   }
 
-  /** Ends the session, once; {@code cause} is for people. */
+  /** Ends the session and notifies the listener, at most once. {@code cause} is shown to users. */
   void fail(String cause) {
     if (!over) {
       close();
@@ -125,7 +121,7 @@ final class Session {
     }
   }
 
-  /** Ends the session without a word to the listener. */
+  /** Ends the session without notifying the listener. */
   void close() {
     over = true;
     open.forEach(Cancellable::cancel);
@@ -177,7 +173,7 @@ final class Session {
         receiver -> link.follow(request, receiver),
         (NodeUpdate update) -> failIf(listener.update(update)),
         cause -> {
-          if (cause.startsWith(AgentLink.UNIMPLEMENTED)) { // a stock manager's
+          if (cause.startsWith(AgentLink.UNIMPLEMENTED)) { // a Docker Engine manager
             assignments();
             listener.assignsOnly();
           } else {
@@ -209,7 +205,7 @@ final class Session {
             link.listenSubscriptions(ListenSubscriptionsRequest.getDefaultInstance(), receiver),
         listener::subscription,
         cause -> {
-          // A manager without a log broker is still one to work for.
+          // A manager without a log broker is still usable.
           if (!cause.startsWith(AgentLink.UNIMPLEMENTED)) {
             fail("the manager's stream of service log requests ended: " + cause);
           }
@@ -221,7 +217,7 @@ final class Session {
     receive(call, next, cause -> fail(ended + cause));
   }
 
-  /** Opens a stream whose messages arrive on the event loop, and not at all once this is over. */
+  /** Opens a stream whose messages are delivered on the event loop until the session ends. */
   private <T> void receive(
       Function<StreamReceiver<T>, Cancellable> call, Consumer<T> next, Consumer<String> closed) {
     if (over) {

@@ -4,9 +4,9 @@ import dev.swarm.core.retry.Backoff;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** The wait before the next session: random, below what grows with each failure in a row. */
+/** Computes the delay before the next registration: exponential backoff with full jitter. */
 final class SessionPauses {
-  // Stock agents go up to 8 s; ours come back quickly.
+  // Docker Engine agents back off up to 8 s; native agents reconnect sooner.
   static final Backoff BOUNDS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private Duration bound = BOUNDS.first();
 

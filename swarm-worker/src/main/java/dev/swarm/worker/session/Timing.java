@@ -3,43 +3,42 @@ package dev.swarm.worker.session;
 import dev.swarm.core.spec.Defaults;
 import java.time.Duration;
 
-/** The durations of the agent's side of a session. */
+/** The timeouts and intervals of the agent's registration and heartbeats. */
 final class Timing {
   static final Duration FIRST_MESSAGE = Duration.ofSeconds(5);
-  // Who has lost a session may meet the lost leader first, and the next one waits some 5 s in all.
+  // After a lost session, the first manager tried may be the failed leader, and the new leader
+  // waits only about 5 s.
   static final Duration FIRST_MESSAGE_AMONG_OTHERS = Duration.ofMillis(2500);
-  // A try that failed after so long met silence, not a refusal; others are asked for a while.
+  // An attempt that fails after this long counts as a timeout; other managers are then preferred.
   static final Duration SILENT_TRY = Duration.ofMillis(1500);
   static final Duration SILENT_AVOIDED = Duration.ofSeconds(8);
   static final Duration DESCRIBE = Duration.ofSeconds(15);
   static final Duration DESCRIPTION_CHECK = Duration.ofSeconds(20);
-  // A timer that rings this much later than meant tells of a pause of this node's own.
+  // A timer that fires this late indicates that this node was paused.
   static final Duration LATE = Duration.ofMillis(500);
-  // A manager of few nodes has given up by then whom it has not heard, and so has whoever leads
-  // next.
+  // In a small cluster, both the leader and its successor have marked the node Down by then.
   static final Duration BEAT_TIMEOUT_OF_FEW = Duration.ofSeconds(3);
   static final Duration BEAT_TIMEOUT = Duration.ofSeconds(5);
-  // How long beats may pass on fresh connections only before the standing one counts as dead.
+  // How long heartbeats may succeed only on new connections before the persistent one is dropped.
   static final Duration STANDING_SILENCE_MAX = Duration.ofSeconds(10);
   static final Duration HEDGE = Duration.ofMillis(400);
   static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
-  // Where the manager beats slower than this there are many nodes, and each hedges only once.
+  // A longer heartbeat period indicates a large cluster, where each node hedges only once.
   static final Duration FEW_NODES_PERIOD_MAX = Duration.ofSeconds(2);
-  // A connection begun during a cut waits seconds for its own first segment to be sent again, so
-  // after a cut of 2 s only one begun near its end is quick.
+  // A connection opened during a partition waits seconds to retransmit its SYN, so after a 2 s
+  // partition only one opened near the end connects quickly.
   static final int HEDGES_MAX = 12;
   static final Duration HEDGE_AGAIN_MIN = Duration.ofMillis(200);
   static final Duration PERIOD_MIN = Duration.ofMillis(50);
   static final Duration PERIOD_MAX = Duration.ofMinutes(5);
-  // A program that was told to stop does not wait for long.
+  // How long a stopping daemon waits for the manager to acknowledge its shutdown notice.
   static final Duration BREAK_HEARD = Duration.ofSeconds(2);
-  // A session that lived this long was a good one: the next failure starts at the shortest
-  // back-off.
+  // A session that lasted this long was stable, so its failure resets the backoff.
   static final Duration PROVEN = Duration.ofSeconds(8);
 
   private Timing() {}
 
-  /** How long a beat and all that repeat it may be without an answer. */
+  /** Returns the timeout for a heartbeat, including its hedges. */
   static Duration beatTimeout(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? BEAT_TIMEOUT_OF_FEW : BEAT_TIMEOUT;
   }
@@ -58,18 +57,18 @@ final class Timing {
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;
   }
 
-  /** How long after one hedge the next is sent. */
+  /** Returns the delay between two hedges of one heartbeat. */
   static Duration hedgeAgainAfter(Duration period) {
     Duration first = hedgeAfter(period);
     return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
   }
 
-  /** How many hedges one beat may cost. */
+  /** Returns the maximum number of hedges for one heartbeat. */
   static int hedges(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? HEDGES_MAX : 1;
   }
 
-  /** A period the manager sent, made safe: nothing or nonsense must not become a busy loop. */
+  /** Clamps the manager's heartbeat period, so that a bad value cannot cause a busy loop. */
   static Duration period(com.google.protobuf.Duration sent) {
     Duration period = Duration.ofSeconds(sent.getSeconds(), sent.getNanos());
     if (period.isZero() || period.isNegative()) {

@@ -1,4 +1,4 @@
-/** The agent's conversation with a manager: registration, heartbeats, back-off, messages. */
+/** The agent's session with a manager: registration, heartbeats, backoff and message streams. */
 @NullMarked
 package dev.swarm.worker.session;
 

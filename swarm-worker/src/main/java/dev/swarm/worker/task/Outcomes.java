@@ -11,13 +11,13 @@ import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
 import java.util.concurrent.CompletionException;
 
-/** Converts results of the engine to a task's status, without the time, which the caller sets. */
+/** Converts engine results to task statuses. The caller sets the timestamp. */
 final class Outcomes {
   static final int ERROR_CHARS_MAX = 4096;
 
   private Outcomes() {}
 
-  /** An operation worked, and {@code unit} is what stands for the task now. */
+  /** Returns the status after a successful operation, with the details from {@code unit}. */
   static TaskStatus.Builder reached(TaskStatus status, TaskState state, String message, Unit unit) {
     TaskStatus.Builder next =
         status.toBuilder()
@@ -40,7 +40,9 @@ final class Outcomes {
             .setErr(bounded(exit.failure()));
   }
 
-  /** An operation did not work: a task that never started is rejected, another has failed. */
+  /**
+   * Returns the status after a failure: REJECTED before the task was starting, otherwise FAILED.
+   */
   static TaskStatus.Builder failed(TaskStatus status, Throwable error) {
     boolean started = status.getState().getNumber() >= TaskState.STARTING_VALUE;
     TaskStatus.Builder next =
@@ -54,17 +56,17 @@ final class Outcomes {
     return next;
   }
 
-  /** Whether the engine was not there to answer, so that nothing has failed. */
+  /** Returns whether the error only means that the engine was unreachable. */
   static boolean isAway(Throwable error) {
     return cause(error) instanceof EngineException known && known.isAway();
   }
 
-  /** A task waits where it is for an engine that is away. */
+  /** Keeps the task's state, and sets the error that shows why it is waiting for the engine. */
   static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
     return status.toBuilder().setErr(bounded(text(error)));
   }
 
-  /** What is told of an engine's error. */
+  /** Returns the user-facing text of an engine error. */
   static String text(Throwable error) {
     return Reason.of(error);
   }

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether and when a node that hears no manager starts a task again by itself: as managers would
- * replace it, by the same policy and with the same growing waits. Pure.
+ * Decides whether and when a node that cannot reach any manager restarts a task locally. Uses the
+ * same restart policy and backoff as the managers. Has no side effects.
  */
 final class OwnRestarts {
   private OwnRestarts() {}
 
   /**
-   * How long to wait after the program ended; empty if it is to stay as it is.
+   * Returns the delay before the restart, or empty if the task must not be restarted.
    *
-   * @param completed whether it ended as one does that has done what it was for
-   * @param restarts when this node started it again before, the oldest first
-   * @param known the secrets and configs at hand, which are never on disk
+   * @param completed whether the task exited successfully
+   * @param restarts the times of earlier local restarts, oldest first
+   * @param known the secrets and configs in memory; they are never stored on disk
    */
   static Optional<Duration> wait(
       Task task, boolean completed, List<Instant> restarts, Instant endedAt, Dependencies known) {
@@ -36,7 +36,7 @@ final class OwnRestarts {
     return Optional.of(RestartDelay.wait(policy, failures, new TaskId(task.getId())));
   }
 
-  /** The last one included. A run that was long enough ends the row. */
+  /** Counts consecutive failures, including the latest. A long enough run resets the count. */
   private static int failuresInARow(List<Instant> restarts, Instant endedAt) {
     int failures = 1;
     Instant end = endedAt;

@@ -34,8 +34,8 @@ final class Records {
   private boolean closed;
 
   /**
-   * @param record what to write, or nothing to remove it
-   * @param then what waits for the write
+   * @param record supplies the record to write, or empty to delete it
+   * @param then runs after the write
    */
   private record Pending(Supplier<Optional<TaskRecord>> record, Runnable then) {}
 
@@ -44,9 +44,7 @@ final class Records {
     this.loop = loop;
   }
 
-  /**
-   * Every readable record, in the order of task ids. An unreadable one is dropped with a warning.
-   */
+  /** Reads all records in task ID order. A corrupt record is deleted with a warning. */
   List<TaskRecord> readAll() throws IOException {
     List<TaskRecord> records = new ArrayList<>();
     for (Map.Entry<String, byte[]> entry : disk.readAll().entrySet()) {
@@ -74,7 +72,7 @@ final class Records {
     return Optional.empty();
   }
 
-  /** Writes soon; {@code then} runs after the write, or after a disk that fails refused it. */
+  /** Queues a write. {@code then} runs after the write, even if the write fails. */
   void save(String taskId, Supplier<Optional<TaskRecord>> record, Runnable then) {
     pending.put(taskId, new Pending(record, then));
     wake(Duration.ZERO);
@@ -87,7 +85,7 @@ final class Records {
     }
   }
 
-  /** Writes what is pending, if the disk takes it, and nothing after that. */
+  /** Attempts the pending writes, then stops writing. */
   void close() {
     closed = true;
     pending.forEach((id, entry) -> write(id, entry.record().get()));
@@ -102,7 +100,7 @@ final class Records {
     for (int i = 0; i < WRITES_A_TURN_MAX && !pending.isEmpty(); i++) {
       Map.Entry<String, Pending> first = pending.firstEntry();
       if (!write(first.getKey(), first.getValue().record().get())) {
-        // A full disk must not hide what the tasks do: report now, write when it works again.
+        // A full disk must not block status reports: report now, and retry the write later.
         pending.replaceAll(
             (id, entry) -> {
               entry.then().run();

@@ -5,25 +5,32 @@ import dev.swarm.core.spec.OnDisconnect;
 import java.time.Duration;
 import java.time.Instant;
 
-/** How long no manager has heard this node. Touched only from the event loop. */
+/**
+ * Tracks how long this node has been out of contact with the managers. Confined to the event loop.
+ */
 final class Silence {
-  /** A change of leader is over by then, and all a node does alone is better done by managers. */
+  /**
+   * The wait before local restarts. It outlasts an election, since managers should decide if they
+   * can.
+   */
   static final Duration ALONE_AFTER = Duration.ofSeconds(10);
 
-  /** By then other nodes may have taken this one's tasks over, and forgotten them again. */
+  /**
+   * After this long, the managers may have replaced this node's tasks and deleted their records.
+   */
   static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 
   private final Clock clock;
   private boolean silent = true;
   private long sinceNanos;
 
-  /** When the last beat that was answered was sent; unknown at the beginning. */
+  /** Whether a heartbeat has been acknowledged. If so, the next fields hold its send time. */
   private boolean known;
 
   private long sentNanos;
   private Instant sentAt = Instant.EPOCH;
 
-  /** It begins with silence. */
+  /** Starts in the disconnected state. */
   Silence(Clock clock) {
     this.clock = clock;
     sinceNanos = clock.nanoTime();
@@ -38,7 +45,7 @@ final class Silence {
 
   void end() {
     silent = false;
-    answered(clock.nanoTime(), clock.now()); // whoever takes a node in has had that confirmed
+    answered(clock.nanoTime(), clock.now()); // a registration proves contact, like a heartbeat
   }
 
   void answered(long nanos, Instant at) {
@@ -48,8 +55,9 @@ final class Silence {
   }
 
   /**
-   * Whether no beat was answered that was sent within the last {@code limit}. One clock stands
-   * still while the machine is suspended and the other can be set: the one that says more counts.
+   * Returns whether the last acknowledged heartbeat was sent more than {@code limit} ago. Checks
+   * both clocks, because the monotonic clock stops during suspend and the wall clock can be
+   * changed.
    */
   boolean isLongerThan(Duration limit) {
     if (!known) {
@@ -64,7 +72,7 @@ final class Silence {
     return silent;
   }
 
-  /** How long to wait until this node may decide by itself; zero or less if it may. */
+  /** Returns the time until this node may restart tasks locally; zero or less if it already may. */
   Duration untilAlone() {
     return ALONE_AFTER.minus(lasted());
   }

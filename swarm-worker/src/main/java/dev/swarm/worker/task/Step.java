@@ -3,22 +3,22 @@ package dev.swarm.worker.task;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 
-/** The next step for a task: a pure function of its state and the desired one. */
+/** The next action for a task, computed purely from its observed and desired states. */
 public enum Step {
-  /** The task is where it should be, or its life is over. */
+  /** Do nothing: the task has reached its desired state or has ended. */
   HOLD,
   ACCEPT,
   PREPARE,
   START,
-  /** It runs; wait for its end. */
+  /** Wait for the running task to exit. */
   AWAIT,
   STOP,
-  /** The manager took the task away: leave nothing of it. */
+  /** Remove the task completely, because the manager unassigned it. */
   DELETE;
 
   /**
-   * ACCEPTED and READY are where a task is held; between them it goes on by itself. A desired state
-   * from SHUTDOWN on stops it; COMPLETE, which jobs have, lets it run to its end.
+   * Returns the next action. A task can be held at ACCEPTED or READY, and otherwise advances. A
+   * desired state of SHUTDOWN or later stops it; COMPLETE, used by jobs, lets it run to its end.
    */
   public static Step next(TaskState observed, TaskState desired, boolean removed) {
     if (removed) {
@@ -50,9 +50,7 @@ public enum Step {
     return state == TaskState.UNRECOGNIZED || state.getNumber() > TaskState.RUNNING_VALUE;
   }
 
-  /**
-   * The desired state of {@code task}; a number we don't know counts as the highest known below.
-   */
+  /** Returns the desired state of {@code task}, rounding an unknown value down to a known state. */
   static TaskState desired(Task task) {
     TaskState best = TaskState.NEW;
     for (TaskState state : TaskState.values()) {

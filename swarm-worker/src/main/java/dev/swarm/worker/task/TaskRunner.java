@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes one task through its life, one engine operation at a time. Touched only from the event
- * loop. Statuses never go back; a desired state never does either.
+ * Drives one task through its lifecycle, one engine operation at a time. Neither the observed nor
+ * the desired state ever moves backwards. Confined to the event loop.
  */
 final class TaskRunner {
-  /** What a runner tells its surroundings. Called on the event loop. */
+  /** Receives a task runner's events. Called on the event loop. */
   interface Sink {
-    /** The task's record is different now. */
+    /** Called when the task's record has changed. */
     void changed(TaskRunner runner);
 
-    /** Nothing is left of the task on this node. */
+    /** Called when the task has been removed from the engine. */
     void gone(TaskRunner runner);
 
     /** The engine confirmed that the task's container does not run. */
@@ -81,8 +81,8 @@ final class TaskRunner {
   private int retries;
 
   /**
-   * @param held whether to wait for {@link #release} before anything new is prepared or started
-   * @param silence whether managers hear this node
+   * @param held whether to wait for {@link #release} before preparing or starting the task
+   * @param silence tracks whether this node is in contact with the managers
    */
   TaskRunner(
       TaskRecord record,
@@ -134,7 +134,7 @@ final class TaskRunner {
         .build();
   }
 
-  /** The manager changed its mind about this task. */
+  /** Applies a new version of the task from the manager. */
   void update(Task next) {
     TaskState wish = Step.desired(next);
     if (wish.getNumber() < desired.getNumber()) {
@@ -159,7 +159,7 @@ final class TaskRunner {
     }
   }
 
-  /** Goes on where an earlier life of this daemon stopped. */
+  /** Resumes a task that was restored from disk after a daemon restart. */
   void resume() {
     if (Step.ended(status.getState())) {
       stopUnconfirmed = true;
@@ -168,7 +168,7 @@ final class TaskRunner {
     advance();
   }
 
-  /** What a task that is being prepared waits for. */
+  /** Shows in the task's status why its preparation is waiting. */
   void explain(String why) {
     if (busy == Step.PREPARE && !closed && !why.equals(status.getErr())) {
       report(status.toBuilder().setErr(why));
@@ -185,7 +185,7 @@ final class TaskRunner {
     advance();
   }
 
-  /** A manager hears this node again, and is told what was kept from all of them. */
+  /** Reports an exit that was withheld for a local restart, now that a manager is reachable. */
   void heard() {
     Optional<Runnable> kept = unsaid;
     unsaid = Optional.empty();
@@ -196,7 +196,7 @@ final class TaskRunner {
     }
   }
 
-  /** No manager has heard this node for as long as this task may go on so. */
+  /** Stops and fails the task, because no manager was reachable for its disconnect limit. */
   void cutOff(Duration limit) {
     if (!closed && !failing && !isEnding()) {
       unsaid = Optional.empty();
@@ -207,7 +207,7 @@ final class TaskRunner {
     }
   }
 
-  /** Whether it is to end here and has not yet. */
+  /** Returns whether the task is marked for shutdown or removal and has not ended yet. */
   boolean isEnding() {
     return !Step.ended(status.getState())
         && (removed || desired.getNumber() >= TaskState.SHUTDOWN_VALUE);
@@ -218,19 +218,19 @@ final class TaskRunner {
     return !stoppedForRemoval && (isEnding() || failing || stopUnconfirmed);
   }
 
-  /** Does nothing more; what runs in the engine goes on. */
+  /** Stops driving the task. Its container keeps running. */
   void close() {
     closed = true;
     turn++;
   }
 
-  /** Does whatever is to do next, unless that is already under way. */
+  /** Starts the next step, unless that step is already in progress. */
   void advance() {
     Step step = Step.next(status.getState(), desired, removed);
     if (closed || (failing && step != Step.DELETE) || step == busy || (held && isForward(step))) {
       return;
     }
-    // Only a stop or a removal differs from what is under way, and both overtake it.
+    // Only a stop or a removal can differ from the step in progress, and both supersede it.
     turn++;
     busy = Step.HOLD;
     retries = 0;
@@ -299,15 +299,13 @@ final class TaskRunner {
         Step.DELETE,
         () -> mayRun ? stopped().thenCompose(unit -> engine.remove(id())) : engine.remove(id()),
         done -> {
-          close(); // or the removal would begin anew
+          close(); // otherwise the removal would start again
           sink.gone(this);
         },
         error -> retry(Step.DELETE, error));
   }
 
-  /**
-   * Stops the task; once that has failed a few times, goes on to the removal, which ends it too.
-   */
+  /** Stops the task. After repeated failures, ignores the error so that the removal kills it. */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));
     var _ =
@@ -326,8 +324,8 @@ final class TaskRunner {
   }
 
   /**
-   * The program ended by itself. That is said at once, and with it the task is over; unless no
-   * manager would hear it and the task's policy has it begin again.
+   * Handles a task's exit by running {@code say} to report it. If no manager is reachable and the
+   * restart policy allows, withholds the report and schedules a local restart instead.
    */
   private void over(boolean completed, Runnable say) {
     Optional<Duration> wait =
@@ -360,7 +358,7 @@ final class TaskRunner {
         error -> over(false, () -> fail(error)));
   }
 
-  /** An engine that is away has said nothing: the task waits in its state and is told why. */
+  /** Handles a failed step. If the engine was unreachable, keeps the task's state and retries. */
   private void fail(Step step, Throwable error) {
     if (!Outcomes.isAway(error)) {
       if (step == Step.AWAIT) {
@@ -378,8 +376,8 @@ final class TaskRunner {
   }
 
   /**
-   * An operation failed. It may have left something running, or found what an earlier life of this
-   * daemon started; neither must outlive its task.
+   * Stops the task and then reports the failure, because the failed operation or an earlier daemon
+   * run may have left a container running.
    */
   private void fail(Throwable error) {
     failing = true;
@@ -395,8 +393,8 @@ final class TaskRunner {
   }
 
   /**
-   * Makes sure that nothing of an ended task runs, as soon as the engine can be asked: one that is
-   * away must not delay the report of a failure.
+   * Retries stopping an ended task's container in the background, so that an unreachable engine
+   * does not delay the failure report.
    */
   private void sweep(int attempt) {
     var _ =
@@ -439,7 +437,7 @@ final class TaskRunner {
     later(step, wait, () -> take(step));
   }
 
-  /** Goes on after a while, unless something overtakes {@code step} by then. */
+  /** Runs {@code next} after {@code wait}, unless another step supersedes {@code step} first. */
   private void later(Step step, Duration wait, Runnable next) {
     busy = step;
     long mine = ++turn;
@@ -452,7 +450,7 @@ final class TaskRunner {
         });
   }
 
-  /** Runs one engine operation; its outcome counts only if nothing overtook it. */
+  /** Runs one engine operation, and ignores its result if another step has superseded it. */
   private <T> void run(
       Step step,
       Supplier<CompletionStage<T>> operation,
@@ -471,7 +469,9 @@ final class TaskRunner {
                     }));
   }
 
-  /** An engine that throws at once has a bug: that fails this task, not its neighbours. */
+  /**
+   * Converts an exception thrown by a buggy engine into a failed stage, affecting only this task.
+   */
   private static <T> CompletionStage<T> begin(Supplier<CompletionStage<T>> operation) {
     try {
       return operation.get();

@@ -29,14 +29,14 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All tasks of this node, each with its runner. Touched only from the event loop. */
+/** Runs and persists all tasks of this node, with one runner each. Confined to the event loop. */
 public final class TaskSet {
-  /** Who hears about tasks. Called on the event loop. */
+  /** Receives task status changes and removals. Called on the event loop. */
   public interface Listener {
-    /** A status that is on disk now and may be reported. */
+    /** Receives a status to report, normally after it has been written to disk. */
     void status(Task task, TaskStatus status);
 
-    /** Nothing is left of the task; it is not reported any more. */
+    /** Called when a task has been removed and must no longer be reported. */
     void gone(String taskId);
   }
 
@@ -56,7 +56,7 @@ public final class TaskSet {
   private final Strays strays;
   private final TreeMap<String, TaskRunner> runners = new TreeMap<>();
 
-  /** What was called off while this node was away. Nothing begins before that has ended. */
+  /** Tasks marked for shutdown while this node was disconnected. New tasks wait for them to end. */
   private final TreeSet<String> stale = new TreeSet<>();
 
   /** Tasks that wait for a stopping task that writes one of their volumes. */
@@ -69,7 +69,7 @@ public final class TaskSet {
   private boolean closed;
 
   /**
-   * @param dependencies the secrets and configs assigned at the moment
+   * @param dependencies supplies the currently assigned secrets and configs
    */
   public TaskSet(
       Engine engine,
@@ -89,10 +89,10 @@ public final class TaskSet {
   }
 
   /**
-   * Takes up the tasks on disk where they were. What had not started waits for the first
-   * assignments: its secrets are not kept on disk, and the manager may have moved it elsewhere.
+   * Resumes the tasks stored on disk. A task that had not started waits for the first assignments,
+   * because its secrets are not stored and the manager may have replaced it.
    *
-   * @return the tasks that the manager has not taken away
+   * @return the tasks that are still assigned
    */
   public List<Task> restore() throws IOException {
     List<Task> known = new ArrayList<>();
@@ -111,7 +111,7 @@ public final class TaskSet {
     return known;
   }
 
-  /** Starts, updates and removes tasks, each by its id; those that are to end come first. */
+  /** Starts, updates and removes tasks. Removals and shutdowns are applied first. */
   public void apply(TaskChanges delta) {
     delta.removed().forEach(this::remove);
     List<Task> going = new ArrayList<>();
@@ -135,8 +135,8 @@ public final class TaskSet {
   }
 
   /**
-   * What ran here while others took its place may still hold ports, volumes and memory that are
-   * promised to new tasks by now.
+   * Holds new tasks until the stale ones stop, because those may still occupy ports, volumes and
+   * memory that the scheduler has reassigned.
    */
   private void awaitStale() {
     runners.forEach(
@@ -206,7 +206,7 @@ public final class TaskSet {
     }
   }
 
-  /** A manager has taken this node in. */
+  /** Records that this node has registered with a manager. */
   public void heard() {
     wasAway |= silence.isAway();
     silence.end();
@@ -214,10 +214,10 @@ public final class TaskSet {
   }
 
   /**
-   * A beat was answered.
+   * Records an acknowledged heartbeat.
    *
-   * @param sentNanos when it was sent, by the clock that only goes on
-   * @param sentAt the same by the clock that people read
+   * @param sentNanos when the heartbeat was sent, by the monotonic clock
+   * @param sentAt the same moment by the wall clock
    */
   public void answered(long sentNanos, Instant sentAt) {
     silence.answered(sentNanos, sentAt);
@@ -236,7 +236,7 @@ public final class TaskSet {
         : OnDisconnect.of(runner.task().getServiceAnnotations());
   }
 
-  /** Ends tasks that must not run on for as long as no manager has heard this node. */
+  /** Stops the tasks whose {@code --on-disconnect} limit has passed without manager contact. */
   private void keepLimits() {
     watchesLimits = false;
     if (closed) {
@@ -250,7 +250,7 @@ public final class TaskSet {
     watchLimits();
   }
 
-  /** No manager hears this node from now on. */
+  /** Records that this node has lost its session with the managers. */
   public void unheard() {
     silence.begin();
   }
@@ -279,7 +279,7 @@ public final class TaskSet {
     }
   }
 
-  /** Says for people what a task that is being prepared waits for. */
+  /** Shows in a task's status why its preparation is waiting. */
   public void explain(String taskId, String why) {
     TaskRunner runner = runners.get(taskId);
     if (runner != null) {
@@ -292,12 +292,12 @@ public final class TaskSet {
     return runners.values().stream().filter(r -> !r.removed()).map(TaskRunner::task).toList();
   }
 
-  /** Of which something is left, in order. */
+  /** Returns the sorted IDs of all tasks, including those being removed. */
   public List<String> ids() {
     return List.copyOf(runners.keySet());
   }
 
-  /** How long the most patient of the tasks may take to end. */
+  /** Returns the longest stop grace period among the tasks. */
   public Duration longestGrace() {
     return runners.values().stream()
         .map(runner -> StopGrace.of(runner.task().getSpec()))
@@ -310,7 +310,7 @@ public final class TaskSet {
     return Optional.ofNullable(runners.get(taskId)).map(TaskRunner::status);
   }
 
-  /** Tells the listener the status of every task again. */
+  /** Sends the status of every task to the listener again. */
   public void reportAll() {
     for (TaskRunner runner : List.copyOf(runners.values())) {
       if (!runner.removed() && isReportable(runner.status())) {
@@ -329,7 +329,7 @@ public final class TaskSet {
     }
   }
 
-  /** Does nothing more. Tasks keep running in their engine. */
+  /** Stops managing the tasks, which keep running in their engine. */
   public void close() {
     closed = true;
     runners.values().forEach(TaskRunner::close);

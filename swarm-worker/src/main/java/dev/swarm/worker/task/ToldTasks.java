@@ -7,7 +7,7 @@ import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 
-/** What this node says of its tasks to managers that have forgotten some of them. */
+/** Builds this node's task inventory for managers that have lost their records of some tasks. */
 public final class ToldTasks {
   private ToldTasks() {}
 

@@ -1,4 +1,4 @@
-/** The life of one task on this node: a pure step, a runner that takes it, and records on disk. */
+/** Runs this node's tasks: a pure state machine, the runner that executes it, and task records. */
 @NullMarked
 package dev.swarm.worker.task;
 

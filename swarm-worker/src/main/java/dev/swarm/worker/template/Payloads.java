@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One task's secrets and configs, those with templates rendered. A template sees the environment of
- * its task and, by the names of their files, the other secrets and configs of the task as they were
- * stored; of nothing else in the cluster.
+ * A view of one task's secrets and configs with their templates rendered. A template can read the
+ * task's metadata and environment and, by file name, the task's other unrendered secrets and
+ * configs. It cannot read anything else in the cluster.
  */
 final class Payloads implements Dependencies {
   private static final String GO_TEMPLATES = "golang";

@@ -16,14 +16,14 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Wraps an engine, which so never meets a template: tasks are prepared and started with their
- * templates rendered. Does not close the engine behind it. Safe for use by many threads.
+ * An engine decorator that renders a task's templates before the task is prepared or started. Does
+ * not close the wrapped engine. Thread-safe.
  */
 public final class TemplatingEngine extends ForwardingEngine {
   private final Supplier<String> hostname;
 
   /**
-   * @param hostname what the node calls itself
+   * @param hostname supplies the node's host name
    */
   public TemplatingEngine(Engine engine, Supplier<String> hostname) {
     super(engine);

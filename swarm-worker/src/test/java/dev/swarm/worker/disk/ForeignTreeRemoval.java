@@ -3,7 +3,7 @@ package dev.swarm.worker.disk;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A program that removes a tree, for a test that has another user run it. */
+/** A main class that deletes a directory tree, so that a test can run it as another user. */
 final class ForeignTreeRemoval {
   private ForeignTreeRemoval() {}
 

@@ -62,7 +62,7 @@ final class ForeignTreeTest {
     assertVictimIsWhole();
   }
 
-  /** A path to the lowest of them would be longer than any path may be. */
+  /** The path of the deepest directory exceeds the system's maximum path length. */
   @Test
   void noTreeIsTooDeep() throws Exception {
     Path lower = Path.of("directory", "/directory".repeat(350).substring(1).split("/", -1));
@@ -73,7 +73,7 @@ final class ForeignTreeTest {
     assertFalse(Files.exists(tree));
   }
 
-  /** What goes wrong here goes wrong by chance, but never with handles. */
+  /** The race is nondeterministic, but deletion through directory handles always survives it. */
   @Test
   void aDirectoryThatBecomesALinkWhileItIsRemovedLeadsNowhere() throws Exception {
     for (int round = 0; round < 20; round++) {
@@ -85,7 +85,7 @@ final class ForeignTreeTest {
       try {
         ForeignTree.delete(tree);
       } catch (IOException e) {
-        // The swapper may win the last word, but nothing else.
+        // The swapping thread may make the deletion fail, but must not redirect it.
       } finally {
         done.set(true);
         swapper.join();
@@ -108,12 +108,12 @@ final class ForeignTreeTest {
         Files.move(inner, link, StandardCopyOption.ATOMIC_MOVE);
         Files.move(aside, inner);
       } catch (IOException e) {
-        // Removed under its hands.
+        // The tree was deleted concurrently.
       }
     }
   }
 
-  /** What a task closes keeps a daemon out that is not root. */
+  /** A task can remove permissions and so lock out a daemon that is not root. */
   @Test
   void aDirectoryThatIsClosedToItsOwnerIsRemoved() throws Exception {
     boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
@@ -155,9 +155,7 @@ final class ForeignTreeTest {
     Files.setAttribute(directory, "unix:uid", NOBODY);
   }
 
-  /**
-   * Removes the tree with a Java of its own, which reads a copy of the classes that it can read.
-   */
+  /** Deletes the tree in a separate JVM that runs as user nobody, from a copy of the classes. */
   private void deleteAsNobody() throws Exception {
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path classes = place.resolve("classes/dev/swarm/worker/disk");

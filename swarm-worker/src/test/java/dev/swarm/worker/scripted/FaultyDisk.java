@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A disk in memory that can be told to fail. */
+/** An in-memory disk that a test can make fail. */
 public final class FaultyDisk implements Disk {
   private final TreeMap<String, byte[]> values = new TreeMap<>();
   public boolean broken;

@@ -27,9 +27,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
-/** Containers that only exist here; operations take a little virtual time. */
+/** A fake engine with in-memory containers, whose operations take virtual time. */
 public final class ScriptedEngine implements Engine {
-  /** One container. */
+  /** The state of one fake container. */
   public static final class Box {
     public boolean running;
     public int exitCode;
@@ -37,7 +37,7 @@ public final class ScriptedEngine implements Engine {
   }
 
   private final VirtualTime loop;
-  // A stop overtakes what was begun before it: that must not make anything later.
+  // Counts stops per task, so that a stop cancels an earlier prepare or start.
   private final TreeMap<String, Integer> stops = new TreeMap<>();
   public final TreeMap<String, Box> boxes = new TreeMap<>();
   public String version = "1";
@@ -49,17 +49,17 @@ public final class ScriptedEngine implements Engine {
   public long stopMillis = 20;
   public long removeMillis = 10;
 
-  /** Whether nothing is answered. */
+  /** Whether to simulate an unreachable engine. */
   public boolean away;
 
   private Runnable changed = () -> {};
   public long prepareMillis = 100;
   public int starts;
 
-  /** Of all programs that ever ran at one time, the most. */
+  /** The peak number of containers running concurrently. */
   public long mostAtOnce;
 
-  /** How often anything was asked of this engine. */
+  /** The number of task operations requested. */
   public int calls;
 
   public int lines = 3;
@@ -92,7 +92,7 @@ public final class ScriptedEngine implements Engine {
     this.changed = changed;
   }
 
-  /** As another version, which it tells. */
+  /** Simulates an engine restart with a new version, and notifies the listener. */
   public void restartAs(String newVersion) {
     version = newVersion;
     changed.run();
@@ -218,7 +218,7 @@ public final class ScriptedEngine implements Engine {
     return box != null && box.running;
   }
 
-  /** The container's program ends by itself. */
+  /** Simulates the container exiting with {@code code}. */
   public void exit(String taskId, int code) {
     Box box = boxes.get(taskId);
     if (box != null && box.running) {

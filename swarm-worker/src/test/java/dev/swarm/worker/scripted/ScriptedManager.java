@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One manager and the network to it, whose two kinds of connection can be silenced or refused. */
+/** A fake manager and network, whose connections a test can make hang or be refused. */
 public final class ScriptedManager {
   private static final long LATENCY_MILLIS = 1;
   private final VirtualTime loop;
@@ -44,20 +44,20 @@ public final class ScriptedManager {
   public long periodMillis = 500;
   public long heartbeatReplyMillis = LATENCY_MILLIS;
 
-  /** Standing connections carry nothing until they are given up. */
+  /** Whether persistent connections drop all traffic. */
   public boolean standingSilent;
 
   public boolean freshSilent;
   public boolean refusing;
   public boolean mute;
 
-  /** The address of a manager that stands still, while the others answer. */
+  /** The address of a manager that hangs while the others respond. */
   public String frozen = "";
 
-  /** How often the node said that it will be back soon. */
+  /** The number of graceful shutdown notices received. */
   public int breaks;
 
-  /** Where the agent connected to for its sessions, in order. */
+  /** The addresses that the agent connected to, in order. */
   public final List<String> addresses = new ArrayList<>();
 
   public boolean publicationsReady = true;
@@ -74,7 +74,7 @@ public final class ScriptedManager {
     return new Link(address);
   }
 
-  /** Assigns or updates, and tells the agent. */
+  /** Assigns or updates a task, and sends the change to the agent. */
   public void assign(Task task) {
     assigned.put(task.getId(), task);
     AssignmentChange.Builder change = AssignmentChange.newBuilder();
@@ -122,7 +122,7 @@ public final class ScriptedManager {
     }
   }
 
-  /** Every connection breaks. */
+  /** Simulates a reset of the current connection. */
   public void reset() {
     Link link = current;
     if (link != null) {

@@ -1,6 +1,6 @@
 /**
- * An engine, a manager and a disk that do what a test tells them, for the tests of one worker in
- * virtual time. The simulator of whole clusters is in swarm-cli.
+ * A fake engine, manager and disk for testing one worker in virtual time. The cluster simulator is
+ * in swarm-cli.
  */
 @NullMarked
 package dev.swarm.worker.scripted;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a local user may have been first. */
+/** Tests secret files in a shared directory, where another user may have created paths first. */
 @EnabledOnOs(OS.LINUX)
 final class SecretFilesTest {
   private static final Dependencies SECRETS =
@@ -109,7 +109,7 @@ final class SecretFilesTest {
     assertEquals(1, write().size());
   }
 
-  /** It was ours and closed when the secret went in. */
+  /** The directory was owner-only when the secret was written. */
   @Test
   void whatIsThereIsRemovedThoughTheDirectoryWasOpenedSince() throws Exception {
     for (String opened : List.of("rwxrwxrwx", "rwxr-xr-x", "rwx--x--x", "r-x------")) {

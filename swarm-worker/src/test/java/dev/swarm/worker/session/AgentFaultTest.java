@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** An agent that makes a mistake goes on. */
+/** Tests that the agent recovers from an internal error. */
 class AgentFaultTest {
   private final Steps loop = new Steps();
   private final List<String> refused = new ArrayList<>();
@@ -92,7 +92,7 @@ class AgentFaultTest {
     }
   }
 
-  /** Runs one task after another, however long they were to wait. */
+  /** An event loop that runs tasks in submission order and ignores delays. */
   private static final class Steps implements EventLoop {
     private static final int STEPS_MAX = 20;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** An agent without managers does not fill the log. */
+/** Tests that repeated connection failures do not flood the daemon log. */
 class RepeatsTest {
   private final Repeats repeats = new Repeats();
   private long nowNanos = -5; // the clock's origin is arbitrary
@@ -17,7 +17,7 @@ class RepeatsTest {
     int lines = 0;
     for (int i = 0; i < 86_400; i++) {
       nowNanos += Duration.ofSeconds(1).toNanos();
-      // Two managers in turn, each with its own sentence.
+      // Two managers fail alternately, with different messages.
       lines += repeats.count("m" + i % 2 + ": connection refused", nowNanos).isPresent() ? 1 : 0;
     }
     assertTrue(lines > 50 && lines < 250, () -> "lines");

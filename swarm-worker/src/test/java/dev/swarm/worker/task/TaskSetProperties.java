@@ -23,7 +23,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.Tuple.Tuple3;
 
-/** Whatever happens to tasks: statuses never go back, and at the end the wishes are met. */
+/** Tests that under random events and faults, statuses never regress and tasks converge. */
 final class TaskSetProperties {
   enum Act {
     READY,
@@ -117,7 +117,7 @@ final class TaskSetProperties {
       }
     }
 
-    /** A task id is used once; a wish only ever grows. */
+    /** Sets a task's desired state, which can only advance. Task IDs are never reused. */
     private void wish(String id, TaskState state) {
       TaskState old = wishes.getOrDefault(id, TaskState.NEW);
       if (old.getNumber() >= state.getNumber()) {
@@ -135,7 +135,7 @@ final class TaskSetProperties {
       tasks.close();
       disk.broken = false;
       if (everFull) {
-        // What is reported while the disk is full is not on it.
+        // Statuses reported while the disk was full were not persisted.
         seen.clear();
       }
       tasks = open();
@@ -143,7 +143,7 @@ final class TaskSetProperties {
       assign();
     }
 
-    /** What a session begins with. */
+    /** Sends the complete assignment, as at the start of a session. */
     private void assign() {
       AssignmentSet known = AssignmentSet.remembered(tasks.tasks());
       TreeMap<String, Task> wanted = new TreeMap<>();

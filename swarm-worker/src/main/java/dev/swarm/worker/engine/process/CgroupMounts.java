@@ -9,19 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mount points of this host's control groups: of version 2, of version 1, or of both side by side.
- * In version 2 a group is killed by one word to the kernel; in version 1 a group can be frozen,
- * where there is a freezer, and else its members are killed until none is left.
+ * Finds this host's cgroup v2 and v1 mount points. Version 2 is preferred because one write kills a
+ * whole cgroup. Version 1 can only freeze a cgroup, if it has a freezer, and kill each member.
  */
 final class CgroupMounts {
-  // Of version 1, the one that helps most first.
+  // The cgroup v1 controllers, in order of preference.
   private static final List<String> CONTROLLERS = List.of("freezer", "pids", "cpu", "devices");
 
   private CgroupMounts() {}
 
   /**
-   * Where groups may be made, the best place first: at the top for root, else below this process'
-   * own group, which its user may have been given.
+   * Returns the directories in which to try creating cgroups, best first. Root uses the top of each
+   * hierarchy; other users use this process's own cgroup, which may be delegated to them.
    */
   static List<Path> hierarchies(boolean root) {
     try {
@@ -70,7 +69,7 @@ final class CgroupMounts {
         : below(own, controller).map(group -> point.resolve(relative(left[3], group)));
   }
 
-  /** Of {@code number:controllers:group}; version 2 names no controllers. */
+  /** Finds the cgroup path in {@code id:controllers:path} lines. Version 2 lists no controllers. */
   private static Optional<String> below(List<String> own, String controller) {
     return own.stream()
         .map(line -> line.split(":", 3))
@@ -80,7 +79,9 @@ final class CgroupMounts {
         .findFirst();
   }
 
-  /** A mount may show only a part of the hierarchy. */
+  /**
+   * Returns {@code group} relative to the mount's root, which may be a subtree of the hierarchy.
+   */
   private static String relative(String shown, String group) {
     String rest =
         !shown.equals("/") && group.startsWith(shown) ? group.substring(shown.length()) : group;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the users that have something on this host now: processes, files in the directories that
- * all may write to, or System V objects. A file deep in a directory of another user's is not found.
+ * Finds the UIDs in use on this host: those that own processes, System V IPC objects, or files
+ * directly in world-writable directories such as {@code /tmp}. Subdirectories are not searched.
  */
 final class HostUsers {
   private static final List<Path> SHARED =
@@ -40,7 +40,7 @@ final class HostUsers {
     return found;
   }
 
-  /** Users of which a process has one of its four numbers. */
+  /** Returns the real, effective, saved and filesystem UIDs of all live processes. */
   static Set<Integer> running() throws IOException {
     Set<Integer> found = new HashSet<>();
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
@@ -51,7 +51,7 @@ final class HostUsers {
     return found;
   }
 
-  /** The dead that nobody has asked about yet do no harm. */
+  /** Adds one process's UIDs, unless it is a zombie. */
   private static void addIds(Path status, Set<Integer> found) {
     try {
       boolean dead = false;
@@ -64,7 +64,7 @@ final class HostUsers {
         }
       }
     } catch (IOException e) {
-      // It ended in the meantime.
+      // The process has exited.
     }
   }
 
@@ -89,7 +89,7 @@ final class HostUsers {
     }
   }
 
-  /** A table whose head names its columns. */
+  /** Adds the owners and creators from a {@code /proc/sysvipc} table, which has a header row. */
   private static void addObjects(Path table, Set<Integer> found) throws IOException {
     if (!Files.isReadable(table)) {
       return;

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Script that turns a shell into a task's process. It comes to the shell on its standard input,
- * once that has dropped all rights but the task's own: so nothing in it has met anybody with more
- * rights, and no list of processes shows it.
+ * Builds the shell script that sets up a task's environment and executes its command. The shell
+ * reads the script from standard input after dropping privileges, so no privileged process
+ * interprets it and {@code ps} does not show it.
  */
 final class LaunchScript {
   /**
-   * Variables that some shell keeps for itself: it refuses them a value, or has one of its own.
-   * They are set by {@code env}, on whose command line they can be seen for a moment.
+   * Variables that some shells treat as read-only or overwrite. They are set through {@code env},
+   * so they are briefly visible on its command line.
    */
   private static final Pattern SHELLS_OWN =
       Pattern.compile(
@@ -26,14 +26,14 @@ final class LaunchScript {
   private LaunchScript() {}
 
   /**
-   * Everything is one compound command: of a script that was cut short a shell does nothing.
+   * Returns the script as one compound command, so that a truncated script runs nothing.
    *
-   * @param env the program of that name
-   * @param directory where the process begins
-   * @param environment {@code NAME=value} each, and all there will be; the last of a name counts
+   * @param env the path of the {@code env} program
+   * @param directory the working directory
+   * @param environment the complete environment as {@code NAME=value}; the last duplicate wins
    */
   static String of(Path env, List<String> command, String directory, List<String> environment) {
-    // To env such a program is one more variable.
+    // env would mistake a program name that contains '=' for a variable.
     boolean byEnv = command.getFirst().indexOf('=') < 0;
     List<String> plain = new ArrayList<>();
     List<String> shellsOwn = new ArrayList<>();
@@ -46,7 +46,7 @@ final class LaunchScript {
     lines.add("umask 022");
     lines.add("unset OLDPWD SHLVL");
     lines.add(byEnv ? words(env, shellsOwn) : "set --");
-    // Of a locale that is not here some shells say so, though nobody asked them.
+    // Discard the warning that some shells print for a missing locale.
     lines.add("{ :");
     for (String variable : plain) {
       String value = variable.substring(name(variable).length() + 1);
@@ -61,7 +61,7 @@ final class LaunchScript {
     return String.join("\n", lines) + "\n";
   }
 
-  /** Sets the words before the command: none where the shell adds nothing to an environment. */
+  /** Returns shell code that sets {@code $@} to the {@code env} prefix, if one is needed. */
   private static String words(Path env, List<String> variables) {
     String set = "set -- " + quoted(env.toString()) + " -u SHLVL -u _";
     if (variables.isEmpty()) {
@@ -71,8 +71,8 @@ final class LaunchScript {
   }
 
   /**
-   * Finds out whether whoever reads it can begin in {@code directory} (or ends with {@link
-   * #NO_ENTRY}) and run {@code program} (or ends with {@link #NO_PROGRAM}).
+   * Returns a script that exits with {@link #NO_ENTRY} if its user cannot enter {@code directory},
+   * or with {@link #NO_PROGRAM} if its user cannot execute {@code program}.
    */
   static String trial(String directory, String program) {
     return "{ cd %s || exit %d; [ -x %s ] || exit %d; exit 0; }\n"

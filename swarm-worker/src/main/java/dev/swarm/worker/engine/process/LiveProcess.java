@@ -10,17 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A process that may have been started by an earlier life of this daemon. Its number alone could
- * belong to another by now, so it is known by number, start time and the host's boot.
+ * Identifies a process across daemon restarts by its PID, start time and the host's boot ID,
+ * because a PID alone may have been reused.
  *
- * @param birth boot id and start time; empty where the system does not tell
+ * @param birth the boot ID and start time; empty if the system does not provide them
  */
 record LiveProcess(long pid, String birth) {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /**
-   * Reads what the supervisor wrote: pid, then boot id, then its line of {@code /proc/pid/stat}.
-   */
+  /** Parses the supervisor's PID file: the PID, the boot ID and the {@code /proc/pid/stat} line. */
   static Optional<LiveProcess> read(Path file) {
     try {
       List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
@@ -46,15 +44,15 @@ record LiveProcess(long pid, String birth) {
   }
 
   /**
-   * Whether the group of this process' number can be what it led: no number is given to another
-   * while its group has members. Nothing can, once the host was started anew.
+   * Returns whether a process group with this PID can only be this process's group. A PID is not
+   * reused while its group has members. Always false after a reboot.
    */
   boolean mayLeadGroup() {
     boolean sameBoot = birth.isEmpty() || birth.startsWith(boot() + " ");
     return sameBoot && (isAlive() || ProcessHandle.of(pid).isEmpty());
   }
 
-  /** Completes when the process is gone. */
+  /** Completes when the process has exited. */
   CompletableFuture<Void> gone() {
     if (!isAlive()) {
       return CompletableFuture.completedFuture(null);
@@ -83,7 +81,7 @@ record LiveProcess(long pid, String birth) {
     }
   }
 
-  /** The 22nd field; the second is a name in parentheses that may contain anything. */
+  /** Returns field 22 of {@code /proc/pid/stat}. Field 2, in parentheses, may contain spaces. */
   private static String startTime(String stat) {
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
     return fields.length > 19 ? fields[19] : "";

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks of the generic runtime {@code process}: plain processes of the operating system, for
- * hosts without a container engine. There is no isolation beyond the user they run as. A process
- * survives this daemon and is taken up again by the next. Safe for use by many threads.
+ * Runs tasks of the {@code process} runtime as plain operating system processes, for hosts without
+ * a container engine. Tasks are isolated only by their user. A process survives a daemon restart
+ * and is adopted afterwards. Thread-safe.
  */
 public final class ProcessEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngine.class);
@@ -50,14 +50,14 @@ public final class ProcessEngine implements Engine {
   private volatile boolean closed;
 
   /**
-   * @throws IllegalArgumentException if this process is root and no other user is set
+   * @throws IllegalArgumentException if the daemon is root and no task user is configured
    */
   public ProcessEngine(ProcessSettings settings, Clock clock) throws IOException {
     this(settings, clock, CgroupMounts.hierarchies(ProcessHost.isRoot()));
   }
 
   /**
-   * @param hierarchies where control groups may be made
+   * @param hierarchies the directories in which to try creating cgroups
    */
   ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
     this.settings = settings;
@@ -266,7 +266,7 @@ public final class ProcessEngine implements Engine {
     T on(TaskProcess process) throws IOException, InterruptedException;
   }
 
-  /** Says at once that nothing is to be started, and waits for what is being started. */
+  /** Immediately prevents further starts of the task, then runs {@code work} under its lock. */
   private <T> CompletionStage<T> cancelled(String taskId, Work<T> work) {
     try {
       process(taskId).cancel();

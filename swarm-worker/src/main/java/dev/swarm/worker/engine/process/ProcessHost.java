@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Environment that all tasks of a node share: their directory, their users, the programs that start
- * them, and how all that is left of them is found.
+ * The services that all process tasks on a node share: settings, the supervisor, cgroups, user
+ * allocation and the cleanup of leftover processes.
  */
 record ProcessHost(
     ProcessSettings settings,
@@ -30,8 +30,8 @@ record ProcessHost(
   private static final Logger LOG = LoggerFactory.getLogger(ProcessHost.class);
 
   /**
-   * @throws IllegalArgumentException if this process is root and no other user is set: a manager
-   *     must not hand anyone root on every host
+   * @throws IllegalArgumentException if the daemon is root and no task user is configured, because
+   *     creating a service would then grant root on every host
    */
   static ProcessHost open(ProcessSettings settings, Clock clock, List<Path> hierarchies)
       throws IOException {
@@ -69,7 +69,7 @@ record ProcessHost(
         new Remains(settings.users(), supervisor));
   }
 
-  /** The first directory on the way to {@code directory} that strangers cannot pass. */
+  /** Returns {@code directory} or its nearest ancestor that other users cannot traverse, if any. */
   static Optional<Path> closedAbove(Path directory) throws IOException {
     for (Path at = directory.toAbsolutePath(); at != null; at = at.getParent()) {
       if (!Files.getPosixFilePermissions(at).contains(PosixFilePermission.OTHERS_EXECUTE)) {
@@ -104,7 +104,7 @@ record ProcessHost(
     }
   }
 
-  /** Daemons on one host have directories of their own, and groups of their own by that. */
+  /** Derives the node's cgroup name from its directory, so that daemons on one host differ. */
   static String name(Path directory) {
     try {
       byte[] digest =
@@ -116,7 +116,9 @@ record ProcessHost(
     }
   }
 
-  /** Makes what a task needs before it can start. Two tasks never get one user of a range. */
+  /**
+   * Creates a task's directory and cgroup and assigns its user. Synchronized to keep UIDs unique.
+   */
   synchronized void furnish(TaskDirectory directory) throws IOException {
     Optional<TaskUser> user = directory.user();
     directory.create(
@@ -124,15 +126,15 @@ record ProcessHost(
         groups.create(directory.path().getFileName().toString()));
   }
 
-  /** Removes what is not needed while there is no task; not from under one that is being made. */
+  /** Removes the node's cgroup if it is unused. Synchronized against the creation of a task. */
   synchronized void tidy() {
     groups.removeIfUnused();
   }
 
   /**
-   * A directory that does not say whom its task runs as must not make it the daemon's own user.
+   * Prevents a task whose user record is missing from running as the daemon's user.
    *
-   * @throws EngineException if the task may not run as it stands there
+   * @throws EngineException if the task needs its own user and none is recorded
    */
   void requireUser(TaskDirectory directory) {
     if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {

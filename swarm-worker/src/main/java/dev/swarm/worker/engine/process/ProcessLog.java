@@ -16,14 +16,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The log of one task. Its supervisor copies what the process prints to segments of bounded size
- * and number, whether this daemon is there or not; {@link #pump} moves what is in them line by
- * line, with the time, to {@code log}, of which two generations of half the allowed size are kept.
- * Pumping is done by one thread at a time.
+ * The timestamped log of one process task. The task's supervisor writes raw output to bounded
+ * segment files, even while the daemon is down. {@link #pump} moves complete lines from there into
+ * a rotating log of two files, each half the size limit. One thread pumps at a time.
  */
 final class ProcessLog {
   static final int LINE_BYTES_MAX = 16 << 10;
-  // Of one stream in one go: short lines grow, and one task must not keep the daemon from others.
+  // Per stream and pump: timestamps inflate short lines, and one task must not starve the others.
   private static final int RECORD_BYTES_MAX = 1 << 20;
   private static final FileAttribute<?> OWNER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -50,16 +49,16 @@ final class ProcessLog {
     return directory.resolve("log.1");
   }
 
-  /** Moves some of what was written since the last time. Returns whether there may be more. */
+  /** Moves a batch of new output into the log. Returns whether there may be more. */
   synchronized boolean pump() throws IOException {
     boolean more = out.pump();
     return err.pump() || more;
   }
 
-  /** Moves all that is left, of which a last line without an end is one. */
+  /** Moves all remaining output into the log, including an unterminated last line. */
   synchronized void finish() throws IOException {
     while (pump()) {
-      // There is no end yet.
+      // Keep pumping until the output is drained.
     }
     out.finish();
     err.finish();
@@ -82,7 +81,7 @@ final class ProcessLog {
     }
   }
 
-  /** One of the two streams of the process. */
+  /** Splits the process's stdout or stderr into log records. */
   private final class Stream {
     private final Segments segments;
     private final char letter;
@@ -110,7 +109,7 @@ final class ProcessLog {
         split(part.bytes().toByteArray(), records, head);
       }
       append(records.toByteArray());
-      // A line that is not whole yet is read again by a daemon that comes after this one.
+      // After a daemon restart, an incomplete line is read again.
       segments.done(line.size());
       return more;
     }
@@ -137,7 +136,7 @@ final class ProcessLog {
       line.write(bytes, begin, bytes.length - begin);
     }
 
-    /** {@code time stream text}, and begins a new line. */
+    /** Appends the buffered line as {@code time stream text}, and clears the buffer. */
     private void record(ByteArrayOutputStream records, byte[] head) {
       records.writeBytes(head);
       records.writeBytes(line.toByteArray());

@@ -24,7 +24,7 @@ import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers a task's log as messages. Blocks its thread. */
+/** Streams a process task's log file to a subscriber, blocking the calling thread. */
 final class ProcessLogReader {
   private static final int TAIL_MAX = 100_000;
   private static final long FOLLOW_MILLIS = 100;
@@ -46,7 +46,7 @@ final class ProcessLogReader {
   }
 
   /**
-   * @param complete whether everything the task will ever print is in the log
+   * @param complete whether the task has ended and all its output is in the log
    */
   void read(BooleanSupplier complete) throws IOException, InterruptedException {
     boolean tailing = options.tail() >= 0;
@@ -61,7 +61,7 @@ final class ProcessLogReader {
       while (options.follow() && !permits.isCancelled()) {
         boolean last = complete.getAsBoolean();
         drain(in, false);
-        // A new file has taken this one's name; what came into the old one before is read by now.
+        // The log was rotated: finish the old file, then open the new one.
         if (!Objects.equals(key, key())) {
           drain(in, false);
           in.close();
@@ -85,7 +85,7 @@ final class ProcessLogReader {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(log.older()))) {
       drain(in, tailing);
     } catch (NoSuchFileException e) {
-      // There is only one generation so far.
+      // The log has not been rotated yet.
     }
   }
 
@@ -104,7 +104,7 @@ final class ProcessLogReader {
     }
   }
 
-  /** Records are written whole, so the end of the file is the end of a line. */
+  /** Reads to the end of the file, which ends a line because records are written whole. */
   private void drain(InputStream in, boolean tailing) throws IOException, InterruptedException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next >= 0 && !permits.isCancelled(); next = in.read()) {

@@ -3,12 +3,12 @@ package dev.swarm.worker.engine.process;
 import java.nio.file.Path;
 
 /**
- * Settings of a node that runs plain processes.
+ * The configuration of the engine that runs tasks as plain processes.
  *
- * @param directory holds a directory for each task; made with mode 0711 if absent
- * @param users whom processes run as
- * @param programs the host's own, by which processes are started
- * @param version what the node calls its engine's version
+ * @param directory holds a directory for each task; created with mode 0711 if missing
+ * @param users the users that tasks run as
+ * @param programs the host commands that launch processes
+ * @param version the engine version that the node reports
  * @param logBytesMax how much of each task's output is kept
  */
 public record ProcessSettings(

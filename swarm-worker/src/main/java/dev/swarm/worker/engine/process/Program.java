@@ -15,13 +15,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A task's process, checked and with all defaults applied.
+ * The validated command, environment and stop settings of a process task, with defaults applied.
  *
- * @param command the program as an absolute path, or relative to a directory in it, then its
- *     arguments
- * @param environment {@code NAME=value} each
- * @param directory an absolute path; empty means one made for the task
- * @param signal a signal's name without SIG
+ * @param command the program's absolute path, then its arguments
+ * @param environment {@code NAME=value} entries
+ * @param directory the absolute working directory; empty for the task's own directory
+ * @param signal the stop signal's name without SIG
  */
 record Program(
     List<String> command,
@@ -36,7 +35,7 @@ record Program(
       Pattern.compile("[A-Za-z_][A-Za-z0-9_]*=.*", Pattern.DOTALL);
 
   /**
-   * @param users whom processes run as here
+   * @param users the users that tasks run as on this node
    */
   static Program of(Task task, TaskUsers users) {
     ProcessSpec spec = parse(task.getSpec().getGeneric());

@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Ends what a task started and left behind, by every means this node has: its control group, its
- * user where that is its alone, and its process group. Only the last is left on a host without
- * control groups where tasks share a user, and what makes a session of its own escapes that.
+ * Kills the processes that a task left behind, by process group, by cgroup, and by UID if the task
+ * has its own. With a shared user and no cgroups, a process that calls {@code setsid} escapes.
  */
 final class Remains {
   private static final int ROUNDS_MAX = 100;
@@ -21,9 +20,9 @@ final class Remains {
   }
 
   /**
-   * Returns when nothing of the task runs any more, its supervisor apart.
+   * Kills the task's processes, except its supervisor.
    *
-   * @throws IOException if something does not end
+   * @throws IOException if a process survives
    */
   void end(TaskDirectory directory) throws IOException, InterruptedException {
     Optional<LiveProcess> child = directory.child();

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * Output of one stream of a process, as its supervisor keeps it: segments with rising numbers, of
- * which the last is being written. One that was read is deleted here; where nobody reads, the
- * supervisor deletes the oldest itself. For one thread at a time.
+ * Reads a process's stdout or stderr from the numbered segment files that its supervisor writes,
+ * and deletes the segments it has read. If the reader falls behind, the supervisor deletes the
+ * oldest segment. Not thread-safe.
  */
 final class Segments {
   private static final int PART_BYTES = 64 << 10;
@@ -22,11 +22,11 @@ final class Segments {
 
   private final TaskDirectory directory;
   private final boolean stderr;
-  // Where the next part begins, and the first segment that is still here.
+  // The read position, and the oldest segment that has not been deleted.
   private long number = -1;
   private long offset;
   private long oldest;
-  // The length of the segment before, for a line that began in it.
+  // The length of the previous segment, for a line that began there.
   private long lengthBefore;
   private String written = "";
 
@@ -36,7 +36,7 @@ final class Segments {
   }
 
   /**
-   * @param gap whether something that was before these is lost
+   * @param gap whether output was lost before these bytes
    */
   record Part(ByteString bytes, boolean gap) {
     boolean isEmpty() {
@@ -44,7 +44,7 @@ final class Segments {
     }
   }
 
-  /** What follows, or nothing yet. */
+  /** Returns the next chunk of output, which is empty if there is none yet. */
   Part next() throws IOException {
     if (number < 0) {
       readMark();
@@ -57,7 +57,7 @@ final class Segments {
     if (later.isEmpty()) {
       return NOTHING;
     }
-    // This one is whole, now that there is another; it may have grown since it was read.
+    // A later segment exists, so this one is complete. It may have grown since the last read.
     Part rest = read(false);
     if (!rest.isEmpty()) {
       return rest;
@@ -81,7 +81,7 @@ final class Segments {
     }
   }
 
-  /** The first segment after this one. */
+  /** Returns the number of the first existing segment after the current one. */
   private OptionalLong later() throws IOException {
     if (Files.exists(file(number + 1))) {
       return OptionalLong.of(number + 1);
@@ -110,9 +110,9 @@ final class Segments {
   }
 
   /**
-   * Remembers how far was read and lets go of what is not needed any more.
+   * Saves the read position and deletes the segments before it.
    *
-   * @param again how many of the last bytes another daemon is to read again
+   * @param again how many trailing bytes must be read again after a daemon restart
    */
   void done(int again) throws IOException {
     if (number < 0 || !Files.exists(directory.path())) {
@@ -143,7 +143,7 @@ final class Segments {
         offset = Long.parseLong(mark[1]);
       }
     } catch (NoSuchFileException | NumberFormatException e) {
-      // Nothing was read before.
+      // No position was saved, so start at the beginning.
     }
     oldest = number;
   }

@@ -17,37 +17,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a task's process under a small supervisor that outlives this daemon: it takes what the
- * process prints, within bounds, and writes down how the process ended, which only a parent can
- * learn.
+ * Starts a task's process under a supervisor shell script that outlives the daemon. The script
+ * captures a bounded amount of output and records the exit code, which only a parent can obtain.
  *
- * <p>The supervisor may be root, so it is a fixed script of fixed programs with an empty
- * environment, in a directory that only it can write to. What the service chose comes on its
- * standard input, which it hands on unread to the one that has dropped its rights.
+ * <p>The supervisor may run as root, so it uses a fixed script, fixed programs, an empty
+ * environment and a directory that tasks cannot write. The service's command arrives on standard
+ * input, which the supervisor passes unread to the unprivileged shell.
  */
 final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-  /** A directory that exists answers at once; one on a server that is gone may never do. */
+  /** The timeout for checking a path, which may be on a hung network mount. */
   private static final Duration LOOK_MAX = Duration.ofSeconds(10);
 
   static final int SEGMENT_BYTES_MAX = 512 << 10;
   private static final int READ_BYTES = 4096;
-  // How long a segment waits to be fetched: what nobody fetches is thrown away then.
+  // How many sleeps the supervisor waits for a segment to be read before discarding it.
   private static final String PATIENCE = "100";
   private static final String NAP_SECONDS = "0.02";
 
   private static final String BORN =
       "{ echo $$; read -r b </proc/sys/kernel/random/boot_id; echo \"$b\";"
           + " read -r s </proc/$$/stat; echo \"$s\"; } 2>/dev/null";
-  // $1 is the task's directory, $2 where it joins its group, the rest whom it becomes.
+  // $1 is the task's directory, $2 its cgroup.procs file, and the rest the command to exec.
   private static final String CHILD =
       "d=$1; [ -z \"$2\" ] || echo $$ >\"$2\" || exit 125; shift 2; "
           + resetOomScore("/proc/$$/oom_score_adj")
           + BORN
           + " >\"$d/child.tmp\"; @mv@ \"$d/child.tmp\" \"$d/child\" || exit 125; exec \"$@\"";
-  // Copies its input, of which $1 is the name, to segments. Two exist at a time, and the writer
-  // waits for the older one to be fetched: who prints faster than that waits with it.
+  // Copies standard input to segments named after $1. At most two exist: the writer waits for the
+  // older one to be read, which applies back-pressure to the task.
   private static final String KEEP =
       "keep() { n=0; while :; do @dd@ bs="
           + READ_BYTES
@@ -59,8 +58,8 @@ final class Supervisor {
           + " ]; do @sleep@ "
           + NAP_SECONDS
           + "; i=$((i+1)); done; @rm@ -f \"$d/$1.$((n-2))\"; done; @rm@ -f \"$d/$1.$n\"; }; ";
-  // $1 is the task's directory, $2 and $3 the groups of supervisors and of this task, $4 is CHILD.
-  // A trap with a command is undone in children.
+  // $1 is the task's directory, $2 and $3 the supervisors' and the task's cgroups, $4 is CHILD.
+  // Unlike an ignored signal, a trap with a command is reset in child processes.
   private static final String SHIM =
       "umask 077; trap : HUP INT TERM; d=$1; [ -z \"$2\" ] || echo $$ >\"$2\"; "
           + BORN
@@ -85,9 +84,9 @@ final class Supervisor {
   }
 
   /**
-   * The words before a command line that give it the signals as they are by default, where this
-   * host's {@code env} can. A daemon that a script started in the background ignores SIGINT and
-   * SIGQUIT, so would all its tasks, and no shell can undo that.
+   * Returns a command prefix that resets all signal handlers, if this host's {@code env} supports
+   * it. A daemon started in the background by a script ignores SIGINT and SIGQUIT. Its tasks would
+   * inherit that, and a shell cannot undo it.
    */
   private static List<String> defaults(SystemPrograms programs) {
     List<String> words = List.of(programs.env().toString(), "--default-signal");
@@ -123,8 +122,8 @@ final class Supervisor {
   }
 
   /**
-   * The whole command line: signals, session, supervisor, change of user, and a shell to be told
-   * more.
+   * Returns the command line that resets signals, creates a session, runs the supervisor, switches
+   * user and starts a shell that reads the launch script.
    */
   List<String> commandLine(TaskDirectory directory, TaskGroups groups) {
     List<String> line = new ArrayList<>(defaults);
@@ -138,7 +137,7 @@ final class Supervisor {
     return line;
   }
 
-  /** The words before a command line that run it without any right but {@code user}'s. */
+  /** Returns a command prefix that switches to {@code user} and drops all other privileges. */
   private List<String> as(Optional<TaskUser> user) {
     return user.map(
             each ->
@@ -154,11 +153,13 @@ final class Supervisor {
 
   void start(Task task, Program program, TaskDirectory directory, TaskGroups groups)
       throws IOException {
-    // What it says when it ends before it had read all is in its exit code and its log.
+    // If the shell exits early, the task's exit code and log give the reason.
     var _ = told(commandLine(directory, groups), script(task, program, directory));
   }
 
-  /** Starts a command line whose last word is a shell, and tells that what to do. */
+  /**
+   * Starts a command line that ends in a shell, and writes {@code script} to its standard input.
+   */
   private static Process told(List<String> line, String script) throws IOException {
     Process process = bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = process.getOutputStream()) {
@@ -171,8 +172,8 @@ final class Supervisor {
   }
 
   /**
-   * Why whoever a task runs as cannot begin where it is to begin, or run what it is to run: a
-   * process would only end with 126.
+   * Returns an error if the task's user cannot enter the working directory or execute the program.
+   * Without this check, the task would just exit with code 126.
    */
   Optional<String> obstacle(Program program, TaskDirectory directory)
       throws IOException, InterruptedException {
@@ -194,16 +195,16 @@ final class Supervisor {
     };
   }
 
-  /**
-   * Whether there is such a directory; asked by a process, since a mount that hangs holds who asks.
-   */
+  /** Checks for a directory in a child process, because a hung mount would block the caller. */
   boolean isDirectory(String path) throws IOException, InterruptedException {
     List<String> line = List.of(programs.sh().toString(), "-c", "[ -d \"$1\" ]", "swarm", path);
     return exitCode(bare(line).start(), path, LOOK_MAX) == 0;
   }
 
   /**
-   * @param places where it looks, one of which may never answer
+   * Waits for a process that checks paths, and kills it after {@code limit}.
+   *
+   * @param places the paths, for the error message
    */
   static int exitCode(Process look, String places, Duration limit)
       throws IOException, InterruptedException {
@@ -234,16 +235,16 @@ final class Supervisor {
 
   /** Sends a signal to a process, or to the group led by {@code -target}. */
   void signal(String signal, long target) throws IOException, InterruptedException {
-    // The shell's own kill is everywhere; a program of that name is not.
+    // Use the shell builtin, because a kill executable may be missing.
     run(List.of(), "kill -s \"$1\" -- \"$2\"", signal, Long.toString(target));
   }
 
-  /** Kills whatever runs as {@code user}, all at once, so that nothing can outrun it. */
+  /** Kills all processes of {@code user} with one call, so that none can escape by forking. */
   void killAll(TaskUser user) throws IOException, InterruptedException {
     run(as(Optional.of(user)), "kill -s KILL -- -1");
   }
 
-  /** Whether a process of this daemon's can put itself among {@code members}. */
+  /** Returns whether a child of the daemon can join a cgroup through its {@code members} file. */
   boolean canJoin(Path members) throws IOException, InterruptedException {
     return run(List.of(), "echo $$ >\"$1\"", members.toString()) == 0;
   }

@@ -3,8 +3,8 @@ package dev.swarm.worker.engine.process;
 import java.time.Duration;
 
 /**
- * Schedule for ending what an ended process left behind: at once, and while something is left,
- * again after growing pauses. Times are monotonic nanoseconds. Safe for use by many threads.
+ * Schedules attempts to kill an exited task's leftover processes: immediately, then with
+ * exponential backoff after each failure. Times are monotonic nanoseconds. Thread-safe.
  */
 final class Sweeps {
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -14,9 +14,7 @@ final class Sweeps {
   private int failures;
   private long notBefore;
 
-  /**
-   * Whether it is time. Then whoever asked is at it, and nobody else until that {@link #failed}.
-   */
+  /** Claims an attempt if one is due. Later calls return false until {@link #failed} is called. */
   synchronized boolean begin(long now) {
     if (begun || (failures > 0 && now - notBefore < 0)) {
       return false;
@@ -25,7 +23,7 @@ final class Sweeps {
     return true;
   }
 
-  /** Something is left. Returns whether this is the first time that it was. */
+  /** Records a failed attempt, and returns whether it was the first. */
   synchronized boolean failed(long now) {
     begun = false;
     notBefore = now + PAUSE.multipliedBy(1L << Math.min(failures, DOUBLINGS_MAX)).toNanos();

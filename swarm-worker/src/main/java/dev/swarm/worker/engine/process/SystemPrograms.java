@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The programs of the host that start a task's process and keep its log, by absolute path. They are
- * looked for in few directories, whatever PATH says, and only taken where nobody but root can
- * change them: part of them run as root.
+ * The absolute paths of the host commands that launch a task's process and capture its output. Some
+ * run as root, so they are looked up in fixed directories instead of PATH, and are rejected if a
+ * user other than root can modify them.
  */
 public record SystemPrograms(
     Path sh,
@@ -30,7 +30,7 @@ public record SystemPrograms(
   private static final int GROUP_WRITE = 0020;
 
   /**
-   * @throws IOException in a sentence, if one is missing or cannot be trusted
+   * @throws IOException if a command is missing or cannot be trusted
    */
   public static SystemPrograms find() throws IOException {
     return findIn(DIRECTORIES);
@@ -67,7 +67,7 @@ public record SystemPrograms(
             + PACKAGES.getOrDefault(name, "coreutils"));
   }
 
-  /** Whoever may write to a directory above it could put another program in its place. */
+  /** Rejects a program if a non-root user can modify it or any of its parent directories. */
   private static void check(Path program) throws IOException {
     for (Path each = program; each != null; each = each.getParent()) {
       Map<String, Object> facts =

@@ -13,13 +13,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Files that are kept of one task: who runs it and as whom, how it ended, what it printed. Only its
- * supervisor and this daemon write here; what the task itself writes is in {@link #work}, the one
- * place in here that it can open.
+ * The on-disk state of one process task: its PIDs, user, exit code and output. Only the supervisor
+ * and the daemon write these files; the task can access only {@link #work}.
  *
- * <p>{@code shim} and {@code child} are written by the task's supervisor, {@code exit} when the
- * task has ended; so a daemon that was killed meanwhile learns all of it from here. What a host
- * that lost its power left empty or in pieces is as good as not there.
+ * <p>The supervisor writes {@code shim} and {@code child} at the start and {@code exit} at the end,
+ * so a restarted daemon can recover the state. A file that a power loss left empty or corrupt
+ * counts as missing.
  */
 record TaskDirectory(Path path) {
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
@@ -28,7 +27,7 @@ record TaskDirectory(Path path) {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   /**
-   * @throws EngineException if {@code taskId} could be more than a name
+   * @throws EngineException if {@code taskId} is not a safe file name
    */
   static TaskDirectory of(Path all, String taskId) {
     if (!canBe(taskId)) {
@@ -45,7 +44,7 @@ record TaskDirectory(Path path) {
     return path.resolve("work");
   }
 
-  /** A part of what came out of the process, before it is in the log. */
+  /** Returns the path of a segment of raw output that is not yet in the log. */
   Path segment(boolean stderr, long number) {
     return path.resolve(segmentPrefix(stderr) + number);
   }
@@ -54,19 +53,19 @@ record TaskDirectory(Path path) {
     return stderr ? "err." : "out.";
   }
 
-  /** How far the segments were read. */
+  /** Returns the file that stores the read position in the segments. */
   Path mark(boolean stderr) {
     return path.resolve(stderr ? "read.err" : "read.out");
   }
 
-  /** Makes everything a process of {@code user} needs, as far as it is not there yet. */
+  /** Creates whichever files and directories are missing for a task that runs as {@code user}. */
   void create(Optional<TaskUser> user, Optional<Path> group) throws IOException {
     if (!exists()) {
       Files.createDirectory(path, OWNER);
     }
     if (user.isPresent()) {
       write("user", user.get().uid() + " " + user.get().gid());
-      // The task's way to its own place, and nobody else's. What is on it is root's.
+      // Only the task's group may traverse this directory. The files in it belong to root.
       Files.setAttribute(path, "unix:gid", user.get().gid());
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx--x---"));
     }
@@ -89,7 +88,7 @@ record TaskDirectory(Path path) {
     return Files.isDirectory(path);
   }
 
-  /** Whom the task runs as; nothing if as this daemon. */
+  /** Returns the task's user, or empty if the task runs as the daemon's user. */
   Optional<TaskUser> user() {
     return read("user").flatMap(TaskDirectory::user);
   }
@@ -105,12 +104,12 @@ record TaskDirectory(Path path) {
     }
   }
 
-  /** The control group of what the task starts, where there are such. */
+  /** Returns the task's cgroup, if it has one. */
   Optional<Path> group() {
     return read("group").filter(group -> group.startsWith("/")).map(Path::of);
   }
 
-  /** The supervisor, whether it still lives or not; nothing if none was ever started. */
+  /** Returns the supervisor process, alive or not, or empty if none was started. */
   Optional<LiveProcess> shim() {
     return LiveProcess.read(path.resolve("shim"));
   }
@@ -125,7 +124,7 @@ record TaskDirectory(Path path) {
     return read("exit").filter(code -> CODE.matcher(code).matches()).map(Integer::parseInt);
   }
 
-  /** Remembers that the supervisor is gone without a word about the task's end. */
+  /** Records an exit code for a task whose supervisor died without writing one. */
   void writeExit(int code) throws IOException {
     write("exit", Integer.toString(code));
   }

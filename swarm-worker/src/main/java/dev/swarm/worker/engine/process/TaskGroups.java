@@ -16,12 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The control groups of a node's tasks, one each: what a task starts is in its group, whatever
- * sessions it makes, and ends with it. Supervisors are in the group above, so that they outlive
- * what they watch, and whatever group the daemon is in.
+ * Manages one cgroup per task, so that all of a task's descendants can be killed even if they call
+ * {@code setsid}. Supervisors run in the parent cgroup, so they outlive both their task's and the
+ * daemon's cgroup.
  *
- * @param supervisors the group of this node's supervisors, which has those of its tasks below it;
- *     empty where no groups can be made
+ * @param supervisors the parent of the tasks' cgroups; empty if cgroups cannot be created
  */
 record TaskGroups(Optional<Path> supervisors) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskGroups.class);
@@ -30,15 +29,15 @@ record TaskGroups(Optional<Path> supervisors) {
 
   static final TaskGroups NONE = new TaskGroups(Optional.empty());
 
-  /** Whether a process can be moved among the members of a group. */
+  /** Tests whether a process can be moved into a cgroup. */
   interface Trial {
     boolean canJoin(Path members) throws IOException, InterruptedException;
   }
 
   /**
-   * The first hierarchy in which groups can be made.
+   * Creates the node's cgroup in the first hierarchy that allows it.
    *
-   * @param name of this node's group, of which there is one on a host
+   * @param name the name of the node's cgroup, unique on the host
    */
   static TaskGroups find(List<Path> hierarchies, String name, Trial trial)
       throws InterruptedException {
@@ -57,12 +56,12 @@ record TaskGroups(Optional<Path> supervisors) {
     return NONE;
   }
 
-  /** Where a process joins, by its number, and where those that did are listed. */
+  /** Returns the {@code cgroup.procs} file, which lists and accepts member PIDs. */
   static Path members(Path group) {
     return group.resolve("cgroup.procs");
   }
 
-  /** Makes the group of a task. */
+  /** Creates a task's cgroup, if cgroups are available. */
   Optional<Path> create(String taskId) throws IOException {
     if (supervisors.isEmpty()) {
       return Optional.empty();
@@ -73,9 +72,9 @@ record TaskGroups(Optional<Path> supervisors) {
   }
 
   /**
-   * Kills every process of {@code group} and returns when there is none.
+   * Kills every process in {@code group}, and waits until the cgroup is empty.
    *
-   * @throws IOException if some do not end
+   * @throws IOException if a process survives
    */
   static void kill(Path group) throws IOException, InterruptedException {
     for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -96,7 +95,7 @@ record TaskGroups(Optional<Path> supervisors) {
             + " in the task's cgroup are still running after being killed");
   }
 
-  /** Frozen, none of them can start another before its turn comes. */
+  /** Kills the members one by one, with the cgroup frozen so that none can fork meanwhile. */
   private static void killEach(Path group, List<String> members) throws IOException {
     freeze(group, true);
     for (String member : members) {
@@ -113,33 +112,33 @@ record TaskGroups(Optional<Path> supervisors) {
     }
   }
 
-  /** Whoever is in the group, or in one that a task of this daemon's own user made below it. */
+  /** Lists the PIDs in the cgroup and in any nested cgroups that the task created. */
   private static List<String> list(Path group) throws IOException {
     List<String> all = new ArrayList<>();
     for (Path each : withGroupsBelow(group)) {
       try {
         all.addAll(Files.readAllLines(members(each), StandardCharsets.US_ASCII));
       } catch (NoSuchFileException e) {
-        // Removed since.
+        // The cgroup was removed concurrently.
       }
     }
     return all;
   }
 
-  /** The group and all below it, each before those below it; some may be gone by now. */
+  /** Lists the cgroup and its descendants, parents first. Some may have been removed since. */
   static List<Path> withGroupsBelow(Path group) throws IOException {
     List<Path> all = new ArrayList<>();
     if (Files.isDirectory(group, LinkOption.NOFOLLOW_LINKS)) {
       all.add(group);
     }
     for (int next = 0; next < all.size(); next++) {
-      // Not one walk over all of them, which ends at the first that is removed meanwhile.
+      // Files.walk would abort at the first directory that is removed concurrently.
       try (DirectoryStream<Path> below =
           Files.newDirectoryStream(
               all.get(next), path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))) {
         below.forEach(all::add);
       } catch (NoSuchFileException e) {
-        // Removed since.
+        // The cgroup was removed concurrently.
       } catch (DirectoryIteratorException e) {
         if (!(e.getCause() instanceof NoSuchFileException)) {
           throw e.getCause();
@@ -153,11 +152,11 @@ record TaskGroups(Optional<Path> supervisors) {
     try {
       Files.write(file, text.getBytes(StandardCharsets.US_ASCII), StandardOpenOption.WRITE);
     } catch (NoSuchFileException e) {
-      // The group is gone, and so is everything that was in it.
+      // The cgroup no longer exists, so it has no processes.
     }
   }
 
-  /** Removes the group of a task, once the last of its processes has left it. */
+  /** Removes a task's cgroup, retrying until its last process has exited. */
   static void remove(Path group) throws InterruptedException {
     for (int round = 0; round < ROUNDS_MAX; round++) {
       if (isRemovedWithAllBelow(group)) {
@@ -187,7 +186,7 @@ record TaskGroups(Optional<Path> supervisors) {
     }
   }
 
-  /** This node's group is not needed while it has no task. */
+  /** Removes the node's cgroup if no task uses it. */
   void removeIfUnused() {
     supervisors.ifPresent(TaskGroups::isRemoved);
   }

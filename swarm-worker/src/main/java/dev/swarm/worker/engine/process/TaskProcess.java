@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of one task, from its directory to its end. Its methods block; those that change
- * something want the lock.
+ * Prepares, starts, stops and removes the process of one task. Methods block. Callers must hold the
+ * lock to prepare, start, stop or remove.
  */
 final class TaskProcess {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProcess.class);
@@ -49,7 +49,7 @@ final class TaskProcess {
     return log;
   }
 
-  /** Nothing is prepared or started any more. */
+  /** Makes all later attempts to prepare or start the task fail. */
   void cancel() {
     cancelled = true;
   }
@@ -83,7 +83,7 @@ final class TaskProcess {
     }
   }
 
-  /** The supervisor says within moments who it is and whom it runs. */
+  /** Waits until the supervisor has recorded the child's PID or exit code. */
   private void awaitBirth() throws InterruptedException {
     long start = host.clock().nanoTime();
     while (directory.child().isEmpty() && directory.exitCode().isEmpty()) {
@@ -94,19 +94,19 @@ final class TaskProcess {
     }
   }
 
-  /** Takes some of what was printed. Returns whether there may be more. */
+  /** Moves a batch of output into the log. Returns whether there may be more. */
   boolean takeOutput() throws IOException {
     return !finished && directory.exists() && log.pump();
   }
 
-  /** Whether the process has ended and {@link #sweep} is to be called. */
+  /** Returns whether the process has exited and the caller must now call {@link #sweep}. */
   boolean beginSweep() {
     return !finished && directory.exitCode().isPresent() && sweeps.begin(host.clock().nanoTime());
   }
 
   /**
-   * Ends what an ended process left behind. That may hold its streams open, and the supervisor
-   * waits for their end. What does not end yet, as in a system call that hangs, is tried again.
+   * Kills an exited task's leftover processes, which may hold its output streams open and so block
+   * the supervisor. If one survives, for example in a hung system call, a retry is scheduled.
    */
   void sweep() {
     try {
@@ -124,7 +124,7 @@ final class TaskProcess {
     }
   }
 
-  /** Ends the supervisor of an ended process, where somebody unknown keeps it waiting. */
+  /** Kills the supervisor of an exited task if an unknown process keeps its streams open. */
   private void dismiss() throws IOException, InterruptedException {
     Optional<LiveProcess> shim = directory.shim().filter(LiveProcess::isAlive);
     if (shim.isPresent() && !gone(shim.get(), FLUSH_MAX) && directory.exitCode().isPresent()) {
@@ -133,9 +133,9 @@ final class TaskProcess {
   }
 
   /**
-   * Called when the supervisor is gone.
+   * Cleans up and flushes the log after the supervisor has exited.
    *
-   * @return how the task failed where that can only be guessed, or an empty string
+   * @return an error if no exit code was recorded, otherwise an empty string
    */
   String settle() throws IOException, InterruptedException {
     host.remains().end(directory);
@@ -143,7 +143,7 @@ final class TaskProcess {
     if (directory.exitCode().isPresent()) {
       return "";
     }
-    // Whoever killed the supervisor, or switched the host off.
+    // The supervisor was killed, or the host lost power.
     directory.writeExit(KILLED);
     return "the task's process exited, but no exit code was recorded";
   }
@@ -198,7 +198,7 @@ final class TaskProcess {
     host.tidy();
   }
 
-  /** Whether everything that the process will ever print is in the log. */
+  /** Returns whether the task has ended and all its output is in the log. */
   boolean isComplete() {
     if (finished || !directory.exists()) {
       return true;

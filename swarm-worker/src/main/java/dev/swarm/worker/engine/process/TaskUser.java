@@ -1,6 +1,6 @@
 package dev.swarm.worker.engine.process;
 
-/** An unprivileged user of the host, by number. */
+/** The UID and GID of an unprivileged host user that a task runs as. */
 public record TaskUser(int uid, int gid) {
   public TaskUser {
     if (uid <= 0 || gid <= 0) {

@@ -3,22 +3,22 @@ package dev.swarm.worker.engine.process;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Users that a node's processes run as. */
+/** The policy that decides which host user each process task runs as. */
 public sealed interface TaskUsers {
 
-  /** As the daemon itself, which is not root and so can be nobody else. */
+  /** Tasks run as the daemon's user, which is not root and so cannot switch users. */
   record Own() implements TaskUsers {}
 
   /**
-   * All as one user of the host, who may do to one task whatever another may.
+   * All tasks run as one host user, so they are not isolated from each other.
    *
-   * @param name as users of the swarm call it
+   * @param name the user name that a service may request
    */
   record Shared(String name, TaskUser user) implements TaskUsers {}
 
   /**
-   * Each as a user of its own, of those with the numbers {@code first} to {@code last}, which
-   * belong to nobody else on the host. Its group has its user's number.
+   * Each task gets its own UID from {@code first} to {@code last}, and the same number as its GID.
+   * Nothing else on the host may use this range.
    */
   record Range(int first, int last) implements TaskUsers {
     private static final Pattern FORM = Pattern.compile("([1-9][0-9]{0,9})-([1-9][0-9]{0,9})");
@@ -35,7 +35,7 @@ public sealed interface TaskUsers {
 
     /**
      * @param text {@code FIRST-LAST}
-     * @throws IllegalArgumentException in a sentence, if it is not
+     * @throws IllegalArgumentException if {@code text} is not a valid range
      */
     public static Range parse(String text) {
       Matcher range = FORM.matcher(text);

@@ -11,22 +11,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives each task a user to run as. The tasks' own directories record which task has which; a
- * number is given again only after all others of the range had their turn, and while nothing of it
- * is found on the host. For one thread at a time.
+ * Assigns a host user to each process task, and finds existing assignments in the tasks'
+ * directories. UIDs from a range are assigned round-robin, skipping any that still own something on
+ * the host. Not thread-safe.
  */
 final class UserPool {
   private final Path directory;
   private final TaskUsers users;
   private final Residue residue;
 
-  /** Which users still have something on this host. */
+  /** Finds the UIDs that still own processes or files on this host. */
   interface Residue {
     Set<Integer> find() throws IOException;
   }
 
   /**
-   * @param directory has the directories of all tasks; where the next turn begins is kept here
+   * @param directory the parent of all task directories; also stores the last assigned UID
    */
   UserPool(Path directory, TaskUsers users, Residue residue) {
     this.directory = directory;
@@ -35,9 +35,9 @@ final class UserPool {
   }
 
   /**
-   * The user for a new task, or for one whose directory names none yet.
+   * Returns the user for a task that has none yet, or empty for the daemon's user.
    *
-   * @throws EngineException if the range is used up
+   * @throws EngineException if the range is exhausted
    */
   Optional<TaskUser> take() throws IOException {
     return switch (users) {

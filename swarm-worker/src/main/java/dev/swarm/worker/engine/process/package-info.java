@@ -1,4 +1,4 @@
-/** Plain processes of the operating system, for hosts without a container engine. */
+/** Runs tasks as plain operating system processes, for hosts without a container engine. */
 @NullMarked
 package dev.swarm.worker.engine.process;
 

@@ -41,13 +41,13 @@ final class LaunchScriptTest {
     try (OutputStream in = shell.getOutputStream()) {
       in.write(script.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      // It had heard enough.
+      // The shell exited before reading the whole script.
     }
     String printed = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return new Run(shell.waitFor(), printed);
   }
 
-  /** Every word a shell could see something in, and every byte that one could trip over. */
+  /** Covers shell metacharacters, control characters and non-ASCII text. */
   @Test
   void wordsAndValuesArriveAsTheyAre() throws Exception {
     String strange =
@@ -65,7 +65,7 @@ final class LaunchScriptTest {
     assertEquals(folder + "|" + strange + "| \t\n|" + strange + "|", run.printed());
   }
 
-  /** What a host may have as {@code /bin/sh}. */
+  /** The shells that a host may have as {@code /bin/sh}. */
   enum Shell {
     SH,
     BASH,
@@ -80,9 +80,7 @@ final class LaunchScriptTest {
     }
   }
 
-  /**
-   * Nothing but what was asked for, and the directory; names that a shell keeps for itself, too.
-   */
+  /** Expects exactly the requested variables plus PWD, including names that shells reserve. */
   @ParameterizedTest
   @EnumSource
   void theEnvironmentIsWhatItShallBe(Shell shell) throws Exception {
@@ -139,7 +137,7 @@ final class LaunchScriptTest {
     }
   }
 
-  /** To {@code env} it would be one more variable. */
+  /** {@code env} would mistake such a program name for a variable. */
   @ParameterizedTest
   @EnumSource
   void aProgramWithAnEqualsSignIsRun(Shell shell) throws Exception {
@@ -153,7 +151,7 @@ final class LaunchScriptTest {
     assertEquals(new Run(0, "c=d\n"), run);
   }
 
-  /** The daemon may die while it writes. */
+  /** The daemon may die while writing the script. */
   @Test
   void aScriptThatWasCutShortDoesNothing() throws Exception {
     String script =

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Looks at directories that hang, or that change under the eye. */
+/** Tests access to directories that hang or are modified concurrently. */
 final class LookingTest {
   @TempDir Path directory;
 
@@ -30,7 +30,7 @@ final class LookingTest {
     assertTrue(hung.waitFor(20, TimeUnit.SECONDS));
   }
 
-  /** A task may remove a group of its own while those with its processes are looked for. */
+  /** A task may remove one of its nested cgroups while the daemon lists them. */
   @Test
   void noGroupIsMissedForAnotherThatVanishes() throws Exception {
     List<Path> lasting = List.of(directory.resolve("a/b"), directory.resolve("z"));

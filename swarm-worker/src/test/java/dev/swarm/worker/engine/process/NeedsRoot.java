@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests of what happens where the daemon is root. Skipped, and it says so, for another user; a
- * failure there when {@code CI} is set.
+ * Marks tests that must run as root. For other users they are skipped with a message, or fail if
+ * {@code CI} is set.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

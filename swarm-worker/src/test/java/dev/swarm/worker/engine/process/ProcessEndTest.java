@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a task starts ends with it, whatever sessions it makes. */
+/** Tests that a task's child processes are killed with the task, even if they call setsid. */
 @NeedsRoot
 final class ProcessEndTest {
   private static final TaskUsers RANGE = new TaskUsers.Range(1_900_000_100, 1_900_000_109);
@@ -30,7 +30,7 @@ final class ProcessEndTest {
   @TempDir Path directory;
   private final List<ProcessEngine> engines = new ArrayList<>();
 
-  /** How a node can find what belongs to a task. */
+  /** The mechanism by which the node finds a task's processes: cgroup v2, cgroup v1 or UID. */
   enum Means {
     VERSION_2,
     VERSION_1,
@@ -127,7 +127,7 @@ final class ProcessEndTest {
     }
   }
 
-  /** As a task can, where the daemon was given a part of the groups and shares its user with it. */
+  /** A task can create nested cgroups if it runs as the daemon's user in a delegated cgroup. */
   @ParameterizedTest
   @EnumSource(names = {"VERSION_2", "VERSION_1"})
   void whatIsInAGroupBelowEndsToo(Means means) throws Exception {
@@ -143,7 +143,7 @@ final class ProcessEndTest {
     assertFalse(Files.exists(group));
   }
 
-  /** The task ends as it should, though what it left cannot be found where it shares its user. */
+  /** With a shared user and no cgroups, leftover processes cannot be found. */
   @ParameterizedTest
   @EnumSource(names = "USER")
   void withoutAnyMeansTheTaskStillEnds(Means none) throws Exception {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** However much a process prints, and whoever is there to take it. */
+/** Tests that heavy process output uses bounded disk space, with and without a running daemon. */
 @EnabledOnOs(OS.LINUX)
 final class ProcessOutputTest {
   private static final long LOG_BYTES_MAX = 4 << 20;
@@ -86,14 +86,14 @@ final class ProcessOutputTest {
       assertEquals(pid, tasks.start(task));
       Tasks.Reader reader = tasks.follow(task);
       while (!reader.line().equals("last")) {
-        // All that was kept comes before it.
+        // Skip the retained output before the last line.
       }
       assertTrue(
           tasks.printed(task).stream().anyMatch(line -> line.startsWith("(some output is lost")));
     }
   }
 
-  /** Back-pressure, not loss: the daemon is there. */
+  /** While the daemon is running, back-pressure slows the task instead of dropping output. */
   @Test
   void nothingIsLostWhileTheDaemonTakesIt() throws Exception {
     Task task =

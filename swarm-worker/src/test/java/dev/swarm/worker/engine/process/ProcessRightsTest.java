@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What whoever may create a service, or runs in a task, tries to get of root and of others. */
+/** Tests that a process task cannot gain root privileges or access other tasks. */
 @NeedsRoot
 final class ProcessRightsTest {
   private static final int FIRST = 1_900_000_000;
@@ -64,7 +64,7 @@ final class ProcessRightsTest {
     engine.close();
   }
 
-  /** The loader of each program that is started writes where the environment tells it to. */
+  /** With LD_DEBUG_OUTPUT set, the dynamic loader of each program writes a file as its user. */
   @Test
   void noProgramThatIsRootSeesTheServicesEnvironment() throws Exception {
     Task task =
@@ -132,7 +132,7 @@ final class ProcessRightsTest {
         tasks.printed(task));
   }
 
-  /** A directory of the service's choice is entered with the task's rights. */
+  /** The working directory is entered with the task's privileges. */
   @Test
   void aTaskBeginsNowhereThatItMayNotGo() throws Exception {
     Path closed = Files.createDirectory(directory.resolve("closed"));
@@ -141,7 +141,7 @@ final class ProcessRightsTest {
     assertRefused(task, "cannot enter the directory " + closed + " on this node as user " + FIRST);
   }
 
-  /** Root could run it, so only whoever it is to run as can tell. */
+  /** Root could run the program, so the check must run as the task's user. */
   @Test
   void aProgramThatTheTaskMayNotRunIsNamed() throws Exception {
     Path program = Files.copy(Path.of("/bin/true"), directory.resolve("program"));
@@ -156,7 +156,7 @@ final class ProcessRightsTest {
     assertTrue(said.contains(words), said);
   }
 
-  /** As a daemon does that a script started in the background; no shell can take that back. */
+  /** A daemon started in the background by a script ignores SIGINT, which a shell cannot undo. */
   @Test
   void signalsThatTheDaemonIgnoresEndATaskAllTheSame() throws Exception {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
@@ -229,7 +229,7 @@ final class ProcessRightsTest {
     assertEquals(List.of("" + (FIRST + 2)), tasks.printed(third));
   }
 
-  /** Root's clean-up of what the task wrote: a link leads it nowhere. */
+  /** The cleanup runs as root, so it must not follow the task's symlinks. */
   @Test
   void whatATaskLinksToStays() throws Exception {
     Path precious = Files.createDirectory(directory.resolve("precious"));

@@ -16,7 +16,7 @@ class SweepsTest {
     assertFalse(sweeps.begin(Long.MAX_VALUE / 2));
   }
 
-  /** Until it has ended, less and less often, but never less than about once a minute. */
+  /** The retry interval grows to at most 64 s. */
   @Test
   void whatDoesNotEndIsTriedForEver() {
     long now = -5;

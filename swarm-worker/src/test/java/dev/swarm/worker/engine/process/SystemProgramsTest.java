@@ -38,7 +38,7 @@ final class SystemProgramsTest {
         missing.getMessage());
   }
 
-  /** Everyone can write to a directory above it. */
+  /** The program's directory is world-writable. */
   @Test
   void oneThatOthersCanReplaceIsRefused() throws Exception {
     Path program = Files.createFile(directory.resolve("sh"));

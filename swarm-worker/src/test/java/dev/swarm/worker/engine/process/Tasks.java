@@ -19,7 +19,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Tasks of an engine under test, from their words to what they printed. */
+/** A test helper that builds and runs process tasks and collects their output. */
 final class Tasks {
   private static final long SECONDS_MAX = 60;
 
@@ -53,13 +53,13 @@ final class Tasks {
     return get(engine.await(task));
   }
 
-  /** Returns the number of the task's process. */
+  /** Prepares and starts the task, and returns its PID. */
   long start(Task task) throws Exception {
     get(engine.prepare(task, AssignmentSet.EMPTY));
     return get(engine.start(task)).container().getPid();
   }
 
-  /** All that an ended task printed. */
+  /** Returns all output lines of a finished task. */
   List<String> printed(Task task) throws Exception {
     Reader reader = new Reader();
     engine.logs(task, new LogOptions(true, true, false, -1, Optional.empty()), reader);
@@ -84,13 +84,13 @@ final class Tasks {
     return stage.toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  /** Takes lines as they come. */
+  /** A log subscriber that collects output lines. */
   static final class Reader implements Flow.Subscriber<LogMessage> {
     private final List<String> all = new CopyOnWriteArrayList<>();
     private final LinkedBlockingQueue<String> fresh = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /** The next line, without its end. */
+    /** Waits for the next line, and returns it without its line terminator. */
     String line() throws InterruptedException {
       String line = fresh.poll(SECONDS_MAX, TimeUnit.SECONDS);
       if (line == null) {

@@ -18,7 +18,7 @@ final class UserPoolTest {
   private final Set<Integer> residue = new HashSet<>();
 
   private int take(String task) throws Exception {
-    // A pool of its own each time: the daemon may have been started anew.
+    // A new pool for each call simulates a daemon restart.
     UserPool pool = new UserPool(directory, new TaskUsers.Range(1000, 1003), () -> residue);
     TaskUser user = pool.take().orElseThrow();
     assertEquals(user.uid(), user.gid());
