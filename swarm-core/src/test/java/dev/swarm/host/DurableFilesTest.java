@@ -17,7 +17,7 @@ class DurableFilesTest {
   @TempDir Path directory;
 
   @Test
-  void aFileIsReplacedAsAWholeAndForItsOwnerOnly() throws IOException {
+  void replaceOverwritesContentWithOwnerOnlyPermissions() throws IOException {
     Path file = directory.resolve("key");
     Files.writeString(file, "an older one, longer, that everybody could read");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -28,7 +28,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void whatACrashLeftIsNoObstacle() throws IOException {
+  void replaceSucceedsDespiteLeftoverTemporaryFile() throws IOException {
     Path file = directory.resolve("key");
     Files.writeString(directory.resolve("key" + DurableFiles.UNFINISHED), "half of");
     DurableFiles.replace(file, new byte[] {3});
@@ -37,7 +37,7 @@ class DurableFilesTest {
   }
 
   @Test
-  void theOldOneStaysWhereTheNewOneCannotBeWritten() throws IOException {
+  void failedReplaceKeepsOldContent() throws IOException {
     Path file = directory.resolve("key");
     DurableFiles.replace(file, new byte[] {4});
     Path obstacle = directory.resolve("key" + DurableFiles.UNFINISHED).resolve("in the way");
@@ -47,14 +47,14 @@ class DurableFilesTest {
   }
 
   @Test
-  void certificatesAreForEverybody() throws IOException {
+  void fileWrittenForEverybodyIsWorldReadable() throws IOException {
     Path file = directory.resolve("crt");
     DurableFiles.write(file, new byte[] {6}, DurableFiles.Readers.EVERYBODY);
     assertEquals("rw-r--r--", mode(file));
   }
 
   @Test
-  void directoriesAreTheirOwners() throws IOException {
+  void createdDirectoryIsOwnerOnly() throws IOException {
     Path made = directory.resolve("a").resolve("b");
     DurableFiles.createDirectory(made);
     DurableFiles.createDirectory(made);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the event loop's exception handling and shutdown. */
 class ThreadEventLoopTest {
   @Test
-  void whatThrowsIsToldAndTheLoopGoesOn() throws Exception {
+  void taskExceptionIsReportedAndLoopContinues() throws Exception {
     LinkedBlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
     try (ThreadEventLoop loop = new ThreadEventLoop("test", faults::add)) {
       loop.execute(
@@ -30,7 +30,7 @@ class ThreadEventLoopTest {
   }
 
   @Test
-  void closingInterruptsNothingAndBeginsNothing() throws Exception {
+  void closeDropsQueuedTasksWithoutInterruptingRunningTask() throws Exception {
     List<String> ran = new ArrayList<>();
     CountDownLatch running = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);

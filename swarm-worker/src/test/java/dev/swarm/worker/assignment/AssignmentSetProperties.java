@@ -56,7 +56,7 @@ final class AssignmentSetProperties {
   }
 
   @Property
-  void aSequenceEqualsTheCompleteMessageOfItsResult(
+  void incrementalMessagesYieldSameSetAsOneCompleteMessage(
       @ForAll("histories") List<List<AssignmentChange>> history) {
     AssignmentSet set = applied(AssignmentSet.EMPTY, complete(List.of(), "0")).next();
     TreeMap<String, Task> followed = new TreeMap<>();
@@ -76,7 +76,7 @@ final class AssignmentSetProperties {
   }
 
   @Property
-  void aCompleteMessageTwiceChangesNothing(
+  void repeatedCompleteMessageChangesNothing(
       @ForAll("changes") List<AssignmentChange> changes,
       @ForAll("changes") List<AssignmentChange> before) {
     AssignmentSet base = applied(AssignmentSet.EMPTY, complete(before, "1")).next();
@@ -90,7 +90,7 @@ final class AssignmentSetProperties {
   }
 
   @Property
-  void aCompleteMessageLeavesNothingOfBefore(
+  void completeMessageReplacesPreviousAssignments(
       @ForAll("changes") List<AssignmentChange> before,
       @ForAll("changes") List<AssignmentChange> after) {
     AssignmentSet base = applied(AssignmentSet.EMPTY, complete(before, "1")).next();
@@ -102,7 +102,7 @@ final class AssignmentSetProperties {
   }
 
   @Test
-  void aGapAsksForANewSession() {
+  void incrementalMessageWithWrongBaseVersionYieldsGap() {
     AssignmentSet set = applied(AssignmentSet.EMPTY, complete(List.of(), "1")).next();
     assertInstanceOf(Outcome.Gap.class, set.apply(incremental(List.of(), "2", "3")));
     assertInstanceOf(Outcome.Gap.class, set.newSession().apply(incremental(List.of(), "1", "2")));
@@ -110,7 +110,7 @@ final class AssignmentSetProperties {
   }
 
   @Test
-  void anUnknownKindOfAssignmentIsPassedOver() {
+  void unknownAssignmentKindIsIgnored() {
     AssignmentsMessage message = complete(List.of(AssignmentChange.getDefaultInstance()), "1");
     assertEquals(
         new AssignmentSet("1", new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
@@ -118,7 +118,7 @@ final class AssignmentSetProperties {
   }
 
   @Test
-  void aSecretMadeForOneTaskComesFirst() {
+  void taskSpecificSecretTakesPrecedence() {
     TreeMap<String, Secret> secrets = new TreeMap<>();
     secrets.put("s", Secret.newBuilder().setId("s").build());
     secrets.put("s.t", Secret.newBuilder().setId("s.t").build());

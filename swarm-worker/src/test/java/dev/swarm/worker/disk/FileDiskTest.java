@@ -30,7 +30,7 @@ final class FileDiskTest {
   }
 
   @Test
-  void onlyItsOwnerMayRead() throws Exception {
+  void filesAndDirectoryAreOwnerOnly() throws Exception {
     Path place = directory.resolve("d");
     new FileDisk(place).put("a", new byte[0]);
     assertEquals(
@@ -40,13 +40,13 @@ final class FileDiskTest {
   }
 
   @Test
-  void aWriteThatACrashCutShortIsNotSeen() throws Exception {
+  void incompleteWriteLeftByCrashIsIgnored() throws Exception {
     Files.write(directory.resolve("a~"), new byte[] {1});
     assertEquals(Map.of(), new FileDisk(directory).readAll());
   }
 
   @Test
-  void aNameCannotLeaveTheDirectory() throws Exception {
+  void unsafeFileNamesAreRejected() throws Exception {
     FileDisk disk = new FileDisk(directory);
     for (String name : List.of("", "..", "a/b", "../a", ".a", "ü", "a".repeat(129))) {
       assertThrows(IllegalArgumentException.class, () -> disk.put(name, new byte[0]), name);

@@ -41,7 +41,7 @@ final class ForeignTreeTest {
   }
 
   @Test
-  void removesWhatIsInItAndNoMore() throws IOException {
+  void deleteRemovesTreeButNotSymlinkTargets() throws IOException {
     fill(Files.createDirectories(work.resolve("a/b/c")));
     fill(work.resolve("a"));
     Files.createSymbolicLink(work.resolve("a/link"), victim);
@@ -55,7 +55,7 @@ final class ForeignTreeTest {
   }
 
   @Test
-  void aLinkInItsPlaceIsRemovedAndNotFollowed() throws IOException {
+  void symlinkAtRootIsRemovedWithoutBeingFollowed() throws IOException {
     Path link = Files.createSymbolicLink(place.resolve("link"), victim);
     ForeignTree.delete(link);
     assertFalse(Files.exists(link));
@@ -64,7 +64,7 @@ final class ForeignTreeTest {
 
   /** The path of the deepest directory exceeds the system's maximum path length. */
   @Test
-  void noTreeIsTooDeep() throws Exception {
+  void treeDeeperThanMaximumPathLengthIsDeleted() throws Exception {
     Path lower = Path.of("directory", "/directory".repeat(350).substring(1).split("/", -1));
     Path deep = Files.createDirectories(tree.resolve("other").resolve(lower));
     Files.createFile(deep.resolve("file"));
@@ -75,7 +75,7 @@ final class ForeignTreeTest {
 
   /** The race is nondeterministic, but deletion through directory handles always survives it. */
   @Test
-  void aDirectoryThatBecomesALinkWhileItIsRemovedLeadsNowhere() throws Exception {
+  void symlinkSwappedInDuringDeletionIsNotFollowed() throws Exception {
     for (int round = 0; round < 20; round++) {
       Path inner = Files.createDirectories(work.resolve("inner"));
       fill(inner);
@@ -115,7 +115,7 @@ final class ForeignTreeTest {
 
   /** A task can remove permissions and so lock out a daemon that is not root. */
   @Test
-  void aDirectoryThatIsClosedToItsOwnerIsRemoved() throws Exception {
+  void directoryWithoutOwnerPermissionsIsDeleted() throws Exception {
     boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     for (String closed : List.of("---------", "r--------", "-w-------", "--x------", "r-x------")) {
       Path inner = Files.createDirectories(work.resolve("a/b/c"));

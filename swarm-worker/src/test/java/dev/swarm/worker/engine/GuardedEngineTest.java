@@ -37,7 +37,7 @@ class GuardedEngineTest {
   }
 
   @Test
-  void aProcessHasItsOwnGraceBeforeItsStopIsGivenUp() {
+  void processStopTimesOut30SecondsAfterGracePeriod() {
     ProcessSpec process = ProcessSpec.newBuilder().setStopGracePeriod(MINUTE).build();
     assertStopIsGivenUpAfterSeconds(
         90,
@@ -47,19 +47,19 @@ class GuardedEngineTest {
   }
 
   @Test
-  void aContainerHasItsOwnGraceBeforeItsStopIsGivenUp() {
+  void containerStopTimesOut30SecondsAfterGracePeriod() {
     assertStopIsGivenUpAfterSeconds(
         90,
         TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder().setStopGracePeriod(MINUTE)));
   }
 
   @Test
-  void aTaskThatSaysNothingHasTenSeconds() {
+  void stopWithDefaultGracePeriodTimesOutAfter40Seconds() {
     assertStopIsGivenUpAfterSeconds(40, TaskSpec.newBuilder());
   }
 
   @Test
-  void aLogThatComesAfterItWasGivenUpIsCancelled() {
+  void logStreamOpenedAfterTimeoutIsCancelled() {
     List<Flow.Subscriber<LogMessage>> asked = new ArrayList<>();
     Engine late =
         (Engine)

@@ -86,7 +86,7 @@ final class SecretFilesTest {
   }
 
   @Test
-  void isClosedUpToTheFiles() throws Exception {
+  void secretIsWrittenInsideOwnerOnlyDirectories() throws Exception {
     Path file = write().getFirst().source();
     assertEquals("secret", Files.readString(file));
     for (Path each : List.of(root, root.resolve("t1"))) {
@@ -99,7 +99,7 @@ final class SecretFilesTest {
   }
 
   @Test
-  void aDirectoryThatIsOpenToOthersIsRefused() throws Exception {
+  void baseDirectoryAccessibleToOthersIsRejected() throws Exception {
     Files.createDirectory(root);
     mode(root, "rwxrwxrwx");
     assertRefused("is open to other users (rwxrwxrwx)");
@@ -111,7 +111,7 @@ final class SecretFilesTest {
 
   /** The directory was owner-only when the secret was written. */
   @Test
-  void whatIsThereIsRemovedThoughTheDirectoryWasOpenedSince() throws Exception {
+  void secretsAreRemovedEvenIfDirectoryPermissionsChanged() throws Exception {
     for (String opened : List.of("rwxrwxrwx", "rwxr-xr-x", "rwx--x--x", "r-x------")) {
       Path file = write().getFirst().source();
       mode(root, opened);
@@ -122,7 +122,7 @@ final class SecretFilesTest {
   }
 
   @Test
-  void inAnotherUsersDirectoryNothingIsRemoved() throws Exception {
+  void removeSkipsDirectoryOwnedByAnotherUser() throws Exception {
     Path theirs = Files.createDirectories(root.resolve("t1"));
     boolean root0 = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     assumeTrue(root0, "only root can give a directory away");
@@ -132,14 +132,14 @@ final class SecretFilesTest {
   }
 
   @Test
-  void aTasksDirectoryThatIsOpenToOthersIsRefused() throws Exception {
+  void taskDirectoryAccessibleToOthersIsRejected() throws Exception {
     write();
     mode(root.resolve("t1"), "rwxr-xr-x");
     assertRefused("is open to other users");
   }
 
   @Test
-  void aLinkIsRefused() throws Exception {
+  void symlinkAsBaseDirectoryIsRejected() throws Exception {
     Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
     mode(elsewhere, "rwx------");
     Files.createSymbolicLink(root, elsewhere);
@@ -159,13 +159,13 @@ final class SecretFilesTest {
   }
 
   @Test
-  void aPlaceWhereOthersCanRenameItIsRefused() throws Exception {
+  void worldWritableParentWithoutStickyBitIsRejected() throws Exception {
     Files.setAttribute(directory, "unix:mode", 0777);
     assertRefused("other users can rename the files in " + directory);
   }
 
   @Test
-  void anIdIsNeverAPath() throws Exception {
+  void taskIdWithPathTraversalIsRejected() throws Exception {
     assertThrows(EngineException.class, () -> new SecretFiles(root).write(task("../t1"), SECRETS));
     new SecretFiles(root).remove("..");
     assertTrue(Files.exists(directory));

@@ -28,7 +28,7 @@ class AgentFaultTest {
   private int described;
 
   @Test
-  void aTaskThatThrowsIsNotTheLast() {
+  void agentRetriesAfterInternalException() {
     Agent agent =
         new Agent(
             loop,

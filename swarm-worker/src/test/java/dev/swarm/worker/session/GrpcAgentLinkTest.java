@@ -111,7 +111,7 @@ final class GrpcAgentLinkTest {
   }
 
   @Test
-  void aSessionEndsWithTheConnection() throws Exception {
+  void sessionStreamClosesWhenServerStops() throws Exception {
     link.session(SessionRequest.getDefaultInstance(), this.<SessionMessage>receiver());
     assertEquals("message", heard.poll(20, TimeUnit.SECONDS));
     server.shutdownNow();
@@ -119,7 +119,7 @@ final class GrpcAgentLinkTest {
   }
 
   @Test
-  void beatsGoOverBothKindsOfConnection() throws Exception {
+  void eachHedgedHeartbeatOpensNewChannel() throws Exception {
     HeartbeatRequest beat = HeartbeatRequest.getDefaultInstance();
     assertEquals(
         1,
@@ -134,14 +134,14 @@ final class GrpcAgentLinkTest {
   }
 
   @Test
-  void whatTheManagerDoesNotKnowSaysSo() throws Exception {
+  void unsupportedCallClosesStreamWithUnimplemented() throws Exception {
     link.listenSubscriptions(
         ListenSubscriptionsRequest.getDefaultInstance(), this.<SubscriptionMessage>receiver());
     assertTrue(String.valueOf(heard.poll(20, TimeUnit.SECONDS)).startsWith("UNIMPLEMENTED"));
   }
 
   @Test
-  void logsAreHalfClosed() throws Exception {
+  void completingLogPublicationHalfClosesStream() throws Exception {
     LogPublication publication = link.publishLogs();
     publication.send(PublishLogsMessage.newBuilder().setSubscriptionId("a").build());
     publication.complete();

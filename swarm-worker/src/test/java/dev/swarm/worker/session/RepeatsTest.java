@@ -13,7 +13,7 @@ class RepeatsTest {
   private long nowNanos = -5; // the clock's origin is arbitrary
 
   @Test
-  void aDayOfOneCauseIsAFewDozenLines() {
+  void dayOfRepeatedFailuresLogsFewerThan250Lines() {
     int lines = 0;
     for (int i = 0; i < 86_400; i++) {
       nowNanos += Duration.ofSeconds(1).toNanos();
@@ -24,7 +24,7 @@ class RepeatsTest {
   }
 
   @Test
-  void aNewCauseIsToldAtOnce() {
+  void newCauseIsLoggedImmediatelyAndRepeatsAreThrottled() {
     assertEquals(OptionalLong.of(1), repeats.count("refused", nowNanos));
     assertEquals(OptionalLong.empty(), repeats.count("refused", nowNanos));
     assertEquals(OptionalLong.of(3), repeats.count("no route", nowNanos));

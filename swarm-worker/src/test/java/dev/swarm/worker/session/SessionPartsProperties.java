@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 final class SessionPartsProperties {
   @Property
-  void pausesStayBelowABoundThatGrows(@ForAll long seed) {
+  void reconnectDelayStaysBelowExponentialLimit(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     SessionPauses pauses = new SessionPauses();
     long bound = 100;
@@ -30,7 +30,7 @@ final class SessionPartsProperties {
   }
 
   @Property
-  void noPeriodBecomesABusyLoop(@ForAll long seconds, @ForAll int nanos) {
+  void heartbeatPeriodIsClampedToValidRange(@ForAll long seconds, @ForAll int nanos) {
     Duration period =
         Timing.period(
             com.google.protobuf.Duration.newBuilder()
@@ -42,7 +42,8 @@ final class SessionPartsProperties {
   }
 
   @Property
-  void aHedgeComesBeforeTheNextBeat(@ForAll @LongRange(min = 50, max = 300_000) long millis) {
+  void hedgeDelayIsShorterThanHeartbeatPeriod(
+      @ForAll @LongRange(min = 50, max = 300_000) long millis) {
     Duration period = Duration.ofMillis(millis);
     assertTrue(Timing.hedgeAfter(period).compareTo(period) < 0);
     assertTrue(Timing.hedgeAfter(period).compareTo(Duration.ofMillis(400)) <= 0);

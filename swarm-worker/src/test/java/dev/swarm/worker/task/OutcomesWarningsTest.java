@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class OutcomesWarningsTest {
   @Test
-  void anEnginesWarningsStayInTheStatusMessageOnceEach() {
+  void engineWarningsStayInStatusMessageWithoutDuplicates() {
     Unit unit = new Unit(ContainerStatus.getDefaultInstance(), List.of(), List.of("a", "b"));
     TaskStatus ready =
         Outcomes.reached(TaskStatus.getDefaultInstance(), TaskState.READY, "prepared", unit)

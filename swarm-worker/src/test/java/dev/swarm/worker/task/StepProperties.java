@@ -24,7 +24,7 @@ final class StepProperties {
   }
 
   @Property
-  void whatEndedNeverMovesAgain(
+  void endedTaskTakesNoFurtherStep(
       @ForAll("states") TaskState observed, @ForAll("states") TaskState desired) {
     if (Step.ended(observed)) {
       assertEquals(Step.HOLD, Step.next(observed, desired, false));
@@ -55,7 +55,7 @@ final class StepProperties {
   }
 
   @Property
-  void aWishToEndIsAlwaysServed(@ForAll("states") TaskState observed) {
+  void terminalDesiredStateStopsAnyUnfinishedTask(@ForAll("states") TaskState observed) {
     for (TaskState desired :
         EnumSet.of(TaskState.SHUTDOWN, TaskState.FAILED, TaskState.REMOVE, TaskState.ORPHANED)) {
       assertEquals(
@@ -64,7 +64,7 @@ final class StepProperties {
   }
 
   @Property
-  void anUnknownDesiredStateCountsAsTheOneBelow(@ForAll("states") TaskState known) {
+  void unknownDesiredStateRoundsDownToKnownState(@ForAll("states") TaskState known) {
     Task task = Task.newBuilder().setDesiredStateValue(known.getNumber() + 1).build();
     assertEquals(known, Step.desired(task));
   }

@@ -53,7 +53,7 @@ final class TaskSetProperties {
   }
 
   @Property(tries = 400)
-  void statusesNeverGoBackAndWishesAreMet(
+  void statusesNeverRegressAndTasksReachDesiredState(
       @ForAll("stories") List<Tuple3<Act, Integer, Integer>> story) throws IOException {
     World world = new World();
     for (Tuple3<Act, Integer, Integer> step : story) {

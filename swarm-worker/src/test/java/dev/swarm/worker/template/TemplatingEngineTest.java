@@ -149,12 +149,12 @@ class TemplatingEngineTest {
         "{{len (config \"/www/page\")}} | 28",
         "{{join \":\" \"a\" (env \"MODE\")}} | a:on arm64"
       })
-  void aConfigMayBeATemplate(String config, String expected) {
+  void templatedConfigIsRendered(String config, String expected) {
     assertEquals(expected, rendered(config));
   }
 
   @Test
-  void aConfigThatIsNoTemplateStaysAsItIs() {
+  void configWithoutTemplatingIsUnchanged() {
     engine.prepare(task().build(), stored("{{.Task.ID}}", "")).toCompletableFuture().join();
     assertEquals(
         "{{.Task.ID}}",
@@ -171,7 +171,7 @@ class TemplatingEngineTest {
         "{{.Foo}} | golang | no field \"Foo\"",
         "x | lua | unrecognized template type"
       })
-  void whatCannotBeRenderedNamesTheConfig(String config, String templating, String why) {
+  void templateErrorNamesTheConfig(String config, String templating, String why) {
     engine.prepare(task().build(), stored(config, templating)).toCompletableFuture().join();
     Exception e = assertThrows(RuntimeException.class, () -> given.getLast().config("conf"));
     String text = String.valueOf(e.getMessage());
@@ -180,14 +180,14 @@ class TemplatingEngineTest {
   }
 
   @Test
-  void theEngineSeesTheSpecRendered() {
+  void wrappedEngineReceivesRenderedSpec() {
     engine.start(task().build()).toCompletableFuture().join();
     assertEquals(
         List.of("MODE=on arm64"), prepared.getLast().getSpec().getContainer().getEnvList());
   }
 
   @Test
-  void aSpecThatCannotBeRenderedFailsItsTaskAlone() {
+  void invalidSpecTemplateFailsBeforeReachingEngine() {
     Task.Builder bad = task();
     bad.getSpecBuilder().getContainerBuilder().setHostname("{{.Host}}");
     CompletionException e =
@@ -199,7 +199,7 @@ class TemplatingEngineTest {
   }
 
   @Test
-  void withoutTemplatesTheEngineIsNotAskedWhatItIs() {
+  void taskWithoutTemplatesDoesNotQueryEngineDescription() {
     Task.Builder plain = task();
     plain.getSpecBuilder().getContainerBuilder().clearEnv();
     engine.prepare(plain.build(), stored("x", "")).toCompletableFuture().join();

@@ -24,26 +24,26 @@ final class CgroupMountsTest {
   }
 
   @Test
-  void versionTwoAlone() {
+  void v2OnlyHostYieldsUnifiedHierarchy() {
     assertEquals(paths("/sys/fs/cgroup"), CgroupMounts.hierarchies(List.of(OTHER, V2), List.of()));
   }
 
   @Test
-  void versionOneAloneWithAFreezerFirst() {
+  void v1OnlyHostListsFreezerFirst() {
     assertEquals(
         paths("/sys/fs/cgroup/freezer", "/sys/fs/cgroup/pids", "/sys/fs/cgroup/cpu,cpuacct"),
         CgroupMounts.hierarchies(List.of(OTHER, CPU, PIDS, FREEZER), List.of()));
   }
 
   @Test
-  void versionTwoFirstWhereThereAreBoth() {
+  void hybridHostListsV2BeforeV1() {
     assertEquals(
         paths("/sys/fs/cgroup/unified", "/sys/fs/cgroup/pids"),
         CgroupMounts.hierarchies(List.of(PIDS, UNIFIED), List.of()));
   }
 
   @Test
-  void whoIsNotRootBeginsAtItsOwnGroup() {
+  void nonRootUserUsesItsOwnCgroup() {
     List<String> own =
         List.of("8:pids:/user/1000", "0::/user.slice/user-1000.slice/user@1000.service/app");
     assertEquals(
@@ -54,7 +54,7 @@ final class CgroupMountsTest {
   }
 
   @Test
-  void aContainerSeesAPart() {
+  void cgroupPathIsResolvedRelativeToMountedSubtree() {
     String part = "30 24 0:26 /docker/abc /sys/fs/cgroup ro - cgroup2 cgroup2 rw";
     assertEquals(
         paths("/sys/fs/cgroup/below"),
@@ -62,7 +62,7 @@ final class CgroupMountsTest {
   }
 
   @Test
-  void noneAtAll() {
+  void hostWithoutCgroupMountsYieldsNoHierarchy() {
     assertEquals(List.of(), CgroupMounts.hierarchies(List.of(OTHER, "nonsense"), List.of()));
   }
 }

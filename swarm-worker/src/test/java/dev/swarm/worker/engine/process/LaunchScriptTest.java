@@ -49,7 +49,7 @@ final class LaunchScriptTest {
 
   /** Covers shell metacharacters, control characters and non-ASCII text. */
   @Test
-  void wordsAndValuesArriveAsTheyAre() throws Exception {
+  void specialCharactersInArgumentsAndVariablesArePreserved() throws Exception {
     String strange =
         "'; exit 9; \\ $(id) `id` \"$HOME\" * ~ # & | > \n\t\r "
             + IntStream.range(1, 0x250).mapToObj(Character::toString).collect(Collectors.joining());
@@ -83,7 +83,7 @@ final class LaunchScriptTest {
   /** Expects exactly the requested variables plus PWD, including names that shells reserve. */
   @ParameterizedTest
   @EnumSource
-  void theEnvironmentIsWhatItShallBe(Shell shell) throws Exception {
+  void environmentContainsOnlyRequestedVariablesInEveryShell(Shell shell) throws Exception {
     assumeTrue(Files.isExecutable(Path.of(shell.line().getFirst())), "no such shell here");
     String[] names = {
       "UID",
@@ -153,7 +153,7 @@ final class LaunchScriptTest {
 
   /** The daemon may die while writing the script. */
   @Test
-  void aScriptThatWasCutShortDoesNothing() throws Exception {
+  void truncatedScriptRunsNothing() throws Exception {
     String script =
         LaunchScript.of(
             ENV, List.of("/bin/sh", "-c", "echo ran"), directory.toString(), List.of("A=b", "C=d"));

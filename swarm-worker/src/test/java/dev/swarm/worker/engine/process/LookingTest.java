@@ -19,7 +19,7 @@ final class LookingTest {
   @TempDir Path directory;
 
   @Test
-  void whatDoesNotAnswerIsGivenUp() throws Exception {
+  void hungPathCheckTimesOutAndIsKilled() throws Exception {
     Process hung = new ProcessBuilder("sleep", "1000").start();
     IOException said =
         assertThrows(
@@ -32,7 +32,7 @@ final class LookingTest {
 
   /** A task may remove one of its nested cgroups while the daemon lists them. */
   @Test
-  void noGroupIsMissedForAnotherThatVanishes() throws Exception {
+  void cgroupListingIsCompleteDespiteConcurrentRemovals() throws Exception {
     List<Path> lasting = List.of(directory.resolve("a/b"), directory.resolve("z"));
     for (Path each : lasting) {
       Files.createDirectories(each);

@@ -82,7 +82,7 @@ final class ProcessEndTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatMadeASessionOfItsOwnEndsWithTheTask(Means means) throws Exception {
+  void setsidChildIsKilledWhenTaskExits(Means means) throws Exception {
     Tasks tasks = open(means);
     Task task = Tasks.shell("a", "setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $!");
     assertEquals("", tasks.run(task).failure());
@@ -91,7 +91,7 @@ final class ProcessEndTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatHoldsTheStreamsOpenDoesNotKeepTheTask(Means means) throws Exception {
+  void childHoldingOutputOpenDoesNotBlockTaskExit(Means means) throws Exception {
     Tasks tasks = open(means);
     Task task = Tasks.shell("a", "setsid sleep 1000 & echo $!");
     assertEquals("", tasks.run(task).failure());
@@ -100,7 +100,7 @@ final class ProcessEndTest {
 
   @ParameterizedTest
   @EnumSource
-  void allOfItEndsWhenItIsRemoved(Means means) throws Exception {
+  void removalKillsAllChildrenAndDeletesDirectoryAndCgroup(Means means) throws Exception {
     Tasks tasks = open(means);
     Task task =
         Tasks.shell(
@@ -130,7 +130,7 @@ final class ProcessEndTest {
   /** A task can create nested cgroups if it runs as the daemon's user in a delegated cgroup. */
   @ParameterizedTest
   @EnumSource(names = {"VERSION_2", "VERSION_1"})
-  void whatIsInAGroupBelowEndsToo(Means means) throws Exception {
+  void removalKillsProcessesInNestedCgroups(Means means) throws Exception {
     Tasks tasks = open(means);
     Task task = Tasks.shell("a", "setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $!; wait");
     tasks.start(task);
@@ -146,7 +146,7 @@ final class ProcessEndTest {
   /** With a shared user and no cgroups, leftover processes cannot be found. */
   @ParameterizedTest
   @EnumSource(names = "USER")
-  void withoutAnyMeansTheTaskStillEnds(Means none) throws Exception {
+  void taskCompletesEvenIfItsChildrenCannotBeTracked(Means none) throws Exception {
     Tasks tasks = open(SHARED, List.of());
     Task task = Tasks.shell("a", "setsid sh -c 'echo $$; exec sleep 1000' & sleep 0.5");
     assertEquals("", tasks.run(task).failure());

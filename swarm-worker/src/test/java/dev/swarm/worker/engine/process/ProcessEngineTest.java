@@ -75,7 +75,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void wordsReachTheProgramUntouched() throws Exception {
+  void argumentsAndVariablesAreNotShellExpanded() throws Exception {
     Task task =
         task(
             "b",
@@ -93,7 +93,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void stopsWithItsSignal() throws Exception {
+  void stopSendsConfiguredSignal() throws Exception {
     Task task =
         task(
             "c",
@@ -116,7 +116,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void isKilledWithItsChildrenWhenItDoesNotStop() throws Exception {
+  void taskIgnoringStopSignalIsKilledWithItsChildren() throws Exception {
     Task task =
         task(
             "d",
@@ -138,7 +138,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void anotherEngineTakesItUp() throws Exception {
+  void restartedEngineAdoptsRunningProcess() throws Exception {
     Task task = task("e", ProcessSpec.newBuilder(), "sleep", "1000");
     get(engine.prepare(task, AssignmentSet.EMPTY));
     int pid = get(engine.start(task)).container().getPid();
@@ -155,7 +155,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void refusesWhatCannotRun() {
+  void prepareRejectsInvalidProcessSpecs() {
     assertRefused("no such program", ProcessSpec.newBuilder(), "/no/such/program");
     assertRefused("not found in PATH", ProcessSpec.newBuilder(), "no-such-program");
     assertRefused("needs a command", ProcessSpec.newBuilder());
@@ -167,7 +167,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void anIdIsNeverAPath() throws Exception {
+  void taskIdWithPathTraversalIsRejected() throws Exception {
     Task task = task("../../escaped", ProcessSpec.newBuilder(), "true");
     ExecutionException refused =
         assertThrows(
@@ -178,7 +178,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void aProcessOfAnotherBirthIsNotOurs() {
+  void reusedPidWithDifferentStartTimeIsNotAlive() {
     assertFalse(new LiveProcess(ProcessHandle.current().pid(), "boot 1").isAlive());
   }
 

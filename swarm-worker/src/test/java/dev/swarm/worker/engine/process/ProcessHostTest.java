@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProcessHostTest {
   @Test
-  void aDirectoryOnTheWayThatIsClosedToTasksIsNamed(@TempDir Path closed) throws IOException {
+  void ancestorDirectoryThatTasksCannotTraverseIsReported(@TempDir Path closed) throws IOException {
     Path open = Files.createDirectories(closed.resolve("swarm/processes"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
     assertEquals(Optional.of(closed), ProcessHost.closedAbove(open));

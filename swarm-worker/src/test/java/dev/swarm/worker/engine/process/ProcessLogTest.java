@@ -38,7 +38,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void aLineIsOneOnlyOnceItIsWhole() throws Exception {
+  void partialLineIsLoggedOnlyWhenComplete() throws Exception {
     ProcessLog log = open();
     print(0, "one\ntw");
     log.pump();
@@ -51,7 +51,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void anotherDaemonGoesOnWhereTheLastStopped() throws Exception {
+  void reopenedLogResumesAtSavedPosition() throws Exception {
     print(0, "one\ntw");
     open().pump();
     print(0, "o\n");
@@ -61,7 +61,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void aLineMayBeginInOneSegmentAndEndInTheNext() throws Exception {
+  void lineSpanningTwoSegmentsIsJoined() throws Exception {
     print(0, "one\ntw");
     print(1, "");
     open().pump();
@@ -71,7 +71,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void onlySoMuchIsKept() throws Exception {
+  void logStaysWithinSizeLimit() throws Exception {
     ProcessLog log = open();
     for (int i = 0; i < 1000; i++) {
       print(0, "line number " + i + "\n");
@@ -82,7 +82,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void aSegmentThatWasReadIsLetGo() throws Exception {
+  void fullyReadSegmentIsDeleted() throws Exception {
     ProcessLog log = open();
     print(0, "one\n");
     log.pump();
@@ -94,7 +94,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void whatWasThrownAwayUnreadIsSaidToBeLost() throws Exception {
+  void missingSegmentsProduceOutputLostNotice() throws Exception {
     ProcessLog log = open();
     print(0, "one\n");
     log.pump();
@@ -113,7 +113,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void aLineWithoutEndIsCut() throws Exception {
+  void overlongLineIsSplit() throws Exception {
     ProcessLog log = open();
     print(0, "x".repeat(ProcessLog.LINE_BYTES_MAX + 10));
     log.finish();
@@ -123,7 +123,7 @@ final class ProcessLogTest {
   }
 
   @Test
-  void nobodyElseReadsIt() throws Exception {
+  void logFileIsOwnerOnly() throws Exception {
     ProcessLog log = open();
     print(0, "one\n");
     log.pump();

@@ -56,7 +56,7 @@ final class ProcessOutputTest {
   }
 
   @Test
-  void isBoundedWhileTheDaemonTakesIt() throws Exception {
+  void diskUsageIsBoundedWhileDaemonReadsOutput() throws Exception {
     try (WatchService watch = directory.getFileSystem().newWatchService()) {
       Task task = Tasks.shell("a", "exec yes");
       long pid = tasks.start(task);
@@ -69,7 +69,7 @@ final class ProcessOutputTest {
   }
 
   @Test
-  void isBoundedWhileNobodyTakesItAndTheTaskGoesOn() throws Exception {
+  void diskUsageIsBoundedAndTaskContinuesWhileDaemonIsDown() throws Exception {
     try (WatchService watch = directory.getFileSystem().newWatchService()) {
       Task task =
           Tasks.shell(
@@ -95,7 +95,7 @@ final class ProcessOutputTest {
 
   /** While the daemon is running, back-pressure slows the task instead of dropping output. */
   @Test
-  void nothingIsLostWhileTheDaemonTakesIt() throws Exception {
+  void noOutputIsLostWhileDaemonIsRunning() throws Exception {
     Task task =
         Tasks.shell(
             "a",

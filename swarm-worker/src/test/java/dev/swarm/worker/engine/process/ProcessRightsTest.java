@@ -66,7 +66,7 @@ final class ProcessRightsTest {
 
   /** With LD_DEBUG_OUTPUT set, the dynamic loader of each program writes a file as its user. */
   @Test
-  void noProgramThatIsRootSeesTheServicesEnvironment() throws Exception {
+  void rootProcessesDoNotInheritServiceEnvironment() throws Exception {
     Task task =
         Tasks.task(
             "a",
@@ -85,7 +85,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void noProgramThatIsRootIsFoundWhereTheServiceSays() throws Exception {
+  void rootProcessesIgnoreServicePathVariable() throws Exception {
     for (String name :
         List.of("mv", "setpriv", "setsid", "sh", "dd", "rm", "mkfifo", "sleep", "env")) {
       Path program = open.resolve(name);
@@ -100,7 +100,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void aTaskWhoseUserIsLostDoesNotRunAsRoot() throws Exception {
+  void taskWithCorruptUserFileFailsToStart() throws Exception {
     for (String left : List.of("", "nobody", "0 0")) {
       Task task = Tasks.shell("a", "id -u");
       Tasks.get(engine.prepare(task, AssignmentSet.EMPTY));
@@ -115,7 +115,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void aTaskHasNothingButItsOwnUser() throws Exception {
+  void taskRunsAsOwnUserWithoutCapabilities() throws Exception {
     Task task =
         Tasks.shell(
             "a", "id -u; id -G; umask; pwd; grep -E 'CapEff|CapPrm|NoNewPrivs' /proc/self/status");
@@ -134,7 +134,7 @@ final class ProcessRightsTest {
 
   /** The working directory is entered with the task's privileges. */
   @Test
-  void aTaskBeginsNowhereThatItMayNotGo() throws Exception {
+  void inaccessibleWorkingDirectoryIsRejected() throws Exception {
     Path closed = Files.createDirectory(directory.resolve("closed"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
     Task task = Tasks.task("a", ProcessSpec.newBuilder().setDir(closed.toString()), "pwd");
@@ -143,7 +143,7 @@ final class ProcessRightsTest {
 
   /** Root could run the program, so the check must run as the task's user. */
   @Test
-  void aProgramThatTheTaskMayNotRunIsNamed() throws Exception {
+  void programNotExecutableByTaskUserIsRejected() throws Exception {
     Path program = Files.copy(Path.of("/bin/true"), directory.resolve("program"));
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
     Task task = Tasks.task("a", ProcessSpec.newBuilder(), program.toString());
@@ -158,7 +158,7 @@ final class ProcessRightsTest {
 
   /** A daemon started in the background by a script ignores SIGINT, which a shell cannot undo. */
   @Test
-  void signalsThatTheDaemonIgnoresEndATaskAllTheSame() throws Exception {
+  void taskDoesNotInheritDaemonsIgnoredSignals() throws Exception {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
     task.create(Optional.of(new TaskUser(FIRST, FIRST)), Optional.empty());
     List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT QUIT; exec \"$@\""));
@@ -179,7 +179,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void aTaskReadsNothingOfAnother() throws Exception {
+  void taskCannotReadOrKillAnotherTask() throws Exception {
     Task victim =
         Tasks.task(
             "victim",
@@ -208,7 +208,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void theSameUserAfterTheDaemonCameBackAndAnotherForTheNextTask() throws Exception {
+  void taskKeepsUidAcrossDaemonRestartAndNewTasksGetNewUids() throws Exception {
     Task first = Tasks.shell("first", "while :; do echo $(id -u); sleep 0.05; done");
     tasks.start(first);
     assertEquals("" + FIRST, tasks.follow(first).line());
@@ -231,7 +231,7 @@ final class ProcessRightsTest {
 
   /** The cleanup runs as root, so it must not follow the task's symlinks. */
   @Test
-  void whatATaskLinksToStays() throws Exception {
+  void taskRemovalDoesNotFollowSymlinks() throws Exception {
     Path precious = Files.createDirectory(directory.resolve("precious"));
     Files.writeString(precious.resolve("file"), "precious");
     Task task = Tasks.shell("a", "ln -s '" + precious + "' link; ln -s . self; mkdir -p d/e/f");
@@ -250,7 +250,7 @@ final class ProcessRightsTest {
   }
 
   @Test
-  void nothingOfTheServiceIsOnACommandLine() throws Exception {
+  void supervisorHasFixedCommandLineAndEmptyEnvironment() throws Exception {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
     String line =
         String.join(" ", new Supervisor(SystemPrograms.find()).commandLine(task, TaskGroups.NONE));

@@ -11,14 +11,14 @@ class SweepsTest {
   private final Sweeps sweeps = new Sweeps();
 
   @Test
-  void whatEndedIsSweptOnce() {
+  void cleanupIsNotRepeatedUnlessItFails() {
     assertTrue(sweeps.begin(0));
     assertFalse(sweeps.begin(Long.MAX_VALUE / 2));
   }
 
   /** The retry interval grows to at most 64 s. */
   @Test
-  void whatDoesNotEndIsTriedForEver() {
+  void failedCleanupIsRetriedForeverWithCappedBackoff() {
     long now = -5;
     long last = 0;
     assertTrue(sweeps.begin(now));

@@ -19,12 +19,12 @@ final class SystemProgramsTest {
   @TempDir Path directory;
 
   @Test
-  void areFoundWhereTheHostHasThem() throws Exception {
+  void installedProgramsAreFoundByAbsolutePath() throws Exception {
     assertTrue(SystemPrograms.find().setpriv().isAbsolute());
   }
 
   @Test
-  void aMissingOneIsNamedWithItsPackage() {
+  void errorForMissingProgramNamesItsPackage() {
     IOException missing =
         assertThrows(
             IOException.class,
@@ -40,7 +40,7 @@ final class SystemProgramsTest {
 
   /** The program's directory is world-writable. */
   @Test
-  void oneThatOthersCanReplaceIsRefused() throws Exception {
+  void programInWorldWritableDirectoryIsRejected() throws Exception {
     Path program = Files.createFile(directory.resolve("sh"));
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -52,7 +52,7 @@ final class SystemProgramsTest {
   }
 
   @Test
-  void neitherIsALinkThatOthersCanChange() throws Exception {
+  void symlinkInWorldWritableDirectoryIsRejected() throws Exception {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.createSymbolicLink(directory.resolve("sh"), Path.of("/bin/sh"));
     IOException refused =

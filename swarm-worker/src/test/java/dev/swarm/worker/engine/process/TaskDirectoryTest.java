@@ -18,14 +18,14 @@ final class TaskDirectoryTest {
   }
 
   @Test
-  void whatIsWholeIsRead() throws IOException {
+  void validStateFilesAreParsed() throws IOException {
     assertEquals(Optional.of(137), with("exit", "137\n").exitCode());
     assertEquals(Optional.of(new TaskUser(7, 8)), with("user", "7 8").user());
     assertEquals(Optional.of(Path.of("/g")), with("group", "/g").group());
   }
 
   @Test
-  void whatALostHostLeftEmptyOrInPiecesIsNotThere() throws IOException {
+  void emptyOrCorruptStateFilesCountAsMissing() throws IOException {
     for (String left : new String[] {"", "\n", "\0\0\0", "99999999999", "x"}) {
       assertEquals(Optional.empty(), with("exit", left).exitCode());
       assertEquals(Optional.empty(), with("user", left).user());

@@ -33,7 +33,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void eachTaskHasOneToItself() throws Exception {
+  void eachTaskGetsUniqueUidUntilRangeIsExhausted() throws Exception {
     assertEquals(1000, take("a"));
     assertEquals(1001, take("b"));
     assertEquals(1002, take("c"));
@@ -43,7 +43,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void oneThatWasGivenBackWaitsForAllOthers() throws Exception {
+  void releasedUidIsReusedOnlyAfterAllOthers() throws Exception {
     take("a");
     giveBack("a");
     assertEquals(1001, take("b"));
@@ -55,7 +55,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void oneThatLeftSomethingIsPassedOver() throws Exception {
+  void uidStillInUseOnHostIsSkipped() throws Exception {
     residue.addAll(Set.of(1000, 1002));
     assertEquals(1001, take("a"));
     assertEquals(1003, take("b"));
@@ -65,7 +65,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void allTasksHaveTheOneUserThatIsShared() throws Exception {
+  void sharedModeGivesEveryTaskTheSameUser() throws Exception {
     TaskUser nobody = new TaskUser(65534, 65534);
     UserPool pool = new UserPool(directory, new TaskUsers.Shared("nobody", nobody), () -> residue);
     assertEquals(Optional.of(nobody), pool.take());
@@ -73,7 +73,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void aRangeIsTwoNumbersAboveZero() {
+  void rangeParserAcceptsOnlyAscendingPositiveUids() {
     assertEquals(new TaskUsers.Range(200000, 265535), TaskUsers.Range.parse("200000-265535"));
     for (String wrong :
         new String[] {
@@ -84,7 +84,7 @@ final class UserPoolTest {
   }
 
   @Test
-  void thisProcessIsAmongThoseThatRun() throws Exception {
+  void hostUsersIncludeCurrentUid() throws Exception {
     Object own = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     assertTrue(HostUsers.running().contains(own));
     Path file = Files.createTempFile(Path.of("/tmp"), "swarm-owned", "");
