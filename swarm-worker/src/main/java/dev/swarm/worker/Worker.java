@@ -62,39 +62,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Agent of a node: keeps a session with a manager of the cluster, runs the assigned tasks on an
- * engine, and reports their status. All of it happens on one event loop: the one it is given, which
- * must be one that nothing blocks for long, or else a thread of its own. Public methods may be
- * called from any thread. Every stage completes or fails, whatever the engine does; once the worker
- * is closed the open ones have failed, and others fail at once, with an {@link
+ * The agent of a node: maintains a session with a manager, runs the assigned tasks on an engine,
+ * and reports their status. It runs on the supplied event loop, which must not be blocked for long,
+ * or on its own thread. Public methods are thread-safe. Every returned stage completes or fails,
+ * even if the engine misbehaves. After close, pending and new stages fail with an {@link
  * IllegalStateException}.
  *
  * <pre>{@code
- * Worker worker =
- *     Worker.builder()
- *         .nodeId(() -> id)
- *         .hostname("host-1")
- *         .engine(engine)
- *         .disk(new FileDisk(directory))
- *         .eventLoop(loop)
- *         .clock(new SystemClock())
- *         .random(RandomGenerator.getDefault())
- *         .links(address -> link)
- *         .managers(List.of("10.0.0.1:2377"))
- *         .build();
+ * Worker worker = Worker.builder()
+ *     .nodeId(() -> id)
+ *     .hostname("host-1")
+ *     .engine(engine)
+ *     .disk(new FileDisk(directory))
+ *     .eventLoop(loop)
+ *     .clock(new SystemClock())
+ *     .random(RandomGenerator.getDefault())
+ *     .links(address -> link)
+ *     .managers(List.of("10.0.0.1:2377"))
+ *     .build();
  * worker.start();
  * }</pre>
  *
- * <p>In one JVM with its manager, and with a memory that ends with it, a worker needs less:
+ * <p>A worker with in-memory state and a manager in the same JVM needs fewer options:
  *
  * <pre>{@code
- * Worker worker =
- *     Worker.builder()
- *         .nodeId(id::value)
- *         .hostname("host-1")
- *         .engine(engine)
- *         .manager(() -> manager.link(id))
- *         .build();
+ * Worker worker = Worker.builder()
+ * .nodeId(id::value)
+ * .hostname("host-1")
+ * .engine(engine)
+ * .manager(() -> manager.link(id))
+ * .build();
  * }</pre>
  */
 public final class Worker implements AutoCloseable {
@@ -196,8 +193,8 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Takes up the tasks on disk and begins to look for a manager. The stage fails if the disk cannot
-   * be read; nothing runs then. A worker starts once.
+   * Resumes the tasks on disk and starts connecting to a manager. The stage fails, and nothing
+   * runs, if the disk cannot be read. A worker can be started only once.
    */
   public CompletionStage<Void> start() {
     CompletableFuture<Void> started = promises.open();
@@ -218,8 +215,8 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Completes when a manager has registered this node for the first time. Fails where a manager
-   * says that it does not know the node, though the worker goes on asking.
+   * Completes when this node first registers with a manager. Fails if a manager does not know the
+   * node, although the worker keeps retrying.
    */
   public CompletionStage<Void> registered() {
     return registered.minimalCompletionStage();
@@ -231,10 +228,9 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Looks for its own cluster's managers at {@code addresses} (host:port) and nowhere else.
+   * Replaces the known managers with {@code addresses} (host:port) and reconnects.
    *
-   * @return completes when one has taken this node in; fails if it is left over from before the
-   *     cluster was restored
+   * @return completes on registration; fails if the manager predates a restore of the cluster
    */
   public CompletionStage<Void> seek(List<String> addresses) {
     CompletableFuture<Void> found = promises.open();
@@ -251,10 +247,9 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Ends the session, then stops and removes every task: the node leaves its cluster. The stage
-   * completes when nothing is left; the worker is closed then. Where the engine does not let go of
-   * a task in time, two minutes after the longest grace period, the stage fails and names it; the
-   * worker is closed then, too. Asked again, it is the same stage.
+   * Leaves the cluster: ends the session, removes every task, then closes the worker. If a task
+   * remains two minutes after the longest grace period, the stage fails with its ID and the worker
+   * still closes. Repeated calls return the same stage.
    */
   public CompletionStage<Void> leave() {
     CompletableFuture<Void> left = promises.open();
@@ -294,15 +289,15 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /** The addresses of the managers this node knows now. */
+  /** Returns the addresses of the currently known managers. */
   public CompletionStage<List<String>> managers() {
     return inLoop(promises.open(), managers::addresses);
   }
 
   /**
-   * Ends the session and says first that a later worker with the same disk will be there soon, so
-   * that managers leave this node's tasks where they are. To be followed by {@link #close}. The
-   * stage completes within some two seconds, whether or not a manager has heard it.
+   * Announces a graceful restart and ends the session, so that the managers do not reschedule this
+   * node's tasks. Call {@link #close} afterwards. The stage completes within about 2 s, even if no
+   * manager replies.
    */
   public CompletionStage<Void> takeBreak() {
     CompletableFuture<Void> taken = promises.open();
@@ -311,8 +306,8 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Ends the session and does nothing more. Tasks keep running; a later worker with the same disk
-   * takes them up again.
+   * Ends the session and stops the worker. Tasks keep running, and a later worker with the same
+   * disk resumes them.
    */
   @Override
   public void close() {
@@ -326,13 +321,13 @@ public final class Worker implements AutoCloseable {
         });
   }
 
-  /** Work for the loop that may fail. */
+  /** An action that runs on the event loop and may throw. */
   private interface Work<T> {
     @Nullable T run() throws IOException;
   }
 
   /**
-   * Completes {@code stage} with what {@code work} gives on the loop, unless that is still open.
+   * Runs {@code work} on the loop and completes {@code stage}, unless the stage is already done.
    */
   private <T> CompletionStage<T> inLoop(CompletableFuture<T> stage, Work<T> work) {
     if (stage.isDone()) {
@@ -416,7 +411,7 @@ public final class Worker implements AutoCloseable {
 
   private final class SessionWork implements Agent.Work {
     private final Supplier<String> nodeId;
-    private boolean asked; // of the session that is about to open: what runs here
+    private boolean asked; // whether the new session's manager wants this node's task list
 
     private SessionWork(Supplier<String> nodeId) {
       this.nodeId = nodeId;
@@ -487,7 +482,9 @@ public final class Worker implements AutoCloseable {
       };
     }
 
-    /** One that is lost is made up for by the next, and nobody waits for it for long. */
+    /**
+     * Acknowledges a network update without retrying, because the next acknowledgement covers it.
+     */
     private static void acknowledge(AgentLink link, String sessionId, long index) {
       var _ =
           link.applied(AppliedRequest.newBuilder().setSessionId(sessionId).setIndex(index).build());
@@ -510,7 +507,7 @@ public final class Worker implements AutoCloseable {
           networks.ifPresent(to -> to.withdrawn(update.getWithdrawn().getTaskIdsList()));
           yield "";
         }
-        case UPDATE_NOT_SET -> ""; // a newer manager says something that this node need not know
+        case UPDATE_NOT_SET -> ""; // ignore update types from newer managers
       };
     }
 
@@ -518,7 +515,7 @@ public final class Worker implements AutoCloseable {
     public void assignsOnly() {
       networks.ifPresent(NetworkFollower::end);
       if (gossiped.filter(GossipedNetworks::begin).isPresent()) {
-        agent.describeAgain(); // such a manager looks for other words than ours
+        agent.describeAgain(); // Docker Engine managers expect other plugin names
       }
     }
 
@@ -567,7 +564,7 @@ public final class Worker implements AutoCloseable {
 
     private Builder() {}
 
-    /** This node's id, as its certificate has it. */
+    /** Sets this node's ID, which must match its certificate. */
     public Builder nodeId(Supplier<String> nodeId) {
       this.nodeId = nodeId;
       return this;
@@ -578,58 +575,58 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** What runs the tasks. The worker does not close it. */
+    /** Sets the engine that runs tasks. The worker does not close it. */
     public Builder engine(Engine engine) {
       this.engine = engine;
       return this;
     }
 
     /**
-     * Where tasks are kept, under names beginning with {@code task-}, and the cluster's {@code
-     * generation}; by default in memory.
+     * Sets the storage for task records ({@code task-*}) and the cluster's {@code generation}. The
+     * default is in memory.
      */
     public Builder disk(Disk disk) {
       this.disk = disk;
       return this;
     }
 
-    /** Where everything happens; by default on a thread that the worker starts and ends. */
+    /** Sets the event loop. By default the worker runs its own thread. */
     public Builder eventLoop(EventLoop loop) {
       this.loop = loop;
       return this;
     }
 
-    /** By default the machine's. */
+    /** Sets the clock. The default is the system clock. */
     public Builder clock(Clock clock) {
       this.clock = clock;
       return this;
     }
 
     /**
-     * Spreads waits and choices of managers; touched only from the event loop. Need not be secure.
+     * Sets the source of jitter and manager choices. Used only on the event loop; need not be
+     * secure.
      */
     public Builder random(RandomGenerator random) {
       this.random = random;
       return this;
     }
 
-    /** How to reach the manager at an address. Not needed with {@link #manager}. */
+    /** Sets the factory for manager connections. Not needed with {@link #manager}. */
     public Builder links(LinkFactory links) {
       this.links = links;
       return this;
     }
 
-    /** Where to look for a manager at first, host:port each. */
+    /** Sets the initial manager addresses, as host:port. */
     public Builder managers(List<String> addresses) {
       this.managers = List.copyOf(addresses);
       return this;
     }
 
     /**
-     * The cluster has one manager, and it is in this JVM; in place of {@link #links} and {@link
-     * #managers}.
+     * Uses a single manager in this JVM, instead of {@link #links} and {@link #managers}.
      *
-     * @param link makes a new link at every registration
+     * @param link creates a new link for every registration
      */
     public Builder manager(Supplier<AgentLink> link) {
       this.links = address -> link.get();
@@ -637,15 +634,15 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** What the node trusts and who issued its certificate; by default nothing. */
+    /** Sets the root CA and certificate issuer that the node reports. Empty by default. */
     public Builder tlsInfo(Supplier<NodeTLSInfo> tlsInfo) {
       this.tlsInfo = tlsInfo;
       return this;
     }
 
     /**
-     * What carries networks that span nodes; the worker does not close it. By default nothing does,
-     * and the node should not say that it is on any.
+     * Sets the data plane for overlay networks, which the worker does not close. Without one, the
+     * engine should not advertise overlay support.
      */
     public Builder dataPlane(DataPlane dataPlane) {
       this.dataPlane = dataPlane;
@@ -653,10 +650,10 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * How to find out who is on such networks where the managers are stock engines. Without it the
-     * node is on none there.
+     * Sets the gossip source of overlay endpoints, for clusters with Docker Engine managers.
+     * Without it, the node cannot use such a cluster's overlay networks.
      *
-     * @param reachedAt where other nodes send their frames
+     * @param reachedAt the address to which other nodes send overlay traffic
      */
     public Builder hearsay(Hearsay hearsay, Supplier<String> reachedAt) {
       this.hearsay = hearsay;
@@ -665,20 +662,20 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Where other nodes send the frames of such networks; by default where the agent comes from.
+     * Sets the address for overlay traffic. The default is the agent connection's source address.
      */
     public Builder dataPathAddr(Supplier<String> dataPathAddr) {
       this.dataPathAddr = dataPathAddr;
       return this;
     }
 
-    /** The version of the program that the worker is part of, for operators; empty by default. */
+    /** Sets the daemon version that the node reports to operators. Empty by default. */
     public Builder program(String program) {
       this.program = program;
       return this;
     }
 
-    /** Hears about sessions, managers and certificates; by default nobody does. */
+    /** Sets an optional listener for session, manager and certificate events. */
     public Builder listener(AgentListener listener) {
       this.listener = listener;
       return this;

@@ -1,4 +1,7 @@
-/** The agent of a node, embeddable: takes assignments from a manager and runs them on an engine. */
+/**
+ * The embeddable node agent, which receives task assignments from a manager and runs them on an
+ * engine.
+ */
 @NullMarked
 package dev.swarm.worker;
 

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a worker does by itself while no manager hears it, and when it comes back. */
+/** Tests a worker's behaviour while no manager is reachable, and after it reconnects. */
 final class AloneTest {
   private static final RestartPolicy ALWAYS = policy(RestartCondition.ANY).build();
 
@@ -102,7 +102,7 @@ final class AloneTest {
   @Test
   void whatWasSaidToBeOverIsOver() {
     run(ALWAYS);
-    manager.standingSilent = true; // it is said, and nobody answers
+    manager.standingSilent = true; // the report is sent but never acknowledged
     engine.exit("t1", 1);
     loop.passMillis(100);
     loseManager();

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A worker whose managers assign tasks and say nothing of other nodes. */
+/** Tests a worker with Docker Engine managers, which send tasks but no network updates. */
 final class StockManagersTest {
   private final VirtualTime loop = new VirtualTime();
   private final ScriptedEngine engine = new ScriptedEngine(loop);

@@ -40,7 +40,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Every stage that a worker hands out completes or fails, whatever is behind it. */
+/**
+ * Tests that every stage a worker returns completes or fails, even if its dependencies misbehave.
+ */
 final class WorkerPromisesTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -48,7 +50,7 @@ final class WorkerPromisesTest {
   private final ScriptedEngine engine = new ScriptedEngine(loop);
   private final ScriptedManager manager = new ScriptedManager(loop);
 
-  /** What one operation of a caller's engine does instead of its work. */
+  /** The ways in which an engine operation can misbehave. */
   private enum Fault {
     THROWS,
     THROWS_AN_ERROR,
@@ -262,7 +264,7 @@ final class WorkerPromisesTest {
     assertDone(worker.registered(), "registered");
   }
 
-  /** A link whose manager knows nobody. */
+  /** A link to a manager that rejects every node as unknown. */
   private static final class Stranger implements AgentLink {
     private final AgentLink behind;
 

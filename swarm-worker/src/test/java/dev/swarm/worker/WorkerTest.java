@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Stories of one worker and one manager, in virtual time. */
+/** Scenario tests of one worker against a fake manager and engine, in virtual time. */
 final class WorkerTest {
   private final VirtualTime loop = new VirtualTime();
   private final ScriptedEngine engine = new ScriptedEngine(loop);
@@ -324,9 +324,9 @@ final class WorkerTest {
       int before = manager.registrations.size();
       manager.frozen = "m" + (1 + i % 3) + ":2377";
       if (!manager.addresses.getLast().equals(manager.frozen)) {
-        manager.reset(); // as a follower does that has lost its leader
+        manager.reset(); // like a follower that has lost its leader
       }
-      loop.passMillis(4700); // so long the next leader waits
+      loop.passMillis(4700); // the time that a new leader waits for the node
       assertEquals(before + 1, manager.registrations.size(), "after loss " + i);
     }
   }
@@ -426,7 +426,7 @@ final class WorkerTest {
     manager.send(message.setNode(node).build());
     node.getStatusBuilder().setMessage("status does not count");
     manager.send(message.setNode(node).build());
-    // An empty list of managers would leave the node nowhere to go.
+    // An empty manager list must be ignored, or the node could not reconnect.
     manager.send(SessionMessage.newBuilder().setSessionId("session-1").build());
     loop.passMillis(100);
     assertEquals(1, heard.renewals);

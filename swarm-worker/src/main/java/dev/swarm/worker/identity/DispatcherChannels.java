@@ -23,8 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens this node's channels to managers. All of them share one network thread and unpooled
- * buffers: a worker talks little and should stay small. Safe for use by many threads.
+ * Opens this node's gRPC channels to managers. They share one network thread and use unpooled
+ * buffers, because a worker has little traffic and should use little memory. Thread-safe.
  */
 public final class DispatcherChannels implements AutoCloseable {
   // Long enough for one retransmission of a lost SYN.
@@ -40,9 +40,8 @@ public final class DispatcherChannels implements AutoCloseable {
   private final Clock clock;
 
   /**
-   * @param callbacks where replies are delivered and host names looked up: a pool, not the caller's
-   *     own event loop
-   * @param clock against which certificates of managers are checked
+   * @param callbacks a thread pool for replies and DNS lookups; not the caller's event loop
+   * @param clock the time for validating managers' certificates
    */
   public DispatcherChannels(Executor callbacks, Clock clock) {
     this.callbacks = callbacks;
@@ -50,10 +49,9 @@ public final class DispatcherChannels implements AutoCloseable {
   }
 
   /**
-   * A channel with mutual TLS, for everything but joining. It connects at its first call, and again
-   * with the identity of that moment whenever the connection was lost. The caller shuts it down.
-   * One call to this is one TCP connection: a heartbeat on a fresh connection needs a second
-   * channel.
+   * Opens a mutual TLS channel, which the caller must shut down. It connects at the first call, and
+   * reconnects with the then current certificate. Each channel is one TCP connection, so a hedged
+   * heartbeat needs a second channel.
    */
   public ManagedChannel open(HostPort manager, IdentityHolder identity) {
     String name = PeerIdentity.MANAGER_NAME;
@@ -98,7 +96,7 @@ public final class DispatcherChannels implements AutoCloseable {
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
         .executor(callbacks)
         .offloadExecutor(callbacks)
-        // Managers are on the cluster's own network; a proxy of the environment is for the web.
+        // Ignore proxy settings: managers are on the cluster's own network.
         .proxyDetector(_ -> null)
         .disableServiceConfigLookUp()
         .disableRetry()

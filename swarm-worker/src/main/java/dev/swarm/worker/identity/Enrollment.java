@@ -27,13 +27,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders one certificate over an open channel: sends a request for a new key, then asks until the
- * certificate is there. Blocks; bounded in time.
+ * Obtains one certificate from a manager: sends a signing request (CSR) for a new key, then polls
+ * until the certificate is issued. Blocks, with a timeout.
  */
 final class Enrollment {
   static final int CALL_SECONDS_MAX = 5;
 
-  /** The largest answer taken from a manager that is not yet trusted, or need not send more. */
+  /** The size limit for a reply from the CA, which may not be trusted yet. */
   static final int REPLY_BYTES_MAX = 1024 * 1024;
 
   private static final int TEXT_MAX = 400;
@@ -46,7 +46,7 @@ final class Enrollment {
   private final Duration patience;
 
   /**
-   * @param patience how long to wait for the certificate in all
+   * @param patience the total time to wait for the certificate
    */
   Enrollment(Clock clock, SecureRandom random, Pause pause, Duration patience) {
     this.clock = clock;
@@ -56,7 +56,7 @@ final class Enrollment {
   }
 
   /**
-   * @param order token and availability; the signing request is filled in here
+   * @param order the token and availability; this method adds the signing request
    * @throws JoinException of any kind but ADDRESS and FINGERPRINT
    */
   NodeIdentity enroll(Channel channel, RootCertificate root, IssueNodeCertificateRequest order)
@@ -94,7 +94,7 @@ final class Enrollment {
     }
   }
 
-  /** The chain, once the manager has signed exactly our request. */
+  /** Returns the certificate chain if the manager has signed this exact request. */
   private static Optional<ByteString> poll(Channel channel, String nodeId, ByteString request)
       throws JoinException, InterruptedException {
     NodeCertificateStatusResponse reply;
@@ -105,7 +105,7 @@ final class Enrollment {
                   NodeCertificateStatusRequest.newBuilder().setNodeId(nodeId).build());
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        // The manager may hold the question until it has an answer; ask again.
+        // The manager may block the call until the certificate is issued, so poll again.
         return Optional.empty();
       }
       throw refusal(e);
@@ -155,7 +155,7 @@ final class Enrollment {
         .withMaxInboundMessageSize(REPLY_BYTES_MAX);
   }
 
-  /** What a failed call means to the one who wanted a certificate. */
+  /** Converts a gRPC failure to a {@link JoinException}. */
   static JoinException refusal(StatusRuntimeException e) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException("interrupted while waiting for the manager");
@@ -178,7 +178,7 @@ final class Enrollment {
     };
   }
 
-  /** The innermost message: outer ones only say that input or output failed. */
+  /** Returns the root cause's message, because the outer ones are generic I/O errors. */
   private static String deepest(Throwable thrown) {
     Throwable at = thrown;
     for (int depth = 0; at.getCause() != null && depth < 16; depth++) {
@@ -187,7 +187,7 @@ final class Enrollment {
     return at.getMessage() == null ? at.getClass().getSimpleName() : shown(at.getMessage());
   }
 
-  /** Text of the other side, fit for one line. */
+  /** Sanitizes and truncates remote text to one line. */
   private static String shown(@Nullable String text) {
     if (text == null || text.isBlank()) {
       return "no reason given";

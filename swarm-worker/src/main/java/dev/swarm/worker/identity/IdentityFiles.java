@@ -21,10 +21,9 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 
 /**
- * A node's identity in a directory, under the names that engines use: {@code swarm-root-ca.crt},
- * {@code swarm-node.crt}, {@code swarm-node.key}. The directory is 0700 and the key 0600. A crash
- * while storing leaves the old identity or the new one, never neither. Used by one thread at a
- * time.
+ * Stores a node's TLS identity under Docker's file names: {@code swarm-root-ca.crt}, {@code
+ * swarm-node.crt} and {@code swarm-node.key}. The directory has mode 0700 and the key 0600. A crash
+ * during a store leaves the old or the new identity. Not thread-safe.
  */
 public final class IdentityFiles {
   private static final String ROOT = "swarm-root-ca.crt";
@@ -39,16 +38,17 @@ public final class IdentityFiles {
   private Optional<String> passphrase = Optional.empty();
 
   /**
-   * @param directory usually {@code certificates} in a node's data directory; made when first
-   *     needed
-   * @param random for the encryption of a key that is {@link #lock locked}
+   * @param directory usually {@code certificates} in a node's data directory; created on demand
+   * @param random for encrypting a {@link #lock locked} key
    */
   public IdentityFiles(Path directory, SecureRandom random) {
     this.directory = directory;
     this.random = random;
   }
 
-  /** Whether there is a key here that only {@link #lock} makes readable. */
+  /**
+   * Returns whether the stored key is encrypted, so that {@link #lock} must supply a passphrase.
+   */
   public boolean isLocked() throws IOException {
     try {
       Optional<byte[]> key = read(KEY);
@@ -59,7 +59,7 @@ public final class IdentityFiles {
       return key.isPresent()
           && (PrivateKeys.isEncrypted(key.get()) || needsEncryptedPendingKey(key.get()));
     } catch (CredentialException e) {
-      return false; // load says what is wrong with it
+      return false; // load reports the error
     }
   }
 
@@ -96,15 +96,15 @@ public final class IdentityFiles {
     }
   }
 
-  /** The passphrase that the private key is encrypted with from now on; empty for none. */
+  /** Sets the passphrase for later loads and stores of the private key; empty for none. */
   public void lock(Optional<String> with) {
     passphrase = with;
   }
 
   /**
-   * What is stored, out of date or not; empty if this node never joined.
+   * Loads the stored identity, even if expired. Returns empty if this node never joined.
    *
-   * @throws CredentialException naming the file that is missing, malformed or another's
+   * @throws CredentialException if a file is missing, malformed or does not match the others
    */
   public Optional<NodeIdentity> load() throws IOException, CredentialException {
     Optional<byte[]> chain = read(CHAIN);
@@ -131,12 +131,12 @@ public final class IdentityFiles {
     write(CHAIN, identity.chainPem(), Readers.EVERYBODY);
     DurableFiles.force(directory);
     publish(ROOT);
-    // The key goes last: until then its pending file says which of the two belongs to the chain.
+    // The key goes last, so that after a crash the pending key file can complete the store.
     publish(CHAIN);
     publish(KEY);
   }
 
-  /** Forgets the identity, as on leaving a swarm. */
+  /** Deletes the identity, for example when the node leaves its swarm. */
   public void delete() throws IOException {
     passphrase = Optional.empty();
     for (String name : new String[] {KEY, CHAIN, ROOT}) {
@@ -148,14 +148,14 @@ public final class IdentityFiles {
     }
   }
 
-  /** Completes a store that ended between its last two renames, if that is what happened. */
+  /** Completes a store that crashed between its last two renames, if the pending key matches. */
   private Optional<NodeIdentity> finish(RootCertificate root, byte[] chain, byte[] pendingKey)
       throws IOException {
     NodeIdentity identity;
     try {
       identity = assemble(root, chain, pendingKey);
     } catch (CredentialException e) {
-      // The store ended earlier: its key is for a certificate that never took effect.
+      // The store crashed earlier: the pending key's certificate was never installed.
       return Optional.empty();
     }
     publish(KEY);

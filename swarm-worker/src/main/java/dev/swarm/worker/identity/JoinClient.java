@@ -17,7 +17,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Turns a join token into an identity. Stores nothing: a join that fails changed nothing here. */
+/**
+ * Exchanges a join token for a node certificate. Stores nothing, so a failed join leaves no state.
+ */
 public final class JoinClient {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -30,10 +32,10 @@ public final class JoinClient {
   }
 
   /**
-   * Joins by one manager. Blocks for at most some 30 seconds; interrupting it is safe.
+   * Joins through one manager. Blocks for at most about 30 s, and is safe to interrupt.
    *
-   * @param token without one the manager is asked for its refusal, and not believed otherwise
-   * @throws JoinException whose kind and message say what to do
+   * @param token if empty, the join always fails, normally with the manager's error message
+   * @throws JoinException with a kind and a message for the user
    */
   public NodeIdentity join(
       HostPort manager, Optional<JoinToken> token, NodeSpec.Availability availability)
@@ -63,10 +65,10 @@ public final class JoinClient {
   }
 
   /**
-   * Gets another certificate for node {@code nodeId}, whose old one has expired. Blocks as {@link
-   * #join} does.
+   * Gets a new certificate for node {@code nodeId}, whose old one has expired. Blocks like {@link
+   * #join}.
    *
-   * @param token made by a manager for this node alone
+   * @param token a readmission token for this node
    */
   public NodeIdentity comeBack(HostPort manager, JoinToken token, String nodeId)
       throws JoinException, InterruptedException {
@@ -91,7 +93,7 @@ public final class JoinClient {
     }
   }
 
-  /** The root that the manager serves, proved by the token's digest. */
+  /** Fetches the manager's root CA and verifies it against the token's digest. */
   private RootCertificate fetchRoot(HostPort manager, Optional<JoinToken> token)
       throws JoinException, InterruptedException {
     ManagedChannel channel = channels.openUnverified(manager);

@@ -1,25 +1,25 @@
 package dev.swarm.worker.identity;
 
-/** A certificate that could not be obtained. The message is a sentence for the user. */
+/** A failure to obtain a node certificate during a join or renewal. The message is for users. */
 public final class JoinException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** What went wrong, for exit codes and tests. */
+  /** The category of a join failure. */
   public enum Kind {
-    /** The address given makes no sense. */
+    /** The manager address is invalid. */
     ADDRESS,
     /** No connection to the manager. */
     UNREACHABLE,
-    /** The manager belongs to another cluster than the token. */
+    /** The manager's root CA does not match the token. */
     FINGERPRINT,
     /** The manager does not know the token's secret. */
     TOKEN,
     /** The manager did not issue a certificate in time. */
     TIMEOUT,
-    /** The manager, or this node on seeing what it sent, refused. */
+    /** The manager refused the request, or this node rejected the manager's reply. */
     REFUSED;
 
-    /** Whether the same may succeed later. */
+    /** Returns whether the failure is temporary, so that a retry may succeed. */
     public boolean mayPass() {
       return switch (this) {
         case UNREACHABLE, TIMEOUT -> true;

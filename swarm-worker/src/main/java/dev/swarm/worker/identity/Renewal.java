@@ -22,8 +22,8 @@ public final class Renewal {
   }
 
   /**
-   * Asks {@code manager}. The role may come back changed, node and cluster may not. Nothing is
-   * stored or replaced here. Blocks for at most some 70 seconds.
+   * Gets a new certificate from {@code manager}, without storing it. The role may change, but not
+   * the node or cluster ID. Blocks for at most about 70 s.
    */
   public NodeIdentity renew(HostPort manager, IdentityHolder identity)
       throws JoinException, InterruptedException {

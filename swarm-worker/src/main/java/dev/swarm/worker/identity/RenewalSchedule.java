@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's certificate current: renews at a random point between 50 and 80 % of its life, at
- * once when told, and after a failure with a growing delay, never in a tight loop. All state lives
- * on the event loop; methods may be called from any thread.
+ * Schedules the renewal of a node's certificate: at a random point between 50% and 80% of its
+ * lifetime, immediately on request, and with exponential backoff after a failure. Attempts are at
+ * least 1 s apart. Methods are thread-safe; the state is confined to the event loop.
  */
 public final class RenewalSchedule implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RenewalSchedule.class);
@@ -28,16 +28,16 @@ public final class RenewalSchedule implements AutoCloseable {
   private static final Duration DELAY_MAX = Duration.ofMinutes(5);
   private static final int DOUBLINGS_MAX = 10;
   private static final int TRIES_LEFT_MIN = 10;
-  // A timer far ahead would sleep through a machine's suspension; look at the clock in between.
+  // A long timer ignores time spent in suspend, so check the wall clock periodically.
   private static final Duration CHECK_EVERY = Duration.ofHours(1);
 
-  /** One attempt; blocks. */
+  /** Performs one blocking renewal attempt. */
   @FunctionalInterface
   public interface Attempt {
     NodeIdentity renew() throws JoinException, InterruptedException;
   }
 
-  /** Makes an identity durable before it is used. */
+  /** Persists an identity before it is used. */
   @FunctionalInterface
   public interface Store {
     void store(NodeIdentity identity) throws IOException;
@@ -58,13 +58,13 @@ public final class RenewalSchedule implements AutoCloseable {
   private boolean running;
   private boolean again;
   private Optional<NodeRole> wanted =
-      Optional.empty(); // what was told last, and no attempt has answered since
+      Optional.empty(); // the role last requested since the last renewal
   private boolean closed;
   private int failures;
 
   /**
-   * @param renewed told on the event loop after the holder has the new identity
-   * @param blocking where attempts run, one at a time
+   * @param renewed called on the event loop after the holder has the new identity
+   * @param blocking runs the attempts, one at a time
    * @param random numbers from 0 (inclusive) to 1
    */
   public RenewalSchedule(
@@ -86,7 +86,7 @@ public final class RenewalSchedule implements AutoCloseable {
     this.random = random;
   }
 
-  /** Begins with the holder's certificate; one that is past its time is renewed at once. */
+  /** Schedules the renewal of the current certificate, immediately if it is overdue. */
   public void start() {
     loop.execute(() -> dueAt(identity.current().renewAt(random.getAsDouble())));
   }
@@ -95,20 +95,20 @@ public final class RenewalSchedule implements AutoCloseable {
   public void renewNow() {
     loop.execute(
         () -> {
-          // While an attempt runs, its answer may be older than this wish.
+          // A running attempt may predate this request, so another must follow.
           again = running;
           dueAt(clock.now());
         });
   }
 
   /**
-   * Renews because this node's role is to be {@code role}, until the certificate says so. An
-   * attempt that runs may bring it already.
+   * Renews the certificate if it does not have {@code role}. A running attempt that yields the role
+   * is sufficient.
    */
   public void renewFor(NodeRole role) {
     loop.execute(
         () -> {
-          // What an attempt under way brings may be another role than the certificate has today.
+          // Always record the role, because a running attempt may yield a different one.
           wanted = Optional.of(role);
           if (role != identity.current().role()) {
             dueAt(clock.now());
@@ -116,7 +116,7 @@ public final class RenewalSchedule implements AutoCloseable {
         });
   }
 
-  /** No attempt begins any more; one that runs has no effect. */
+  /** Stops renewing. The result of a running attempt is not installed in the holder. */
   @Override
   public void close() {
     loop.execute(
@@ -181,7 +181,10 @@ public final class RenewalSchedule implements AutoCloseable {
     dueAt(asked ? clock.now() : nextTime(next));
   }
 
-  /** A backdate as long as the lifetime puts the usual point into the past: not again at once. */
+  /**
+   * Returns the next renewal time. If backdating puts it in the past, waits half the remaining
+   * life.
+   */
   private Instant nextTime(NodeIdentity next) {
     Instant now = clock.now();
     Instant usual = next.renewAt(random.getAsDouble());
@@ -197,7 +200,9 @@ public final class RenewalSchedule implements AutoCloseable {
     dueAt(clock.now().plus(delay));
   }
 
-  /** Doubles with each failure, up to a bound that leaves a short-lived certificate some tries. */
+  /**
+   * Returns an exponential delay, capped so that a short-lived certificate gets several attempts.
+   */
   private Duration backOff() {
     long most =
         Math.clamp(
@@ -209,7 +214,7 @@ public final class RenewalSchedule implements AutoCloseable {
     return Duration.ofMillis(millis + (long) (millis * random.getAsDouble() / 2));
   }
 
-  /** Of the certificate's life; never negative. */
+  /** Returns the certificate's remaining lifetime, or zero if it has expired. */
   private static Duration left(NodeIdentity identity, Instant now) {
     Duration left = Duration.between(now, identity.notAfter());
     return left.isNegative() ? Duration.ZERO : left;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Asks managers in turn until one answers: any of them may be down. */
+/** Tries a call on each manager in turn until one responds. */
 final class AnyManager {
   private AnyManager() {}
 

@@ -25,13 +25,13 @@ final class JoinAttempt {
       "The join was cancelled because this node left the swarm.";
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
 
-  /** One exchange with the managers; blocks. */
+  /** Makes one blocking request to the managers for a certificate. */
   @FunctionalInterface
   interface Ask {
     TokenExchange.Granted ask() throws JoinException, InterruptedException;
   }
 
-  /** Makes this node a member with what was granted; blocks. */
+  /** Starts this node's membership with the issued certificate. Blocks. */
   @FunctionalInterface
   interface Enter {
     void enter(TokenExchange.Granted granted) throws InterruptedException;
@@ -114,7 +114,7 @@ final class JoinAttempt {
     return lastError;
   }
 
-  /** Whether it ended without this node in the swarm. */
+  /** Returns whether the attempt has failed permanently or was cancelled. */
   boolean isRefused() {
     return entered.isCompletedExceptionally();
   }

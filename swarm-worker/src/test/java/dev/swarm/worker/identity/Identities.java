@@ -12,7 +12,7 @@ import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Instant;
 
-/** Gives out identities of one cluster. */
+/** Issues test node identities from one certificate authority. */
 final class Identities {
   private final SecureRandom random = new SecureRandom();
   private final CertificateAuthority authority;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is stored comes back, whole, also after a crash at any rename. */
+/** Tests storing, loading and encrypting a node's identity, including crashes between renames. */
 class IdentityFilesTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
@@ -203,7 +203,7 @@ class IdentityFilesTest {
     assertSame(identity, opened().load().orElseThrow());
   }
 
-  /** Between the last two renames the new key lies beside the old one. */
+  /** Simulates a crash between the last two renames, which leaves both key files. */
   @Test
   void aCrashWhileSealingAnewLeavesOneOfTheTwoSeals() throws Exception {
     NodeIdentity identity = identity();

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When renewals are tried, in virtual time. */
+/** Tests the timing of certificate renewals, in virtual time. */
 class RenewalScheduleTest {
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
 
@@ -101,7 +101,7 @@ class RenewalScheduleTest {
     assertTrue(attempts.size() >= 9 && attempts.size() <= 12, "attempts: " + attempts.size());
   }
 
-  /** A session says what role a node is to have again with every change of the node. */
+  /** The manager repeats the node's role with every change of the node. */
   @Test
   void aRoleThatIsToldTwiceIsAskedForOnce() {
     RenewalSchedule schedule = started();

@@ -10,7 +10,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A worker's questions do not depend on one manager. */
+/** Tests that a worker's call fails over between managers. */
 final class AnyManagerTest {
   private static String ask(String... managers) {
     return AnyManager.ask(

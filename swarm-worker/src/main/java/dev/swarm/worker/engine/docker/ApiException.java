@@ -1,8 +1,8 @@
 package dev.swarm.worker.engine.docker;
 
-/** The engine answered with an error, or did not answer. */
+/** A Docker Engine API call that returned an error or got no response. */
 public final class ApiException extends RuntimeException {
-  /** In place of a status, where there was no answer. */
+  /** The status value for a call that got no response. */
   static final int UNANSWERED = 0;
 
   private static final long serialVersionUID = 1L;
@@ -20,19 +20,19 @@ public final class ApiException extends RuntimeException {
   }
 
   /**
-   * @param what happened
-   * @param why as the machine says it
+   * @param what the failed operation
+   * @param why the underlying cause
    */
   static ApiException unanswered(String what, String why) {
     return new ApiException(UNANSWERED, what + ": " + why, why);
   }
 
-  /** What the engine said, or why it did not. */
+  /** Returns the engine's error message, or the reason why it did not respond. */
   public String text() {
     return text;
   }
 
-  /** Whether the engine was not there to answer: nothing is known of what was asked. */
+  /** Returns whether the engine did not respond, so that the call's outcome is unknown. */
   public boolean isUnanswered() {
     return status == UNANSWERED;
   }

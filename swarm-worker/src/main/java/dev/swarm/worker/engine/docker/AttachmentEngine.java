@@ -28,12 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Keeps attachments to the cluster's networks for containers that this node's own user runs. Such a
- * task runs no program: it lasts as long as a container has its address. Safe for use by many
- * threads.
+ * Runs network attachment tasks, which reserve a swarm network address for a standalone container.
+ * Such a task has no process: it lasts while a container uses the address. Thread-safe.
  */
 public final class AttachmentEngine implements Engine {
-  /** So long a place waits for its container to be made. */
+  /** How long an attachment waits for its container to be created. */
   static final Duration CLAIMED_WITHIN = Duration.ofSeconds(60);
 
   private static final long DESCRIBE_SECONDS_MAX = 5;
@@ -48,7 +47,7 @@ public final class AttachmentEngine implements Engine {
   private final ConcurrentHashMap<String, Held> held = new ConcurrentHashMap<>();
   private volatile List<String> legacyBridges = List.of();
 
-  /** A place on its way to being given back. */
+  /** The state of one attachment until it is released. */
   private static final class Held {
     private final CompletableFuture<ContainerNetwork> ready = new CompletableFuture<>();
     private final CompletableFuture<Exit> over = new CompletableFuture<>();
@@ -70,7 +69,7 @@ public final class AttachmentEngine implements Engine {
     events.start(executor);
   }
 
-  /** Completes when the task {@code id} has its place here; fails if it cannot have one. */
+  /** Completes with the attachment of task {@code id} once it is prepared, or fails with it. */
   public CompletionStage<ContainerNetwork> place(String id) {
     return held(id).ready;
   }
@@ -144,7 +143,7 @@ public final class AttachmentEngine implements Engine {
     if (!event.path("Action").asText().equals("connect")) {
       checkAll();
     } else if (!held.isEmpty() && about.path("type").asText().equals(NetworkPlugin.DRIVER)) {
-      // The engine says so before its lists do, and shows the container only when it is done.
+      // The event precedes the change in container lists, but an inspect waits for the change.
       var _ =
           async(() -> inspect(about.path("container").asText()))
               .thenAccept(
@@ -169,7 +168,7 @@ public final class AttachmentEngine implements Engine {
     if (mine.over.isDone()) {
       return;
     }
-    // Noted first: a list from before its container was made does not say that it is gone.
+    // Read the flags first: a list that predates the container does not prove that it is gone.
     boolean due = mine.claimed || mine.expired;
     try {
       ContainerNetwork place = networks.places(task).getFirst();
@@ -177,7 +176,7 @@ public final class AttachmentEngine implements Engine {
       if (holder.isPresent()) {
         mine.claimed = true;
         networks.fulfilled(task.getId());
-        synchronized (mine) { // what the engine said last is told last
+        synchronized (mine) { // keeps notifications in the order of the inspections
           latecomers.ifPresent(late -> tell(late, task, place, inspect(holder.get())));
         }
       } else if (due) {
@@ -185,10 +184,10 @@ public final class AttachmentEngine implements Engine {
         latecomers.ifPresent(late -> late.isGone(task.getId()));
         mine.over.complete(Exit.of(Unit.NONE, ""));
       } else if (mine.claimed) {
-        check(mine, task); // seen meanwhile: only a new list tells which was the older
+        check(mine, task); // another check saw the container; list again to resolve the race
       }
     } catch (ApiException e) {
-      // The engine is away: when it is back, its event stream begins anew.
+      // The engine is unreachable. Reconnecting the event stream triggers another check.
     }
   }
 
@@ -204,7 +203,7 @@ public final class AttachmentEngine implements Engine {
     }
   }
 
-  /** The id of the container that has the place. */
+  /** Returns the ID of the container that uses the attachment's address. */
   private Optional<String> holder(ContainerNetwork place) {
     for (JsonNode container : networks.containers(place.network())) {
       for (JsonNode endpoint : container.path("NetworkSettings").path("Networks")) {

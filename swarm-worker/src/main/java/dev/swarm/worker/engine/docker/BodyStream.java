@@ -5,8 +5,8 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 
 /**
- * What the engine sends. Another thread may close the response while it is read: then reading fails
- * as it does when the engine breaks off, and not with a fault of the HTTP client's own.
+ * An engine response body that another thread may close during a read. The read then throws {@code
+ * IOException} instead of the HTTP client's {@code IllegalStateException}.
  */
 final class BodyStream extends FilterInputStream {
   BodyStream(Response response) {

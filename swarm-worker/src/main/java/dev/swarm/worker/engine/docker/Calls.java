@@ -8,10 +8,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs calls to the engine on an executor. A call that the engine does not answer fails as {@link
- * EngineException#isAway() away}, which is no failure of the operation.
+ * Runs blocking engine calls on an executor. An unanswered call fails with a {@link
+ * EngineException#isAway() retryable} exception.
  *
- * @param executor must have a thread for every task given to it
+ * @param executor must provide a thread for every task
  */
 record Calls(Executor executor) {
   <T> CompletableFuture<T> run(Supplier<T> call) {
@@ -34,7 +34,7 @@ record Calls(Executor executor) {
     }
   }
 
-  /** Whether a stage failed only because the engine was not there. */
+  /** Returns whether a stage failed only because the engine was unreachable. */
   static boolean isAway(Throwable error) {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;

@@ -7,7 +7,7 @@ import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.Task;
 import java.util.List;
 
-/** A container as the engine described it at one moment. */
+/** The parsed result of inspecting a container. */
 record Container(JsonNode inspected) {
   private static final List<String> LOG_ATTRIBUTES =
       List.of("labels", "labels-regex", "env", "env-regex", "tag");
@@ -37,7 +37,7 @@ record Container(JsonNode inspected) {
     return health().equals("unhealthy");
   }
 
-  /** Whether its health is known, or it has none to wait for. */
+  /** Returns whether the health check has a result, or there is no health check. */
   boolean isSettled() {
     return !health().equals("starting");
   }
@@ -50,18 +50,18 @@ record Container(JsonNode inspected) {
     return inspected.path("Config").path("Tty").asBoolean();
   }
 
-  /** Whether its log driver was told to keep attributes with each line. */
+  /** Returns whether the log driver is configured to store attributes with each line. */
   boolean logsAttributes() {
     JsonNode options = inspected.path("HostConfig").path("LogConfig").path("Config");
     return LOG_ATTRIBUTES.stream().anyMatch(options::has);
   }
 
-  /** Whether it is on the network that the engine knows by that name. */
+  /** Returns whether the container is connected to the engine network with this name. */
   boolean isOn(String network) {
     return inspected.path("NetworkSettings").path("Networks").has(network);
   }
 
-  /** What it is to its task. */
+  /** Returns the container's status and published ports, for the task's status. */
   Unit unit(Task task) {
     return new Unit(
         ContainerStatus.newBuilder()
@@ -72,7 +72,7 @@ record Container(JsonNode inspected) {
         Ports.published(task, inspected));
   }
 
-  /** How it ended. */
+  /** Returns the container's exit status. */
   Exit exit(Task task) {
     return Exit.of(unit(task), state().path("Error").asText());
   }

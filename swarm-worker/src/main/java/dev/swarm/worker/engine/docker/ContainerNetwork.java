@@ -8,14 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Attachment of a container to one of its engine's networks.
+ * The attachment of a container to one of the local engine's networks.
  *
- * @param network the name that the engine knows it by
- * @param predefined the engine has the network by itself
- * @param address what the cluster gave; empty on networks that every node has for itself, which
- *     choose themselves
- * @param resolver who knows the network's names; none where the engine does
- * @param nameservers that the resolver is to ask for other names; its own if there are none
+ * @param network the network's name in the engine
+ * @param predefined whether the network is built in, such as {@code host}
+ * @param address the IP that the cluster allocated; empty on node-local networks
+ * @param resolver the DNS server for the network; empty if the engine resolves names
+ * @param nameservers the resolver's upstream servers; empty for its defaults
  * @param driverOptions the attachment's options for the network's driver
  * @param gateway whether the container's default route must use this network, although another of
  *     its networks has a gateway too
@@ -44,12 +43,12 @@ public record ContainerNetwork(
     this(network, predefined, address, resolver, nameservers, Map.of(), false);
   }
 
-  /** Of a network that the engine has all to itself. */
+  /** Returns an attachment to a node-local network, where the engine chooses the address. */
   static ContainerNetwork local(String network, boolean predefined) {
     return new ContainerNetwork(network, predefined, "", Optional.empty(), List.of());
   }
 
-  /** Of a network of the cluster, at an address that the cluster gave. */
+  /** Returns an attachment to an overlay network, with the address that the cluster allocated. */
   static ContainerNetwork at(String network, String address) {
     return new ContainerNetwork(network, false, address, Optional.empty(), List.of());
   }
@@ -79,7 +78,7 @@ public record ContainerNetwork(
     return predefined && network.equals("host");
   }
 
-  /** The endpoint as the engine is asked for it. */
+  /** Returns the endpoint settings for the Engine API. */
   ObjectNode endpoint() {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     if (!address.isEmpty()) {

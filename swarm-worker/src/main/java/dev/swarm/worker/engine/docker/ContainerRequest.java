@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Request to the engine for a task's container: a pure function of the task. */
+/** Converts a task to the Engine API request that creates its container. */
 final class ContainerRequest {
   static final String LABEL = "com.docker.swarm.";
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -34,10 +34,10 @@ final class ContainerRequest {
   }
 
   /**
-   * The body of {@code POST /containers/create}.
+   * Returns the body of {@code POST /containers/create}.
    *
-   * @param places the task's, the first of them being what the container is made with
-   * @throws EngineException if the task wants something that an engine cannot give
+   * @param places the task's network attachments; the container is created with the first
+   * @throws EngineException if the task's spec is invalid or unsupported
    */
   static ObjectNode of(Task task, List<FileMount> files, List<ContainerNetwork> places) {
     ContainerSpec spec = task.getSpec().getContainer();
@@ -182,7 +182,7 @@ final class ContainerRequest {
     return check;
   }
 
-  /** {@code IP host aliases…} of a hosts file becomes the engine's {@code host:IP}. */
+  /** Converts hosts file lines ({@code IP host aliases…}) to the engine's {@code host:IP}. */
   private static List<String> extraHosts(List<String> hosts) {
     return hosts.stream()
         .map(line -> line.strip().split("\\s+"))

@@ -14,16 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for containers to reach a state, all over one stream of the engine's events: an event only
- * says which container to inspect, and whenever the stream begins anew all of them are inspected.
- * Engines differ in the events that they send, so now and then all containers are inspected without
- * one. Safe for use by many threads.
+ * Waits for containers to reach a state, using one shared stream of engine events. An event only
+ * triggers an inspection, and a reconnect inspects all watched containers. Engines differ in the
+ * events they send, so the containers are also polled. Thread-safe.
  */
 final class ContainerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerWatch.class);
   static final Duration ROUND = Duration.ofSeconds(10);
 
-  // Not every engine takes a label without its value for one with any.
+  // The label filter needs the "=": not every engine matches a bare label key.
   private static final String FILTERS =
       "{\"type\":[\"container\"],\"label\":[\"com.docker.swarm.task=\"],"
           + "\"event\":[\"die\",\"destroy\",\"health_status\"]}";
@@ -38,7 +37,7 @@ final class ContainerWatch implements AutoCloseable {
     private final String containerId;
     private final Predicate<Container> reached;
     private final CompletableFuture<Container> future = new CompletableFuture<>();
-    // Health is not among what a list of containers tells in the same words everywhere.
+    // Engines report health differently in container lists, so such containers are inspected.
     private volatile boolean hasHealth;
 
     Waiter(String containerId, Predicate<Container> reached) {
@@ -48,8 +47,8 @@ final class ContainerWatch implements AutoCloseable {
   }
 
   /**
-   * @param presence is told whether the stream of events is open
-   * @param executor must have a thread for every task given to it
+   * @param presence is notified whether the event stream is connected
+   * @param executor must provide a thread for every task
    */
   ContainerWatch(
       EngineApi api, TaskContainers containers, EngineAvailability presence, Executor executor) {
@@ -82,13 +81,13 @@ final class ContainerWatch implements AutoCloseable {
       try {
         checkAll();
       } catch (RuntimeException e) {
-        // Of one round, not of the watch: nobody else would notice what ended without an event.
+        // Keep polling, or exits without an event would go unnoticed.
         LOG.error("cannot inspect this node's task containers, retrying at the next check", e);
       }
     }
   }
 
-  /** Looks at every container that somebody waits for and that may not be as it was. */
+  /** Inspects every watched container that is not running or has a health check. */
   void checkAll() {
     if (waiters.isEmpty()) {
       return;
@@ -103,7 +102,7 @@ final class ContainerWatch implements AutoCloseable {
                       each -> each.path("State").asText(),
                       (one, other) -> other));
     } catch (ApiException e) {
-      return; // When it is back, its event stream begins anew.
+      return; // Reconnecting the event stream triggers another check.
     }
     for (Waiter waiter : waiters) {
       if (waiter.hasHealth || !"running".equals(states.get(waiter.containerId))) {
@@ -113,8 +112,8 @@ final class ContainerWatch implements AutoCloseable {
   }
 
   /**
-   * Completes with what the engine says of the container as soon as {@code reached} accepts it.
-   * Fails with an {@link EngineException} when there is no such container any more.
+   * Completes with the container's state as soon as {@code reached} accepts it. Fails with an
+   * {@link EngineException} if the container no longer exists.
    */
   CompletableFuture<Container> until(String containerId, Predicate<Container> reached) {
     Waiter waiter = new Waiter(containerId, reached);
@@ -139,7 +138,7 @@ final class ContainerWatch implements AutoCloseable {
         waiter.future.completeExceptionally(
             new EngineException("the task's container was removed"));
       }
-      // Otherwise the engine is away: when it is back, its event stream begins anew.
+      // After any other error, the next poll or reconnect checks again.
     } catch (RuntimeException e) {
       LOG.error("cannot inspect container {}, retrying at the next check", waiter.containerId, e);
     }
@@ -153,7 +152,7 @@ final class ContainerWatch implements AutoCloseable {
     }
   }
 
-  /** Waits no more; stages that are open stay so. */
+  /** Stops watching. Pending stages are not completed. */
   @Override
   public void close() {
     closed = true;

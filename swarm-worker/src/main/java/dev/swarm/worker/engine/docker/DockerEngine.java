@@ -38,14 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs containers on whatever speaks the Docker Engine API on a socket, Podman included. Containers
- * carry the labels that Docker's own swarm mode gives them; by these labels they are found again
- * after a restart. Safe for use by many threads.
+ * Runs container tasks through the Docker Engine API, on Docker Engine or Podman. Containers carry
+ * the same labels as in Docker's swarm mode, which identify them after a restart. Thread-safe.
  */
 public final class DockerEngine implements Engine {
-  /**
-   * Set to 1 in the environment of a stock engine's daemon, it turns pulling off; so it does here.
-   */
+  /** The environment variable that disables image pulls when set to 1, as in Docker Engine. */
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
 
   private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
@@ -69,12 +66,12 @@ public final class DockerEngine implements Engine {
   private volatile Optional<EngineOffer> known = Optional.empty();
 
   /**
-   * What is under way for one task. The lock is held for calls that end soon, never for waiting.
+   * The in-memory state of one task. Its lock is held only for short calls, never while waiting.
    */
   private static final class Handle {
     private final ReentrantLock lock = new ReentrantLock();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    // Known for a container that this life of the daemon created: it needs no looking up.
+    // Set if this daemon run created the container, which saves a lookup.
     private volatile String containerId = "";
     private volatile boolean fresh;
     private volatile List<String> warnings = List.of();
@@ -82,10 +79,10 @@ public final class DockerEngine implements Engine {
 
   /**
    * @param engine {@code unix:///path/to/docker.sock}
-   * @param nodeId this node's id: what carries it as a label is ours
+   * @param nodeId this node's ID, which labels its containers and networks
    * @param secrets where secrets and configs are written for the engine to mount
-   * @param preferLocalImages never to pull
-   * @param addresses this node's on the networks that it carries to other nodes, if it does
+   * @param preferLocalImages whether to disable image pulls
+   * @param addresses this node's addresses on overlay networks, if it supports them
    */
   public DockerEngine(
       URI engine,
@@ -98,7 +95,7 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * @param pulls is told of each image that is pulled; the rest is as above
+   * @param pulls is notified of each image pull; the rest is as above
    */
   public DockerEngine(
       URI engine,
@@ -140,7 +137,9 @@ public final class DockerEngine implements Engine {
     watch.start();
   }
 
-  /** An engine for the places of containers that are not tasks; it ends with this one. */
+  /**
+   * Returns an engine for standalone containers' network attachments, usable until this one closes.
+   */
   public AttachmentEngine attachments(Optional<Latecomers> latecomers) {
     return new AttachmentEngine(api, networks, latecomers, executor);
   }
@@ -164,7 +163,7 @@ public final class DockerEngine implements Engine {
     return EngineInfo.of(info, plugins, spansNodes).withConditions(disk.conditions(info));
   }
 
-  /** So that an engine that is away does not hide what else the node is. */
+  /** Falls back to the last description, marked unavailable, during an engine outage. */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {
       presence.answered();
@@ -180,7 +179,7 @@ public final class DockerEngine implements Engine {
     throw error instanceof CompletionException known ? known : new CompletionException(error);
   }
 
-  /** What a node offers whose engine has never answered. */
+  /** Returns the description to use if the engine has never responded. */
   private static EngineOffer unknown() {
     return new EngineOffer(
         Machine.platform(), Machine.resources(), EngineDescription.getDefaultInstance());
@@ -196,7 +195,7 @@ public final class DockerEngine implements Engine {
     Handle handle = handles.computeIfAbsent(task.getId(), id -> new Handle());
     return async(
         () -> {
-          // What cannot work is refused before anything is fetched for it.
+          // Reject an invalid spec before pulling any image.
           ContainerRequest.of(task, List.of(), TaskPlaces.of(task));
           CompletableFuture<TaskImages> pulled = puller.pull(task);
           CompletableFuture.anyOf(pulled, handle.cancelled).join();
@@ -207,7 +206,7 @@ public final class DockerEngine implements Engine {
           String id = need(task);
           files.relabel(written, id).ifPresent(warnings::add);
           warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
-          // The puller has logged its own, once for all tasks.
+          // The puller has already logged its warnings, once for all tasks.
           warnings.addAll(images.warnings());
           handle.warnings = List.copyOf(warnings);
           return new Unit(
@@ -235,7 +234,7 @@ public final class DockerEngine implements Engine {
           networks.joining(task, places -> containers.create(task, mounts, places));
       handle.fresh = true;
     } catch (ApiException e) {
-      // A name in use is our own container, made before this daemon was started again.
+      // A name conflict can mean that the container was created before a daemon restart.
       Optional<String> earlier = e.status() == 409 ? find(task.getId()) : Optional.empty();
       if (earlier.isEmpty()) {
         files.remove(task.getId());
@@ -266,7 +265,7 @@ public final class DockerEngine implements Engine {
         throw new EngineException("the task was stopped before its container finished starting");
       }
       String id = need(task);
-      // One that has run already must not run again, also where that was asked but not answered.
+      // Never start a container twice, even if the first start request got no response.
       boolean fresh = handle.fresh;
       handle.fresh = false;
       if (fresh || containers.inspect(id).isNew()) {
@@ -313,7 +312,8 @@ public final class DockerEngine implements Engine {
         container.isRunning()
             ? Exit.of(containers.end(task, container), UNHEALTHY)
             : container.exit(task);
-    // Clients are sent to it until its end is told. What fails here is swept when it is removed.
+    // Clean up in the background: clients are routed to the task until its exit is reported. If the
+    // cleanup fails, the task's removal repeats it.
     var _ = CompletableFuture.runAsync(networks::sweep, executor);
     return exit;
   }
@@ -330,7 +330,7 @@ public final class DockerEngine implements Engine {
         });
   }
 
-  /** Finds the task's container after what is being created or started for it, has been. */
+  /** Finds the task's container after any create or start in progress has finished. */
   private Optional<String> findAtRest(String taskId) {
     Handle handle = handles.computeIfAbsent(taskId, id -> new Handle());
     handle.lock.lock();
@@ -379,7 +379,7 @@ public final class DockerEngine implements Engine {
     return async(() -> containers.tasksOf(nodeId.get()));
   }
 
-  /** As is done now and then: looks for what the engine did not tell of. */
+  /** Runs the periodic poll now, which detects changes that produced no event. */
   void checkContainers() {
     watch.checkAll();
   }

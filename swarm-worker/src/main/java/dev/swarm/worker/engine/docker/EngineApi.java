@@ -33,10 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local engine's socket, for the worker and for the API front: the Docker Engine API as plain
- * JSON over docker-java's transport: its typed model lacks fields that services have. Each call has
- * a connection of its own, so that none finds out that its engine was started anew since the last
- * one. Calls block; safe for use by many threads.
+ * A blocking JSON client for the local Docker Engine API, used by the worker and the API proxy. It
+ * uses only docker-java's transport, whose typed model lacks fields that services need. Each call
+ * opens a new connection, so an engine restart leaves no stale ones. Thread-safe.
  */
 public final class EngineApi implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineApi.class);
@@ -44,7 +43,7 @@ public final class EngineApi implements AutoCloseable {
   private static final int ERROR_BYTES_MAX = 1 << 20;
   private static final int REPLY_BYTES_MAX = 64 << 20;
 
-  /** Each followed stream has one of its own. */
+  /** Each open stream holds one connection. */
   private static final int CONNECTIONS_MAX = 4096;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -53,7 +52,7 @@ public final class EngineApi implements AutoCloseable {
   private final DockerHttpClient client;
   private final Duration patience;
 
-  /** Where calls run, so that one can be broken off. */
+  /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
 
   /**
@@ -64,10 +63,10 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /**
-   * @param patience how long a call may take
+   * @param patience the timeout for each call
    */
   public EngineApi(URI engine, Duration patience) {
-    // Its own time-outs for replies have no effect on unix sockets.
+    // The client's own response timeouts have no effect on Unix sockets.
     client =
         new ZerodepDockerHttpClient.Builder()
             .dockerHost(engine)
@@ -116,7 +115,7 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  /** A reply as it comes; closing it, from any thread, breaks it off. */
+  /** A streaming response. Closing it, from any thread, aborts the stream. */
   public record Followed(InputStream body, Closeable call) implements Closeable {
     @Override
     public void close() throws IOException {
@@ -124,7 +123,7 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  /** Opens the reply to a GET that may go on for ever, but has to begin as soon as a call ends. */
+  /** Opens a streaming GET. The call timeout applies only until the response begins. */
   public Followed follow(String path) {
     Response response = within(() -> stream("GET", path, Map.of()), EngineApi::closeUnwanted);
     return new Followed(new BodyStream(response), response);
@@ -139,7 +138,7 @@ public final class EngineApi implements AutoCloseable {
     return call(request);
   }
 
-  /** A POST without a body that may take as long as it likes. */
+  /** Sends a POST without a body and without a timeout. */
   JsonNode postSlowly(String path) {
     return reply(request("POST", path).build());
   }
@@ -148,7 +147,7 @@ public final class EngineApi implements AutoCloseable {
     return call(request("DELETE", path).build());
   }
 
-  /** Opens a response to read piece by piece. The caller closes it. */
+  /** Opens a streaming response, which the caller must close. */
   Response stream(String method, String path, Map<String, String> headers) {
     Request request = request(method, path).putAllHeaders(headers).build();
     Response response = execute(request);
@@ -172,9 +171,9 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /**
-   * The result of {@code call}. One that takes longer is interrupted, which closes its connection.
+   * Runs {@code call} with the timeout. An interrupt then closes its connection.
    *
-   * @param unwanted takes a result that comes too late
+   * @param unwanted disposes of a result that arrives too late
    */
   private <T> T within(Supplier<T> call, Consumer<T> unwanted) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -273,12 +272,12 @@ public final class EngineApi implements AutoCloseable {
         return message.asText();
       }
     } catch (JsonProcessingException e) {
-      // Not every engine wraps its errors.
+      // Not every engine returns its errors as JSON.
     }
     return text.isEmpty() ? "the engine returned HTTP status " + status : text;
   }
 
-  /** {@code value} as part of a URL's path or query. */
+  /** Encodes {@code value} for a URL's path or query. */
   static String escape(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }

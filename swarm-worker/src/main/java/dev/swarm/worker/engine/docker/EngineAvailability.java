@@ -4,8 +4,8 @@ import dev.swarm.core.port.Clock;
 import java.time.Duration;
 
 /**
- * Tracks whether the engine answers: one that is silent for a moment is being restarted, one that
- * is silent for long is away. Safe for use by many threads.
+ * Tracks whether the container engine responds. The engine counts as unavailable only after 10 s
+ * without a response, so that a quick restart is tolerated. Thread-safe.
  */
 final class EngineAvailability {
   static final Duration AWAY_AFTER = Duration.ofSeconds(10);
@@ -23,7 +23,7 @@ final class EngineAvailability {
   }
 
   /**
-   * @param changed called, on the thread that noticed, when the engine is away or is back
+   * @param changed called on the detecting thread when the engine becomes unavailable or recovers
    */
   void whenChanged(Runnable changed) {
     this.changed = changed;
@@ -41,7 +41,7 @@ final class EngineAvailability {
     }
   }
 
-  /** It was asked and said nothing; tell it again as long as that is so. */
+  /** Records an unanswered call. Must be called repeatedly for an outage to be detected. */
   void unanswered() {
     boolean gone = false;
     synchronized (this) {

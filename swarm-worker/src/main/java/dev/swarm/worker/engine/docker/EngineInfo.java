@@ -39,7 +39,7 @@ final class EngineInfo {
   /**
    * @param info the reply to {@code GET /info}
    * @param managed the reply to {@code GET /plugins}
-   * @param carried whether this node carries networks to others, if the engine can use them
+   * @param carried whether this node provides overlay networks
    */
   static EngineOffer of(JsonNode info, JsonNode managed, boolean carried) {
     Resources.Builder resources =
@@ -62,7 +62,7 @@ final class EngineInfo {
             .build());
   }
 
-  /** Such an engine's containers are in namespaces that the node's own cannot be joined to. */
+  /** Detects a rootless engine, whose namespaces cannot be connected to this node's overlays. */
   private static boolean isRootless(JsonNode info) {
     return hasSecurityOption(info, "rootless");
   }
@@ -95,19 +95,19 @@ final class EngineInfo {
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));
     for (JsonNode name : known.path("Network")) {
       if (name.asText().equals(NetworkPlugin.DRIVER)) {
-        continue; // ours, and no user's
+        continue; // the daemon's internal driver, which users cannot select
       }
       if (!name.asText().equals(OWN_OVERLAY)) {
         plugins.add(plugin(Node.NETWORK_PLUGIN, name.asText()));
       } else if (carried) {
-        // An engine with networks of that kind has drivers by others, too; Podman has neither.
+        // An engine with an overlay driver also supports network plugins; Podman has neither.
         plugins.add(plugin(Node.NETWORK_PLUGIN, Node.OVERLAY_AS_TOLD));
       }
     }
     return plugins;
   }
 
-  /** Docker's engine mounts images from version 28 on; the numbers of others are far lower. */
+  /** Docker Engine supports image mounts from version 28. Other engines have far lower versions. */
   private static List<PluginDescription> mounts(String version) {
     return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
   }

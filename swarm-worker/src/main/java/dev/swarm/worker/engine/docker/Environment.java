@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 
-/** The environment of a container: the spec's, and which generic resources the task was given. */
+/** Builds a container's environment variables from its spec and its assigned generic resources. */
 final class Environment {
   private Environment() {}
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stream of the engine's events: when it breaks off, a new one is opened. */
+/** Reads the engine's {@code /events} stream, and reconnects with backoff when it ends. */
 final class EventStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
   private static final Backoff RECONNECTS =
@@ -28,9 +28,9 @@ final class EventStream implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param filters the engine's, in JSON
-   * @param opened events may have been missed before this; called, as {@code event} is, on the
-   *     stream's own thread
+   * @param filters the event filters, as JSON
+   * @param opened called after each connect, before which events may have been missed; runs on the
+   *     stream's thread, like {@code event}
    * @param silent called for each attempt that the engine does not answer
    */
   EventStream(
@@ -43,7 +43,7 @@ final class EventStream implements AutoCloseable {
   }
 
   /**
-   * @param executor must have a thread for every task given to it
+   * @param executor must provide a thread for every task
    */
   void start(Executor executor) {
     executor.execute(this::run);
@@ -88,7 +88,7 @@ final class EventStream implements AutoCloseable {
     }
   }
 
-  /** What cannot be made sense of does not keep the next event from being told. */
+  /** Delivers one event. A handler's exception is logged, so that later events still arrive. */
   private void told(JsonNode what) {
     try {
       event.accept(what);

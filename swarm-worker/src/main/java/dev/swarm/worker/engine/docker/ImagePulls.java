@@ -1,12 +1,12 @@
 package dev.swarm.worker.engine.docker;
 
-/** Is told of every image that an engine was asked to pull. Called from any thread. */
+/** A listener for completed image pulls, for metrics. Called from any thread. */
 @FunctionalInterface
 public interface ImagePulls {
   ImagePulls UNWATCHED = (there, nanos) -> {};
 
   /**
-   * @param there whether it came to an image
+   * @param there whether the pull succeeded
    */
   void pulled(boolean there, long nanos);
 }

@@ -42,7 +42,9 @@ final class LogReader {
     return permits;
   }
 
-  /** Attributes are asked for only where there are some: not every engine gives their place. */
+  /**
+   * Streams the log. Requests attributes only if configured, because not every engine sends them.
+   */
   void read(Container container, LogOptions options) {
     boolean attributes = container.logsAttributes();
     try (Response open = api.stream("GET", path(container.id(), attributes, options), Map.of())) {
@@ -52,7 +54,7 @@ final class LogReader {
       }
       InputStream body = new BufferedInputStream(new BodyStream(open));
       hasAttributes = attributes;
-      // A terminal's bytes come as they are, in one stream.
+      // With a TTY, the output is one raw stream without frames.
       if (container.hasTty()) {
         readLines(body);
       } else {
@@ -139,10 +141,10 @@ final class LogReader {
   }
 
   /**
-   * Reads what the engine puts between time and text: {@code key=value} pairs, comma-separated and
-   * escaped as in a URL, then a space; without any, the space alone.
+   * Parses the attributes between timestamp and text: comma-separated, URL-encoded {@code
+   * key=value} pairs, possibly none, followed by a space.
    *
-   * @return where the text begins
+   * @return the offset of the text
    */
   private static int details(byte[] line, int from, LogMessage.Builder message) {
     int end = from;
@@ -157,7 +159,7 @@ final class LogReader {
     for (String pair : pairs.isEmpty() ? new String[0] : pairs.split(",", -1)) {
       int equals = pair.indexOf('=');
       if (equals <= 0) {
-        return from; // A word of the text, by an engine that gives no attributes.
+        return from; // This is log text: the engine sent no attributes.
       }
       attributes.add(
           LogAttr.newBuilder()
@@ -173,7 +175,7 @@ final class LogReader {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return text; // not escaped, whoever wrote it
+      return text; // not valid URL encoding
     }
   }
 

@@ -125,7 +125,7 @@ final class Mounts {
     return node;
   }
 
-  /** On the wire a list of lists of words travels as JSON in a string. */
+  /** Parses tmpfs options, which the protobuf message stores as a JSON string. */
   private static JsonNode json(String text) {
     try {
       return EngineApi.JSON.readTree(text);

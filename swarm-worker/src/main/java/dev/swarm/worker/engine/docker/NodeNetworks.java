@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The cluster's networks as this node's engine has them, each while a task or a container is on it:
- * those that span nodes by our own driver, those that every node has for itself as they are
- * described. Safe for use by many threads.
+ * Creates swarm networks in the local engine on demand, and removes them when they are unused.
+ * Overlay networks use the daemon's network driver; node-local networks use the driver in their
+ * spec. Thread-safe.
  */
 final class NodeNetworks {
   private static final String NETWORK = dev.swarm.core.model.Network.ID_LABEL + "=";
@@ -52,12 +52,12 @@ final class NodeNetworks {
   private final EngineApi api;
   private final Supplier<String> nodeId;
   private final OwnAddresses addresses;
-  // Who makes a bridge or puts something on it, against who looks for those nobody is on.
+  // Read-locked to create or join a network, and write-locked to remove unused networks.
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private final ReentrantLock making = new ReentrantLock();
-  // By task: the networks, by their names here, on which somebody was given a place and is not yet.
+  // By task ID: the local names of networks reserved for a container that is not connected yet.
   private final ConcurrentHashMap<String, Set<String>> promised = new ConcurrentHashMap<>();
-  // An earlier life of this daemon may have left some.
+  // Whether networks may exist. Initially true, because an earlier daemon run may have left some.
   private volatile boolean any = true;
   // This version never creates a legacy bridge, so the check ends once there is none.
   private volatile boolean mayHaveLegacyBridges = true;
@@ -69,9 +69,9 @@ final class NodeNetworks {
   }
 
   /**
-   * Makes what is missing of the task's networks and runs {@code join} while none can go away.
+   * Creates the task's missing networks, and runs {@code join} while they cannot be removed.
    *
-   * @param join is given the places by the names that the engine knows the networks by
+   * @param join receives the attachments, with the networks' names in the engine
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
     if (!Places.of(task).isEmpty()) {
@@ -87,10 +87,9 @@ final class NodeNetworks {
   }
 
   /**
-   * Makes what is missing of the task's networks and keeps them until {@link #fulfilled}, though
-   * nothing is on them yet.
+   * Creates the task's missing networks, and keeps them until {@link #fulfilled} even if unused.
    *
-   * @return the task's main place
+   * @return the task's first attachment
    */
   ContainerNetwork promise(Task task) {
     return joining(
@@ -103,14 +102,12 @@ final class NodeNetworks {
         });
   }
 
-  /** Somebody is in the task's places, or nobody will be. */
+  /** Ends the task's reservation, because its container has connected or never will. */
   void fulfilled(String taskId) {
     promised.remove(taskId);
   }
 
-  /**
-   * The task's places as {@link #joining} gave them, whether the networks are still there or not.
-   */
+  /** Returns the task's attachments like {@link #joining}, but without creating networks. */
   List<ContainerNetwork> places(Task task) {
     return resolve(
         task,
@@ -205,7 +202,7 @@ final class NodeNetworks {
         .orElseThrow();
   }
 
-  /** The name that the engine knows the network by. */
+  /** Creates the network if it is missing, and returns its name in the engine. */
   private String ensure(Network network, boolean sortsFirst) {
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     making.lock();
@@ -222,7 +219,7 @@ final class NodeNetworks {
     }
   }
 
-  /** Engines cannot use one of two networks of a name, so one of their own keeps it. */
+  /** Appends the network's ID if the name is taken, because engines reject ambiguous names. */
   private String free(String name, Network network) {
     for (JsonNode other : find("name", name)) {
       if (name(other).equals(name)) {
@@ -290,7 +287,7 @@ final class NodeNetworks {
     return body;
   }
 
-  /** What our driver is told. Of the user's options only what concerns a node is passed on. */
+  /** Returns the options for the daemon's driver. Of the user's options, only the MTU applies. */
   private Map<String, String> options(Network network) {
     Map<String, String> options =
         new LinkedHashMap<>(network.getSpec().getDriverConfig().getOptionsMap());
@@ -308,7 +305,7 @@ final class NodeNetworks {
     return options;
   }
 
-  /** Removes the networks that nothing is on: no container, none in the making, none promised. */
+  /** Removes this node's networks that no container uses and no task has reserved. */
   void sweep() {
     if (!any) {
       return;
@@ -360,7 +357,7 @@ final class NodeNetworks {
     return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
   }
 
-  /** Tasks that have ended don't start again, other containers may. */
+  /** Returns whether a network is reserved or in use. Exited task containers do not count. */
   private boolean isUsed(JsonNode bridge) {
     if (promised.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
       return true;
@@ -385,7 +382,7 @@ final class NodeNetworks {
     }
   }
 
-  /** All containers on a network, those that do not run included. */
+  /** Lists all containers on a network, including stopped ones. */
   JsonNode containers(String network) {
     return api.get("/containers/json?all=1&filters=" + filter("network", network));
   }

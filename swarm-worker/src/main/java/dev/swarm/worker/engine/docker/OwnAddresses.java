@@ -3,12 +3,12 @@ package dev.swarm.worker.engine.docker;
 import dev.swarm.core.network.Ipv4;
 import java.util.Optional;
 
-/** This node's own addresses on the cluster's networks. Safe for use by many threads. */
+/** Looks up this node's own IP address on an overlay network. Thread-safe. */
 public interface OwnAddresses {
   /**
-   * Where the network's names are asked for, and the way out of the ingress network.
+   * Returns the address, which serves DNS and is the gateway on the ingress network.
    *
-   * @param network its id in the cluster
+   * @param network the network's ID in the cluster
    */
   Optional<Ipv4> on(String network);
 }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Published ports. Those of the ingress network lead to its tasks by all nodes; where a task is not
- * on it, they are bound on its host like host-mode ones.
+ * Converts a task's published ports to container port bindings and back. The routing mesh serves
+ * ingress-mode ports; they are bound on the host only if the task is not on the ingress network.
  */
 final class Ports {
   private static final int PORT_MAX = 65_535;
@@ -46,7 +46,7 @@ final class Ports {
     return task.getNetworksList().stream().anyMatch(at -> at.getNetwork().getSpec().getIngress());
   }
 
-  /** The host-mode ports with the numbers that the engine really gave them. */
+  /** Returns the host-mode ports with the port numbers that were actually bound. */
   static List<PortConfig> published(Task task, JsonNode inspected) {
     // The engine does not report the ports that it leaves to the swarm driver.
     JsonNode bound =

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /**
- * The engine's containers of tasks, which carry the labels that Docker's own swarm mode gives them.
- * Calls block and throw {@link ApiException}; safe for use by many threads.
+ * Creates, finds, stops and removes task containers, which are identified by Docker's swarm labels.
+ * Calls block and throw {@link ApiException}. Thread-safe.
  */
 final class TaskContainers {
   private static final String OF_ANY_TASK = "com.docker.swarm.task=";
@@ -30,9 +30,7 @@ final class TaskContainers {
     this.dns = new TaskDns(api, DnsDefaults.ofThisHost());
   }
 
-  /**
-   * @return the new container's id
-   */
+  /** Creates the task's container, connects it to its networks, and returns its ID. */
   String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
     String id =
         api.post(
@@ -47,10 +45,7 @@ final class TaskContainers {
     return id;
   }
 
-  /**
-   * Puts a container on those networks that it is not on yet: engines of all versions take more
-   * than one only once there is a container.
-   */
+  /** Connects a container to its remaining networks. Older engines accept only one at creation. */
   void connect(Task task, String containerId, List<ContainerNetwork> places) {
     List<ContainerNetwork> further =
         TaskDns.ingressLast(task, places).stream()
@@ -84,7 +79,7 @@ final class TaskContainers {
     return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();
   }
 
-  /** The ids of the tasks that have a container on this node, in order. */
+  /** Returns the sorted IDs of the tasks that have a container on this node. */
   List<String> tasksOf(String nodeId) {
     return StreamSupport.stream(list(OF_NODE + nodeId).spliterator(), false)
         .map(c -> c.path("Labels").path(ContainerRequest.LABEL + "task.id").asText())
@@ -94,12 +89,12 @@ final class TaskContainers {
         .toList();
   }
 
-  /** What the engine's list says of every container of a task, of this node or an earlier one. */
+  /** Lists all task containers, including those of former node identities. */
   JsonNode ofAllTasks() {
     return list(OF_ANY_TASK);
   }
 
-  /** Stops a container, if it is there and runs, with its task's grace. */
+  /** Stops a container with the task's grace period, if the container exists and is running. */
   Unit end(Task task, String containerId) {
     try {
       return end(task, inspect(containerId));
@@ -111,7 +106,7 @@ final class TaskContainers {
     }
   }
 
-  /** Stops a container with its task's grace and says what is left of it. */
+  /** Stops a container with the task's grace period, and returns its final status. */
   Unit end(Task task, Container container) {
     if (container.isRunning()) {
       try {
@@ -133,13 +128,13 @@ final class TaskContainers {
         : GRACE_SECONDS_DEFAULT;
   }
 
-  /** Removes whatever containers a task has, running or not. */
+  /** Force-removes all containers of a task. */
   void delete(String taskId) {
     for (JsonNode container : list(OF_TASK + taskId)) {
       try {
         api.delete("/containers/" + container.path("Id").asText() + "?v=1&force=1");
       } catch (ApiException e) {
-        // Gone already, or somebody else is removing it.
+        // The container is already removed, or its removal is in progress.
         if (e.status() != 404 && e.status() != 409) {
           throw e;
         }

@@ -9,16 +9,15 @@ import docker.swarmkit.v1.Task;
 import java.util.List;
 import java.util.Map;
 
-/** Attachments of a task to this engine's networks. */
+/** Converts a task's network attachments to the settings for its container's networks. */
 final class TaskPlaces {
   private TaskPlaces() {}
 
   /**
-   * In the order of the task's attachments, the first being the container's main one; none for the
-   * engine's default network. Names are not among what the engine is told: it would answer for
-   * tasks of this node alone.
+   * Returns the attachments in the task's order; none means the engine's default network. DNS
+   * aliases are omitted, because the engine would resolve them only to this node's tasks.
    *
-   * @throws EngineException for a network between nodes on which the task has no address
+   * @throws EngineException if the task has no address on one of its overlay networks
    */
   static List<ContainerNetwork> of(Task task) {
     return task.getNetworksList().stream()

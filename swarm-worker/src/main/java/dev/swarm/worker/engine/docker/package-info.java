@@ -1,4 +1,4 @@
-/** Containers on any engine that speaks the Docker Engine API. */
+/** Runs container tasks through the Docker Engine API, on Docker Engine or Podman. */
 @NullMarked
 package dev.swarm.worker.engine.docker;
 

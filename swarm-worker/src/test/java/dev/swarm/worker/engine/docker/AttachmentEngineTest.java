@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A place that was given away, and the tasks of others that come and go around it. */
+/** Tests the lifetime of standalone containers' network attachments and of their networks. */
 class AttachmentEngineTest {
   private static final String HOLDER =
       """
@@ -50,7 +50,7 @@ class AttachmentEngineTest {
     docker.close();
   }
 
-  /** An engine with the bridge of network X. */
+  /** Simulates an engine that has the network "x". */
   private Optional<Reply> answer(Request request) {
     if (request.is("GET", "/networks")) {
       return Optional.of(Reply.ok("[{\"Id\":\"b1\",\"Name\":\"x\"}]"));
@@ -126,7 +126,7 @@ class AttachmentEngineTest {
     var _ = done(places.await(attachment()));
   }
 
-  /** Often enough for whoever had an answer before to have acted on it. */
+  /** Triggers enough further checks that earlier replies have been processed. */
   private void lookAgain(CompletableFuture<?> over) {
     var answer = docker.answer;
     for (int i = 0; i < 20; i++) {

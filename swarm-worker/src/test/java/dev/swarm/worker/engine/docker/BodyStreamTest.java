@@ -12,7 +12,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class BodyStreamTest {
-  /** Says after its only byte what the HTTP client says of a connection closed meanwhile. */
+  /**
+   * Returns one byte, then throws like the HTTP client does for a concurrently closed connection.
+   */
   private static final class ClosedMeanwhile extends ByteArrayInputStream {
     ClosedMeanwhile() {
       super(new byte[] {7});

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stories of an engine that is away, or that tells of less than others do. */
+/** Tests the Docker runtime against a fake engine, including outages and missing events. */
 class DockerEngineTest {
   private static final String INFO =
       "{\"NCPU\":3,\"MemTotal\":5000,\"Architecture\":\"x86_64\",\"OSType\":\"linux\","
@@ -63,7 +63,7 @@ class DockerEngineTest {
     docker.close();
   }
 
-  /** An engine with one container, of task t1. */
+  /** Simulates an engine with one container, for task t1. */
   private Optional<Reply> answer(Request request) {
     if (request.is("GET", "/info")) {
       return Optional.of(Reply.ok(INFO));
@@ -131,7 +131,7 @@ class DockerEngineTest {
     assertTrue(failure(engine.await(task())).isAway());
     assertTrue(failure(engine.remove("t1")).isAway());
     docker.begin();
-    // It had made the container all the same.
+    // The unanswered request had created the container.
     docker.answer =
         request ->
             request.is("POST", "/containers/create")

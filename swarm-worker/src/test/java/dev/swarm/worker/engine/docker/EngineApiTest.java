@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An engine that hangs: it takes connections, and says nothing or stops half way. */
+/** Tests client timeouts against an engine that accepts connections and then hangs. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
 final class EngineApiTest {
   private static final Duration PATIENCE = Duration.ofMillis(200);
@@ -82,7 +82,7 @@ final class EngineApiTest {
     assertTrue(end.get() <= 0, "the connection is left open");
   }
 
-  /** Returns what the connection's end is read as, once there is no more of the request. */
+  /** Sends half a reply, reads until the client disconnects, and returns the last read's result. */
   private int stopHalfWay() {
     try (SocketChannel connection = engine.accept()) {
       connection.write(
@@ -109,7 +109,7 @@ final class EngineApiTest {
               try (SocketChannel connection = engine.accept()) {
                 connection.write(
                     ByteBuffer.wrap("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
-                // As long as a call would be waited for, by another call.
+                // Let one call timeout elapse by making another call that times out.
                 assertUnanswered(() -> api.get("/version"));
                 connection.write(ByteBuffer.wrap("x".getBytes(StandardCharsets.US_ASCII)));
               } catch (IOException e) {

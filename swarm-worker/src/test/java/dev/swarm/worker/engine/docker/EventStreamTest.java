@@ -44,7 +44,7 @@ final class EventStreamTest {
     }
   }
 
-  /** A mistake of whoever is told, or an event of a kind that nobody thought of. */
+  /** Simulates a bug in a handler, or an unexpected kind of event. */
   @Test
   void whatGoesWrongWithOneEventOrOneStreamEndsNeither() throws Exception {
     AtomicInteger opened = new AtomicInteger();

@@ -19,8 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
 /**
- * An engine that answers what a test says. It keeps connections open as long as its clients want
- * and, when it is started anew, none.
+ * A scriptable Docker Engine API server on a Unix socket. It keeps connections alive until the
+ * client closes them or the server is stopped.
  */
 final class FakeDocker implements AutoCloseable {
   /** A request; its body is missing if it has none. */
@@ -36,10 +36,10 @@ final class FakeDocker implements AutoCloseable {
     }
   }
 
-  /** What to answer; nothing to hang up without an answer. */
+  /** Computes each reply; an empty result closes the connection without replying. */
   volatile Function<Request, Optional<Reply>> answer = request -> Optional.of(Reply.ok("{}"));
 
-  /** Whether it has events to tell, of which none ever comes; if not it answers as to the rest. */
+  /** Whether {@code /events} is an idle stream; otherwise it is answered like other requests. */
   volatile boolean hasEvents = true;
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
@@ -63,7 +63,7 @@ final class FakeDocker implements AutoCloseable {
     return listening;
   }
 
-  /** Every connection ends, and until {@link #begin} nobody listens. */
+  /** Closes all connections, and stops listening until {@link #begin}. */
   void stop() throws IOException {
     server.close();
     Files.deleteIfExists(socket);
@@ -102,7 +102,7 @@ final class FakeDocker implements AutoCloseable {
         requests.add(request);
         if (hasEvents && request.target().startsWith("/events")) {
           write(connection, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
-          head(connection); // until the client leaves
+          head(connection); // blocks until the client disconnects
           return;
         }
         Optional<Reply> reply = answer.apply(request);
@@ -153,7 +153,7 @@ final class FakeDocker implements AutoCloseable {
   private static String read(SocketChannel connection, int bytes) throws IOException {
     ByteBuffer in = ByteBuffer.allocate(bytes);
     while (in.hasRemaining() && connection.read(in) >= 0) {
-      // More may come.
+      // Read until the buffer is full.
     }
     return new String(in.array(), 0, in.position(), StandardCharsets.UTF_8);
   }

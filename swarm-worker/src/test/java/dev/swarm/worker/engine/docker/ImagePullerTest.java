@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Image pulls, as a task's preparation sees them. */
+/** Tests image pulls and their fallbacks during a task's preparation. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ImagePullerTest {
   private static final String IMAGE = "r.example/app:1";
