@@ -74,7 +74,7 @@ final class AloneTest {
   }
 
   @Test
-  void whatCrashesIsStartedAgainAsTheSameTask() {
+  void crashedTaskIsRestartedLocallyWhileDisconnected() {
     run(ALWAYS);
     loseManager();
     engine.exit("t1", 1);
@@ -88,7 +88,7 @@ final class AloneTest {
   }
 
   @Test
-  void managersDecideWhereTheyAreBackInTime() {
+  void quickReconnectReportsFailureInsteadOfRestartingLocally() {
     run(ALWAYS);
     loseManager();
     engine.exit("t1", 1);
@@ -100,7 +100,7 @@ final class AloneTest {
   }
 
   @Test
-  void whatWasSaidToBeOverIsOver() {
+  void taskAlreadyReportedAsFailedIsNotRestartedLocally() {
     run(ALWAYS);
     manager.standingSilent = true; // the report is sent but never acknowledged
     engine.exit("t1", 1);
@@ -114,7 +114,7 @@ final class AloneTest {
   }
 
   @Test
-  void thePolicyIsKept() {
+  void restartPolicyNonePreventsLocalRestart() {
     run(policy(RestartCondition.NONE).build());
     loseManager();
     engine.exit("t1", 1);
@@ -125,7 +125,7 @@ final class AloneTest {
   }
 
   @Test
-  void attemptsCountOverARestartOfTheWorker() {
+  void localRestartCountSurvivesWorkerRestart() {
     run(policy(RestartCondition.ON_FAILURE).setMaxAttempts(2).build());
     loseManager();
     engine.exit("t1", 1);
@@ -145,7 +145,7 @@ final class AloneTest {
   }
 
   @Test
-  void aWishToStopWinsOnReturn() {
+  void locallyRestartedTaskIsShutDownOnRequestAfterReconnect() {
     run(ALWAYS);
     loseManager();
     engine.exit("t1", 1);
@@ -158,7 +158,7 @@ final class AloneTest {
   }
 
   @Test
-  void whoWasAwayForLongEndsWhatIsStaleBeforeAnythingBegins() {
+  void afterLongDisconnectStaleTasksStopBeforeNewOnesStart() {
     run(ALWAYS);
     loseManager();
     loop.passMillis(7_200_000);
@@ -171,7 +171,7 @@ final class AloneTest {
   }
 
   @Test
-  void whatCannotBeEndedDoesNotHoldUpOthersForEver() {
+  void unstoppableStaleTaskDelaysNewTasksOnlyUntilTimeout() {
     run(ALWAYS);
     loseManager();
     loop.passMillis(7_200_000);
@@ -191,7 +191,7 @@ final class AloneTest {
   }
 
   @Test
-  void whatMustNotRunUnheardIsStoppedInTime() {
+  void taskIsStoppedWhenItsDisconnectLimitPasses() {
     manager.assign(limited(TaskState.RUNNING));
     loop.passMillis(60_000);
     assertTrue(engine.isRunning("t1"));
@@ -208,7 +208,7 @@ final class AloneTest {
   }
 
   @Test
-  void whoeverBeganAnewUnheardStopsItSoon() {
+  void workerRestartedWithoutManagerSoonStopsTaskWithDisconnectLimit() {
     manager.assign(limited(TaskState.RUNNING));
     loop.passMillis(1000);
     manager.refusing = true;

@@ -246,7 +246,7 @@ final class StockManagersTest {
   }
 
   @Test
-  void itSaysWhatAStockEngineSaysAndFindsTheOthersByTheManagers() {
+  void workerAdvertisesOverlayPluginAndGossipsWithManagers() {
     register();
     assertEquals(2, manager.registrations.size());
     assertTrue(
@@ -261,7 +261,7 @@ final class StockManagersTest {
   }
 
   @Test
-  void aTaskBeginsWhenTheOthersAreKnownAndEveryChangeIsFollowed() {
+  void taskStartsAfterGossipArrivesAndEndpointsTrackChanges() {
     register();
     manager.assign(task());
     loop.passMillis(500);
@@ -284,7 +284,7 @@ final class StockManagersTest {
   }
 
   @Test
-  void aTaskDoesNotWaitForeverForWhoSaysNothing() {
+  void taskStartsAfterTimeoutIfNoGossipArrives() {
     register();
     manager.assign(task());
     loop.passMillis(3000);
@@ -292,7 +292,7 @@ final class StockManagersTest {
   }
 
   @Test
-  void theNextDaemonKeepsTheOthersUntilItHearsOfThem() {
+  void restartedWorkerKeepsRemoteEndpointsUntilGossipArrives() {
     register();
     talk.say("10.0.1.3");
     loop.passMillis(10);
@@ -304,14 +304,14 @@ final class StockManagersTest {
   }
 
   @Test
-  void whoMustNotListenIsOnNoNetwork() {
+  void workerWithGossipDisabledConfiguresNoNetworks() {
     talk.deaf = true;
     register();
     assertTrue(plane.wanted().networks().isEmpty());
   }
 
   @Test
-  void anEncryptedNetworkIsRefusedInASentence() {
+  void taskOnEncryptedNetworkIsRejectedWithoutKernelSupport() {
     register();
     Task.Builder secret = task().toBuilder();
     Network.Builder network = secret.getNetworksBuilder(0).getNetworkBuilder();

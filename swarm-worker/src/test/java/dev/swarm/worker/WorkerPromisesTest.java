@@ -109,7 +109,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void whatHandsOutStagesIsAllHere() {
+  void allAsyncWorkerAndEngineMethodsAreCoveredByThisTest() {
     Set<String> stages =
         Arrays.stream(Worker.class.getMethods())
             .filter(method -> !Modifier.isStatic(method.getModifiers()))
@@ -122,7 +122,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void anEngineAtFaultKeepsNobodyWaiting() {
+  void stagesCompleteDespiteAnyEngineFault() {
     for (String operation : operations()) {
       for (Fault fault : Fault.values()) {
         String what = operation + " " + fault;
@@ -149,7 +149,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void aTaskThatCannotBeRemovedIsNamedByTheNodeThatWantedToLeave() {
+  void leaveFailsWithIdOfTaskThatCannotBeRemoved() {
     Worker worker = builder().engine(faulty("remove", Fault.NEVER_ANSWERS)).build();
     assertDone(worker.start(), "start");
     loop.passMillis(100);
@@ -164,7 +164,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void leavingTwiceIsLeavingOnce() {
+  void leaveIsIdempotent() {
     Worker worker = builder().build();
     assertDone(worker.start(), "start");
     CompletionStage<Void> left = worker.leave();
@@ -175,7 +175,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void afterCloseEveryStageFailsAtOnce() {
+  void closeFailsAllStagesImmediately() {
     Worker worker = builder().build();
     CompletionStage<Void> started = worker.start();
     CompletionStage<List<String>> managers = worker.managers();
@@ -190,7 +190,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void aLoopThatRunsNothingKeepsNobodyWaitingAfterClose() {
+  void closeCompletesStagesEvenIfEventLoopNeverRuns() {
     Worker worker = builder().build();
     List<CompletionStage<?>> stages = List.of(worker.start(), worker.managers(), worker.leave());
     worker.close();
@@ -198,7 +198,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void aWorkerStartsOnce() {
+  void secondStartFails() {
     Worker worker = builder().build();
     assertDone(worker.start(), "start");
     loop.passMillis(1000);
@@ -229,7 +229,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void aNodeThatTheManagerDoesNotKnowIsToldSo() {
+  void registrationFailsIfManagerDoesNotKnowNode() {
     Worker worker = builder().links(address -> new Stranger(manager.connect(address))).build();
     assertDone(worker.start(), "start");
     loop.passMillis(5000);
@@ -240,7 +240,7 @@ final class WorkerPromisesTest {
   }
 
   @Test
-  void aLinkThatCannotBeMadeIsTriedAgain() {
+  void connectionIsRetriedAfterLinkFactoryThrows() {
     int[] tries = {0};
     Worker worker =
         builder()

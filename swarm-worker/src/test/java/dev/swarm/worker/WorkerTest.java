@@ -107,7 +107,7 @@ final class WorkerTest {
   }
 
   @Test
-  void readyIsHeldUntilRunningIsWanted() {
+  void taskStaysReadyUntilDesiredStateIsRunning() {
     manager.assign(task("t1", TaskState.READY));
     loop.passMillis(5000);
     assertEquals(TaskState.READY, last("t1").getState());
@@ -123,7 +123,7 @@ final class WorkerTest {
   }
 
   @Test
-  void whatFailsBeforeStartingIsRejectedAndAfterItFailed() {
+  void prepareErrorRejectsTaskAndStartErrorFailsIt() {
     engine.prepareFails = "no such image";
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
@@ -137,7 +137,7 @@ final class WorkerTest {
   }
 
   @Test
-  void anEngineThatIsAwayFailsNoTask() {
+  void engineOutageDelaysTasksWithoutFailingThem() {
     manager.assign(task("t1", TaskState.READY));
     loop.passMillis(1000);
     engine.away = true;
@@ -157,7 +157,7 @@ final class WorkerTest {
   }
 
   @Test
-  void whatIsToEndWhileTheEngineIsAwayEndsSoonAfter() {
+  void shutdownDuringEngineOutageCompletesSoonAfterRecovery() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     engine.away = true;
@@ -175,7 +175,7 @@ final class WorkerTest {
   }
 
   @Test
-  void anEngineThatTellsOfItsChangeIsNotWaitedFor() {
+  void engineChangeNotificationTriggersImmediateReregistration() {
     engine.restartAs("2");
     loop.passMillis(100);
     assertEquals(2, manager.registrations.size());
@@ -187,7 +187,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aShutdownOvertakesALongPreparation() {
+  void shutdownCancelsLongPreparation() {
     engine.prepareMillis = 600_000;
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
@@ -227,7 +227,7 @@ final class WorkerTest {
   }
 
   @Test
-  void beatsKeepTheManagersPeriod() {
+  void heartbeatsFollowPeriodSetByManager() {
     manager.periodMillis = 700;
     loop.passMillis(10_000);
     List<Long> beats = List.copyOf(manager.beats);
@@ -248,7 +248,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aSilentStandingConnectionIsHedged() {
+  void unansweredHeartbeatIsRepeatedOnNewConnection() {
     loop.passMillis(2000);
     manager.standingSilent = true;
     manager.freshSilent = true;
@@ -266,7 +266,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aStandingConnectionThatStaysSilentIsGivenUp() {
+  void stalledPersistentConnectionEndsSession() {
     loop.passMillis(1000);
     manager.standingSilent = true;
     loop.passMillis(12_000);
@@ -281,7 +281,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aWorkerThatWasHeldUpKeepsItsSessionWhileTheManagerDoes() {
+  void pausedWorkerKeepsItsSession() {
     manager.assign(task("t1", TaskState.RUNNING));
     for (int i = 0; i < 5; i++) {
       loop.passMillis(3000);
@@ -299,7 +299,7 @@ final class WorkerTest {
   }
 
   @Test
-  void theSessionIsLostWhenNoBeatGetsThrough() {
+  void sessionIsLostWhenAllHeartbeatsTimeOut() {
     loop.passMillis(1000);
     manager.standingSilent = true;
     manager.freshSilent = true;
@@ -317,7 +317,7 @@ final class WorkerTest {
   }
 
   @Test
-  void itFindsTheNextLeaderInTimeWhoeverFellSilentAndHoweverOften() {
+  void workerReregistersInTimeAfterEachManagerHangs() {
     threeManagers();
     loop.passMillis(100);
     for (int i = 0; i < 90; i++) {
@@ -332,7 +332,7 @@ final class WorkerTest {
   }
 
   @Test
-  void whoPassesOnToAnotherLeaderIsAskedFirstAndWhoIsSilentLast() {
+  void reconnectPrefersSameManagerUnlessItTimedOut() {
     threeManagers();
     for (int i = 0; i < 20; i++) {
       loop.passMillis(10_000);
@@ -350,7 +350,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aWorkerThatTakesABreakSaysSoAndNothingMore() {
+  void gracefulStopNotifiesManagerAndKeepsContainers() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     CompletionStage<Void> taken = worker.takeBreak();
@@ -363,7 +363,7 @@ final class WorkerTest {
   }
 
   @Test
-  void nobodyWaitsForLongToTakeABreak() {
+  void gracefulStopCompletesEvenIfManagerDoesNotReply() {
     manager.standingSilent = true;
     CompletionStage<Void> taken = worker.takeBreak();
     loop.passMillis(2500);
@@ -371,7 +371,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aLostManagerIsFoundAgainSoonAndHearsEverything() {
+  void workerReconnectsAfterOutageAndResendsTaskStatuses() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     manager.refusing = true;
@@ -388,7 +388,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aManagerThatSaysNothingIsLeftAfterFiveSeconds() {
+  void unansweredRegistrationTimesOutAfterFiveSeconds() {
     manager.mute = true;
     manager.reset();
     loop.passMillis(6000);
@@ -405,7 +405,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aNewDescriptionIsRegistered() {
+  void changedNodeDescriptionTriggersReregistration() {
     engine.version = "2";
     loop.passMillis(21_000);
     assertEquals(2, manager.registrations.size());
@@ -415,7 +415,7 @@ final class WorkerTest {
   }
 
   @Test
-  void whatTheManagerSaysIsPassedOnOnce() {
+  void duplicateSessionMessagesReachListenerOnce() {
     SessionMessage.Builder message =
         SessionMessage.newBuilder()
             .setSessionId("session-1")
@@ -438,7 +438,7 @@ final class WorkerTest {
   }
 
   @Test
-  void leavingRemovesEverything() {
+  void leaveRemovesAllContainersAndTaskRecords() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     CompletionStage<Void> left = worker.leave();
@@ -450,7 +450,7 @@ final class WorkerTest {
   }
 
   @Test
-  void logsArePublishedAsFastAsTheyAreTaken() {
+  void logPublishingWaitsUntilManagerIsReady() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     engine.lines = 500;
@@ -466,7 +466,7 @@ final class WorkerTest {
   }
 
   @Test
-  void whoFollowsSeesTasksThatComeLater() {
+  void followSubscriptionIncludesTasksStartedLater() {
     manager.send(subscription(true).build());
     loop.passMillis(100);
     manager.assign(task("t1", TaskState.RUNNING));
@@ -478,7 +478,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aFullDiskDoesNotHideWhatTasksDo() {
+  void taskStatusIsReportedEvenIfDiskIsFull() {
     disk.broken = true;
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(5000);

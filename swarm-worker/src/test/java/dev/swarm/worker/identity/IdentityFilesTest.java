@@ -51,7 +51,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void anIdentityComesBack() throws Exception {
+  void storedIdentityLoadsUnchanged() throws Exception {
     assertEquals(Optional.empty(), files.load());
     for (NodeIdentity identity : new NodeIdentity[] {identity(), identity()}) {
       files.store(identity);
@@ -98,7 +98,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void damageIsNamed() throws Exception {
+  void loadErrorIdentifiesCorruptOrMissingFile() throws Exception {
     files.store(identity());
     Path key = directory.resolve("swarm-node.key");
     Path root = directory.resolve("swarm-root-ca.crt");
@@ -205,7 +205,7 @@ class IdentityFilesTest {
 
   /** Simulates a crash between the last two renames, which leaves both key files. */
   @Test
-  void aCrashWhileSealingAnewLeavesOneOfTheTwoSeals() throws Exception {
+  void afterCrashDuringReencryptionEitherPassphraseWorks() throws Exception {
     NodeIdentity identity = identity();
     files.lock(Optional.of("second"));
     files.store(identity);
@@ -225,7 +225,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void aDamagedKeyIsNotTakenForALockedOne() throws Exception {
+  void corruptKeyIsNotReportedAsLocked() throws Exception {
     files.store(identity());
     Files.writeString(directory.resolve("swarm-node.key"), "garbage");
     assertFalse(files.isLocked());

@@ -68,7 +68,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void renewsInTheMiddleOfLifeAgainAndAgain() {
+  void certificateIsRenewedRepeatedlyBeforeExpiry() {
     started();
     world.pass(Duration.ofDays(58));
     assertEquals(0, attempts.size());
@@ -92,7 +92,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void aManagerThatAsksAllTheTimeIsAnsweredOnceASecond() {
+  void renewalRequestsAreLimitedToOnePerSecond() {
     RenewalSchedule schedule = started();
     for (int i = 0; i < 100; i++) {
       schedule.renewNow();
@@ -103,7 +103,7 @@ class RenewalScheduleTest {
 
   /** The manager repeats the node's role with every change of the node. */
   @Test
-  void aRoleThatIsToldTwiceIsAskedForOnce() {
+  void repeatedRoleChangeCausesOneRenewal() {
     RenewalSchedule schedule = started();
     duringAttempt = () -> schedule.renewFor(NodeRole.MANAGER);
     issued = NodeRole.MANAGER;
@@ -115,7 +115,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void aRoleThatChangesBackMeanwhileIsAskedForAgain() {
+  void roleRevertedDuringRenewalCausesSecondRenewal() {
     RenewalSchedule schedule = started();
     issued = NodeRole.MANAGER;
     duringAttempt =
@@ -130,7 +130,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void aMistakeInOneAttemptIsFollowedByAnother() {
+  void unexpectedExceptionDuringRenewalIsRetried() {
     RenewalSchedule schedule = started();
     duringAttempt =
         () -> {
@@ -143,7 +143,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void aShortLifeWithALongBackdateIsNotRenewedInALoop() {
+  void shortLivedBackdatedCertificateIsNotRenewedInTightLoop() {
     validity = Validity.of(Duration.ofMinutes(4));
     RenewalSchedule schedule = started();
     schedule.renewNow();
@@ -152,7 +152,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void whatCannotBeStoredIsNotUsed() {
+  void renewedCertificateIsNotUsedUntilStored() {
     NodeIdentity before = holder.current();
     diskFull = true;
     RenewalSchedule schedule = started();
@@ -165,7 +165,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void afterCloseNothingHappens() {
+  void noRenewalIsAttemptedAfterClose() {
     RenewalSchedule schedule = started();
     schedule.close();
     schedule.renewNow();

@@ -26,13 +26,13 @@ final class AnyManagerTest {
   }
 
   @Test
-  void silenceIsTheNextOnesTurnAndARefusalIsAnAnswer() {
+  void unreachableManagerIsSkippedButRejectionIsThrown() {
     assertEquals("well", ask("lost", "frozen", "well"));
     assertThrows(StatusRuntimeException.class, () -> ask("refusing", "well"));
   }
 
   @Test
-  void whereAllAreSilentTheyAreNamed() {
+  void errorListsManagersIfNoneResponds() {
     String sentence =
         String.valueOf(assertThrows(UnavailableException.class, () -> ask("lost")).getMessage());
     assertTrue(sentence.contains("none responds (lost: no route)"), sentence);

@@ -38,7 +38,7 @@ class JoinAttemptTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void whatMayPassIsTriedAgainWithGrowingPausesAndNothingElse(Kind kind) {
+  void onlyTemporaryFailuresAreRetriedWithBackoff(Kind kind) {
     JoinAttempt attempt = failing(kind);
     attempt.start(Runnable::run);
     assertTrue(attempt.isRefused());
@@ -59,7 +59,7 @@ class JoinAttemptTest {
   }
 
   @Test
-  void whatIsGivenUpEndsWhateverItIsAt() throws Exception {
+  void cancelInterruptsAttemptDuringBackoff() throws Exception {
     CountDownLatch waiting = new CountDownLatch(1);
     JoinAttempt attempt =
         new JoinAttempt(

@@ -96,7 +96,7 @@ class AttachmentEngineTest {
   }
 
   @Test
-  void aNetworkStaysForWhoWasPromisedAPlaceOnIt() {
+  void networkIsKeptWhileAttachmentReservesIt() {
     var _ = done(places.prepare(attachment(), AssignmentSet.EMPTY));
     var _ = tasks.remove("another").toCompletableFuture().join();
     assertEquals(List.of(), removedNetworks());
@@ -105,7 +105,7 @@ class AttachmentEngineTest {
   }
 
   @Test
-  void aListFromBeforeItsContainerWasMadeDoesNotEndAPlace() {
+  void staleContainerListDoesNotReleaseAttachment() {
     var asked = new CompletableFuture<Boolean>();
     var late = new CompletableFuture<Reply>();
     docker.answer =

@@ -60,7 +60,7 @@ final class BodyStreamTest {
   }
 
   @Test
-  void whoReadsWhatAnotherClosedIsToldSo() throws IOException {
+  void readAfterConcurrentCloseThrowsIoException() throws IOException {
     try (BodyStream body = new BodyStream(new Open(new ClosedMeanwhile()))) {
       assertEquals(7, body.read());
       assertThrows(IOException.class, body::read);

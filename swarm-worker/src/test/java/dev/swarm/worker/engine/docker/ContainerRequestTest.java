@@ -59,7 +59,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void namesFollowServiceAndSlotOrNode() {
+  void containerNameCombinesServiceSlotOrNodeAndTaskId() {
     assertEquals("web.2.t1", ContainerRequest.name(task(spec()).build()));
     assertEquals("web.n1.t1", ContainerRequest.name(task(spec()).setSlot(0).build()));
     Task.Builder named = task(spec());
@@ -68,7 +68,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void labelsOfTheSystemWinOverTheUsers() {
+  void systemLabelsOverrideUserLabels() {
     JsonNode labels =
         request(spec().putLabels("a", "b").putLabels("com.docker.swarm.task.id", "forged"))
             .path("Labels");
@@ -82,7 +82,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void processFields() {
+  void processSettingsAreMappedToRequest() {
     JsonNode body =
         request(
             spec()
@@ -106,7 +106,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void hostFields() {
+  void hostSettingsAreMappedToHostConfig() {
     ContainerSpec.Builder spec =
         spec()
             .addGroups("audio")
@@ -144,7 +144,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void privileges() {
+  void privilegesAreMappedToSecurityOptions() {
     Privileges.Builder privileges = Privileges.newBuilder().setNoNewPrivileges(true);
     privileges.getCredentialSpecBuilder().setFile("spec.json");
     privileges.getSelinuxContextBuilder().setDisable(true).setUser("u").setLevel("l");
@@ -166,7 +166,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void healthcheck() {
+  void healthcheckIsMappedWithNanosecondDurations() {
     ContainerSpec.Builder spec = spec();
     spec.getHealthcheckBuilder()
         .addTest("CMD")
@@ -186,7 +186,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void mounts() {
+  void allMountTypesAndSecretFilesAreMapped() {
     ContainerSpec.Builder spec = spec();
     spec.addMountsBuilder()
         .setType(Mount.Type.BIND)
@@ -255,7 +255,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void resourcesLogAndGenericResources() {
+  void limitsLogDriverAndGenericResourcesAreMapped() {
     Task.Builder task = task(spec());
     task.getSpecBuilder()
         .getResourcesBuilder()
@@ -290,7 +290,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void portsOfBothModesAreBoundOnTheHost() {
+  void withoutIngressNetworkAllPortsAreBoundOnHost() {
     Task.Builder task = task(spec());
     task.getEndpointBuilder()
         .addPorts(port(80, 8080, PublishMode.INGRESS))
@@ -314,7 +314,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void aNetworkOfTheHostIsJoinedByName() {
+  void hostNetworkSetsNetworkMode() {
     Task.Builder task = task(spec());
     assertFalse(request(task.build()).path("HostConfig").has("NetworkMode"));
     task.addNetworksBuilder()
@@ -327,7 +327,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void aPlaceBetweenNodesIsAskedForByAddressAndWithoutNames() {
+  void overlayEndpointHasFixedAddressAndNoAliases() {
     Task.Builder task = task(spec());
     attach(task, "front", "10.0.1.3/24");
     attach(task, "back", "10.0.2.9/24").addAliases("db");
@@ -344,7 +344,7 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void namesAreAskedForWhereTheyAreKnown() {
+  void containerUsesOverlayResolversAsDnsServers() {
     ContainerSpec.Builder spec = spec();
     spec.getDnsConfigBuilder().addNameservers("9.9.9.9").addOptions("ndots:2");
     List<ContainerNetwork> places =
@@ -384,14 +384,14 @@ final class ContainerRequestTest {
   }
 
   @Test
-  void anImageIsNeeded() {
+  void specWithoutImageIsRejected() {
     EngineException missing =
         assertThrows(EngineException.class, () -> request(ContainerSpec.newBuilder()));
     assertEquals("dockerexec: image required", missing.getMessage());
   }
 
   @Test
-  void nameAndTagOfAnImageTravelApart() {
+  void pullRequestSeparatesImageNameAndTag() {
     assertEquals("/images/create?fromImage=nginx&tag=latest", ImageDownloads.path("nginx"));
     assertEquals("/images/create?fromImage=nginx&tag=1.2", ImageDownloads.path("nginx:1.2"));
     assertEquals(

@@ -109,7 +109,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void anEngineStartedAnewIsAskedOverNewConnections() throws Exception {
+  void callsSucceedAfterEngineRestart() throws Exception {
     List<CompletionStage<EngineOffer>> atOnce =
         List.of(engine.describe(), engine.describe(), engine.describe());
     atOnce.forEach(DockerEngineTest::done);
@@ -121,7 +121,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void whatIsNotAnsweredHasNotFailed() throws Exception {
+  void unansweredCallsFailWithRetryableError() throws Exception {
     docker.answer =
         request -> request.is("POST", "/containers/create") ? Optional.empty() : answer(request);
     assertTrue(failure(engine.prepare(task(), AssignmentSet.EMPTY)).isAway());
@@ -149,7 +149,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void aStartThatWasNotAnsweredIsNotASecondRun() throws Exception {
+  void retryOfUnansweredStartDoesNotStartContainerTwice() throws Exception {
     done(engine.prepare(task(), AssignmentSet.EMPTY));
     docker.answer =
         request -> {
@@ -164,7 +164,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void anEnginesOwnRefusalIsAFailure() {
+  void engineErrorResponseFailsPrepare() {
     docker.answer =
         request ->
             request.is("POST", "/containers/create")
@@ -177,7 +177,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void aNodeSaysThatItsEngineIsAwayAndKeepsTheRest() throws Exception {
+  void engineOutageReplacesOnlyRuntimeInNodeDescription() throws Exception {
     EngineOffer there = done(engine.describe());
     assertEquals(List.of("container", "bridge", "image"), names(there));
     docker.stop();
@@ -198,7 +198,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void anEngineSaysWhetherItMountsImages() {
+  void imageMountsAreAdvertisedOnlyFromVersion28() {
     assertTrue(names(done(engine.describe())).contains("image"));
     for (String version : List.of("27.5.1", "5.8.0", "dev", "")) {
       docker.answer =
@@ -241,7 +241,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void anEnginesEndIsNoticedWithoutAnEvent() {
+  void containerExitIsDetectedByPollingWithoutEvent() {
     done(engine.prepare(task(), AssignmentSet.EMPTY));
     done(engine.start(task()));
     CompletionStage<Exit> exit = engine.await(task());
@@ -251,7 +251,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void labelsAreAskedForInTheFormThatAllEnginesRead() {
+  void eventLabelFilterIncludesEqualsSign() {
     done(engine.describe());
     String events =
         docker.requests.stream()

@@ -55,7 +55,7 @@ final class EngineApiTest {
   }
 
   @Test
-  void aCallToAnEngineThatSaysNothingEnds() {
+  void callToUnresponsiveEngineTimesOut() {
     assertUnanswered(() -> api.get("/version"));
     assertUnanswered(() -> api.headers("/_ping"));
     assertUnanswered(() -> api.post("/networks/create", MissingNode.getInstance()));
@@ -63,19 +63,19 @@ final class EngineApiTest {
   }
 
   @Test
-  void nothingIsAskedOnceItIsClosed() {
+  void callsFailAfterClose() {
     api.close();
     assertTrue(assertThrows(ApiException.class, () -> api.get("/version")).isUnanswered());
     assertTrue(assertThrows(ApiException.class, () -> api.follow("/events")).isUnanswered());
   }
 
   @Test
-  void soDoesTheWaitForTheHeadOfAStream() {
+  void streamWithoutResponseHeadersTimesOut() {
     assertUnanswered(() -> api.follow("/events"));
   }
 
   @Test
-  void soDoesACallWhoseReplyStopsHalfWayAndItsConnectionIsClosed() throws Exception {
+  void stalledReplyTimesOutAndClosesConnection() throws Exception {
     CompletableFuture<Integer> end = new CompletableFuture<>();
     Thread.ofVirtual().start(() -> end.complete(stopHalfWay()));
     assertUnanswered(() -> api.get("/containers/json"));
@@ -102,7 +102,7 @@ final class EngineApiTest {
   }
 
   @Test
-  void aStreamThatHasBegunMayBeSilentForLonger() throws Exception {
+  void openStreamMayIdleLongerThanCallTimeout() throws Exception {
     Thread.ofVirtual()
         .start(
             () -> {

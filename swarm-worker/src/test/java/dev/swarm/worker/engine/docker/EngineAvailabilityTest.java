@@ -14,7 +14,7 @@ class EngineAvailabilityTest {
   private final AtomicInteger told = new AtomicInteger();
 
   @Test
-  void silenceOfTenSecondsIsAbsence() {
+  void engineIsUnavailableAfterTenSecondsWithoutResponse() {
     presence.whenChanged(told::incrementAndGet);
     presence.unanswered();
     clock.passMillis(9_999);
@@ -32,7 +32,7 @@ class EngineAvailabilityTest {
   }
 
   @Test
-  void whoIsRestartedNowAndThenIsNotAway() {
+  void repeatedShortOutagesDoNotMarkEngineUnavailable() {
     presence.whenChanged(told::incrementAndGet);
     for (int i = 0; i < 10; i++) {
       presence.unanswered();

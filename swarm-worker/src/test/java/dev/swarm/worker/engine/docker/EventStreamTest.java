@@ -21,7 +21,7 @@ final class EventStreamTest {
   @TempDir Path directory;
 
   @Test
-  void anEngineThatRefusesIsNotSilent() throws Exception {
+  void errorResponseDoesNotCountAsUnreachable() throws Exception {
     CompletableFuture<Integer> asked = new CompletableFuture<>();
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address());
@@ -46,7 +46,7 @@ final class EventStreamTest {
 
   /** Simulates a bug in a handler, or an unexpected kind of event. */
   @Test
-  void whatGoesWrongWithOneEventOrOneStreamEndsNeither() throws Exception {
+  void handlerExceptionsDoNotStopEventDelivery() throws Exception {
     AtomicInteger opened = new AtomicInteger();
     LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();
     try (FakeDocker docker = new FakeDocker(directory);

@@ -123,7 +123,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void aMissingConfigurationNetworkIsNamed() {
+  void missingConfigOnlyNetworkFailsWithItsName() {
     attach("lan", "macvlan").getNetworkBuilder().getSpecBuilder().setNetwork("other");
     String error = String.valueOf(assertThrows(EngineException.class, this::create).getMessage());
     assertTrue(error.contains("configuration network \"other\" does not exist"), error);
@@ -152,7 +152,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void onAnOldEngineIngressHasTheFirstName() {
+  void onOldEngineIngressNameIsPrefixedToSortFirst() {
     version = "20.10.24";
     attach("ingress", "overlay");
     attach("back", "bridge");
@@ -178,7 +178,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void aHostAddressIsBound() {
+  void hostIpOfPortIsPassedToBinding() {
     hostPort(81, 80).setHostIp("127.0.0.1");
     assertEquals("127.0.0.1", create().at("/HostConfig/PortBindings/80~1tcp/0/HostIp").asText());
   }
