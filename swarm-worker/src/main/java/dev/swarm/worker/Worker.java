@@ -81,17 +81,13 @@ import org.slf4j.LoggerFactory;
  *     .managers(List.of("10.0.0.1:2377"))
  *     .build();
  * worker.start();
- * }</pre>
- *
- * <p>A worker with in-memory state and a manager in the same JVM needs fewer options:
- *
- * <pre>{@code
- * Worker worker = Worker.builder()
- * .nodeId(id::value)
- * .hostname("host-1")
- * .engine(engine)
- * .manager(() -> manager.link(id))
- * .build();
+ * // With in-memory state and a manager in the same JVM, fewer options are needed:
+ * Worker local = Worker.builder()
+ *     .nodeId(id::value)
+ *     .hostname("host-1")
+ *     .engine(engine)
+ *     .manager(() -> manager.link(id))
+ *     .build();
  * }</pre>
  */
 public final class Worker implements AutoCloseable {
