@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** The embedding program of {@link EmbeddedManagerIT}. It runs until its host is powered off. */
+/**
+ * A program that embeds a manager with the Docker runtime and deploys two services, for {@link
+ * EmbeddedManagerIT}. It runs until its host is powered off.
+ */
 final class EmbeddedDockerManager {
   static final String DEPLOYED = "all tasks are running";
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -3,7 +3,7 @@ package dev.swarm.cli.e2e.embedding;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Helps to start embedding programs. */
+/** Builds the {@code java} command line for test programs that embed a Swarm node. */
 final class Jvm {
   private Jvm() {}
 

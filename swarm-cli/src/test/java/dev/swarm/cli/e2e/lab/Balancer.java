@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A load balancer as people build it on the API, under load: whenever the events tell that a task
- * changed, it asks which tasks of the service run and are meant to, and sends requests to those.
+ * An external load balancer built on the Engine API, with HTTP load running through it. After each
+ * task event it lists the service's tasks whose desired and actual states are both running, and
+ * sends requests to those.
  */
 public final class Balancer implements AutoCloseable {
   private final DockerApi api;
@@ -25,12 +26,14 @@ public final class Balancer implements AutoCloseable {
   private final Thread follower;
   private int fewest = Integer.MAX_VALUE;
 
-  /** What was served since the mark before this one: how often, by page. */
+  /**
+   * The responses since the previous measurement: a count per page, and the lowest backend count.
+   */
   public record Served(Map<String, Integer> pages, int fewestServers) {}
 
   /**
-   * @param manager whose API tells of the tasks
-   * @param clients the host that the requests come from
+   * @param manager the host whose API reports the tasks
+   * @param clients the host that sends the requests
    */
   public Balancer(Host manager, Host clients, String service) throws IOException {
     this.service = service;
@@ -51,11 +54,11 @@ public final class Balancer implements AutoCloseable {
         point();
       } while (awaitChange(lines));
     } catch (IOException e) {
-      // Closed: the story is over.
+      // The stream was closed because the test has ended.
     }
   }
 
-  /** A burst of events is one reason to look, not many. */
+  /** Waits for an event and drains those behind it, so that a burst causes only one refresh. */
   private static boolean awaitChange(BufferedReader lines) throws IOException {
     String line = lines.readLine();
     while (line != null && lines.ready()) {
@@ -90,7 +93,7 @@ public final class Balancer implements AutoCloseable {
     return known;
   }
 
-  /** Ends a part of the story: what was served in it, after checking that no request failed. */
+  /** Returns the responses since the previous call, and asserts that no request failed. */
   public Served served() throws IOException {
     int fewestServers;
     synchronized (this) {
@@ -101,7 +104,7 @@ public final class Balancer implements AutoCloseable {
     return new Served(load.served(), fewestServers);
   }
 
-  /** The same, once at least one request more was served. */
+  /** Like {@link #served()}, but first waits until at least one request has been served. */
   public Served servedMore() throws IOException {
     Map<String, Integer> more = load.servedMore();
     return new Served(more, served().fewestServers());

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The daemon under test on a host, and its client. */
+/** Controls the Swarm daemon under test on one host, and runs CLI commands against it. */
 public final class Daemon {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
@@ -31,20 +31,20 @@ public final class Daemon {
     this.host = host;
   }
 
-  /** The program as the build leaves it. */
+  /** Returns the path of the {@code swarm} launcher that the build produced. */
   public static Path program() {
     return Path.of(System.getProperty("swarm.e2e.home", "target/swarm"))
         .toAbsolutePath()
         .resolve("bin/swarm");
   }
 
-  /** Is another build of the program from its next start on, and so is its client. */
+  /** Selects another build for the CLI, and for the daemon from its next start. */
   public Daemon of(Path launcher) {
     program = launcher;
     return this;
   }
 
-  /** A line of what the kernel says of its memory, as {@code VmRSS}. */
+  /** Returns a memory field of the daemon's {@code /proc/PID/status}, such as {@code VmRSS}. */
   public long kilobytes(String kind) throws IOException {
     long pid = Objects.requireNonNull(process).children().findFirst().orElseThrow().pid();
     return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
@@ -53,7 +53,7 @@ public final class Daemon {
         .sum();
   }
 
-  /** Sets a variable of the environment for the next start. */
+  /** Sets an environment variable for later starts. */
   public Daemon with(String name, String value) {
     environment.put(name, value);
     return this;
@@ -67,12 +67,12 @@ public final class Daemon {
     return host.disk().resolve("swarm");
   }
 
-  /** Starts it on the host's engine and waits until it answers. */
+  /** Starts the daemon on the host's engine and waits until it responds. */
   public void start() {
     start("--engine", host.engine().url());
   }
 
-  /** Starts it with these options beside its directory, socket and address. */
+  /** Starts the daemon with these options, plus its data directory, socket and listen address. */
   public void start(String... options) {
     List<String> words = new ArrayList<>(List.of(program.toString(), "daemon"));
     words.addAll(List.of("--data-dir", data().toString(), "--host", url()));
@@ -88,12 +88,12 @@ public final class Daemon {
         });
   }
 
-  /** Ends it as a service manager does; what it runs is left alone. */
+  /** Stops the daemon with SIGTERM. Its tasks keep running. */
   public void stop() {
     end(ProcessHandle::destroy);
   }
 
-  /** kill -9 of the daemon alone. */
+  /** Kills only the daemon, with SIGKILL. */
   public void kill() {
     end(ProcessHandle::destroyForcibly);
   }
@@ -109,21 +109,21 @@ public final class Daemon {
     }
   }
 
-  /** Stands still for so long, as on a machine that is suspended or has too much to do. */
+  /** Freezes the daemon for the given time, as on a suspended or overloaded machine. */
   public void holdUp(Duration length) {
     freeze();
     Until.pause(length);
     thaw();
   }
 
-  /** Stands still until {@link #thaw}. */
+  /** Suspends the daemon with SIGSTOP until {@link #thaw}. */
   public void freeze() {
     signal("-STOP");
   }
 
   public void thaw() {
     signal("-CONT");
-    // What entered the host for it stops with it, and could not see it end then.
+    // The parent nsenter stops with its child, and must resume to notice the child's exit.
     Process running = process;
     if (running != null) {
       Programs.run(List.of("kill", "-CONT", Long.toString(running.pid()))).ok();
@@ -138,7 +138,7 @@ public final class Daemon {
         .forEach(child -> Programs.run(List.of("kill", signal, Long.toString(child.pid()))).ok());
   }
 
-  /** The client on this daemon. */
+  /** Runs the {@code swarm} CLI against this daemon. */
   Output swarm(String... arguments) {
     Output output = quietly(arguments);
     host.lab().journal().ran(output);
@@ -151,7 +151,7 @@ public final class Daemon {
     return Programs.run(words, Map.of("SWARM_HOST", url()), Programs.LIMIT);
   }
 
-  /** The {@code docker} client on this daemon. */
+  /** Runs the {@code docker} CLI against this daemon. */
   public Output docker(String... arguments) {
     List<String> words = new ArrayList<>(List.of(Engine.CLIENT, "-H", url()));
     words.addAll(List.of(arguments));
@@ -160,7 +160,7 @@ public final class Daemon {
     return output;
   }
 
-  /** The client on this daemon, with a line to read. */
+  /** Runs the {@code swarm} CLI against this daemon, with {@code line} as standard input. */
   public Output reading(String line, String... arguments) {
     try {
       Path input = Files.createTempFile(host.disk(), "input", "");
@@ -176,7 +176,7 @@ public final class Daemon {
     }
   }
 
-  /** This node's certificate on disk. */
+  /** Reads this node's certificate from disk. */
   public X509Certificate certificate() {
     return Engine.certificate(data().resolve("swarm/certificates/swarm-node.crt"));
   }

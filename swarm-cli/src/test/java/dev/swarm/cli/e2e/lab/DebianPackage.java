@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The Debian package that the build has made. */
+/** Locates and installs the Debian package that the build produced. */
 public final class DebianPackage {
   private static final String INSIDE = "/var/cache/swarm.deb";
 
   private DebianPackage() {}
 
-  /** Where it is; without one the test is skipped, but not in CI. */
+  /** Returns the package file. If there is none, the test is skipped, or fails in CI. */
   public static Path file() throws IOException {
     Path build = Daemon.program().resolve("../../..").normalize();
     try (Stream<Path> files = Files.list(build)) {
@@ -26,7 +26,7 @@ public final class DebianPackage {
     }
   }
 
-  /** Installs it, or upgrades to it where it is installed. */
+  /** Installs the package, or upgrades an existing installation. */
   public static void install(FreshSystem system) throws IOException {
     if (!Files.exists(system.file(INSIDE))) {
       Files.copy(file(), system.file(INSIDE));

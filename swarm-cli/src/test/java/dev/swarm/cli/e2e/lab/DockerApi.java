@@ -11,20 +11,20 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** The Engine API as JSON, for what docker-java's model has no field for. */
+/** An Engine API client that returns raw JSON, for fields that docker-java's model lacks. */
 final class DockerApi implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private final DockerHttpClient http;
 
   /**
-   * @param url of the socket
+   * @param url the URL of the API socket
    */
   DockerApi(String url) {
     http = new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(url)).build();
   }
 
-  /** What is at {@code path}, after checking that it is there. */
+  /** Sends a GET request, asserts status 200 and returns the JSON body. */
   JsonNode get(String path) throws IOException {
     try (DockerHttpClient.Response reply = open(path)) {
       byte[] body = reply.getBody().readAllBytes();
@@ -33,7 +33,7 @@ final class DockerApi implements AutoCloseable {
     }
   }
 
-  /** A stream, for as long as the caller wants it. */
+  /** Sends a GET request and returns the streaming response, which the caller must close. */
   DockerHttpClient.Response open(String path) {
     return http.execute(
         DockerHttpClient.Request.builder()
@@ -42,7 +42,7 @@ final class DockerApi implements AutoCloseable {
             .build());
   }
 
-  /** A query's {@code filters=}. */
+  /** Encodes JSON as a {@code filters=} query parameter. */
   static String filters(String json) {
     return "filters=" + URLEncoder.encode(json, StandardCharsets.UTF_8);
   }

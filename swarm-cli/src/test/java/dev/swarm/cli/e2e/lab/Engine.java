@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A stock engine on a host, with one local image: busybox. */
+/** Controls the container engine (Docker or Podman) on one host, preloaded with a busybox image. */
 public final class Engine {
-  /** The distribution's own client: of the same version as the engine. */
+  /** The distribution's docker CLI, which has the same version as its engine. */
   static final String CLIENT =
       Files.isExecutable(Path.of("/usr/bin/docker")) ? "/usr/bin/docker" : "docker";
 
@@ -35,18 +35,18 @@ public final class Engine {
     this.host = host;
   }
 
-  /** Where its socket is, as both clients and our daemon want it. */
+  /** Returns the URL of the engine's socket. */
   public String url() {
     return "unix://" + host.disk().resolve("docker.sock");
   }
 
-  /** What it is from its next start on. */
+  /** Selects the kind of engine for later starts. */
   public Engine of(EngineKind next) {
     kind = next;
     return this;
   }
 
-  /** Gives it one more option from its next start on. */
+  /** Adds a dockerd option for later starts. */
   public Engine with(String option) {
     options.add(option);
     return this;
@@ -56,12 +56,12 @@ public final class Engine {
     return options;
   }
 
-  /** Ends it as a service manager would, and waits for that. */
+  /** Stops the engine with SIGTERM and waits for it to exit. */
   public void stop() {
     end(ProcessHandle::destroy);
   }
 
-  /** kill -9 of the engine alone; its containers run on. */
+  /** Kills only the engine, with SIGKILL. Its containers keep running. */
   public void kill() {
     end(ProcessHandle::destroyForcibly);
   }
@@ -78,12 +78,12 @@ public final class Engine {
   }
 
   /**
-   * Starts it on a host that was just powered on, and waits until it answers.
+   * Starts the engine on a host that was just powered on, and waits until it responds.
    *
-   * @return how long that took
+   * @return the startup time
    */
   public Duration start() {
-    // What a real host has under /run, and so loses with its power.
+    // A real host keeps this state under /run and loses it on power-off.
     host.run("rm", "-rf", host.disk().resolve("run").toString()).ok();
     Duration took = startAgain();
     if (!quietly("image", "inspect", "busybox:latest").succeeded()) {
@@ -93,9 +93,9 @@ public final class Engine {
   }
 
   /**
-   * Starts it after it ended, and waits until it answers.
+   * Restarts the engine after it has exited, and waits until it responds.
    *
-   * @return how long that took
+   * @return the startup time
    */
   public Duration startAgain() {
     host.run("rm", "-f", host.disk().resolve("docker.pid").toString()).ok();
@@ -116,7 +116,7 @@ public final class Engine {
     docker("import", "-c", "ENV PATH=/bin", tar.toString(), "busybox:latest").ok();
   }
 
-  /** The {@code docker} client on this engine. */
+  /** Runs the {@code docker} CLI against this engine. */
   public Output docker(String... arguments) {
     Output output = quietly(arguments);
     host.lab().journal().ran(output);
@@ -129,7 +129,7 @@ public final class Engine {
     return Programs.run(words);
   }
 
-  /** Ids of running containers of swarm tasks, in order, with when each was started. */
+  /** Returns the ID and start time of each running task container, sorted by ID. */
   public List<String> tasks() {
     List<String> ids =
         quietly("ps", "-q", "--no-trunc", "--filter", "label=com.docker.swarm.task.id")
@@ -144,7 +144,7 @@ public final class Engine {
     return tasks;
   }
 
-  /** This node's certificate on disk, when the engine is in a swarm. */
+  /** Reads the engine's node certificate from disk. The engine must be in a swarm. */
   public X509Certificate certificate() {
     Path file = host.disk().resolve("engine/swarm/certificates/swarm-node.crt");
     return certificate(file);

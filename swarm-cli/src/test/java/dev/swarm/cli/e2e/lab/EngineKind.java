@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The engines that a host can have. */
+/** The container engines that a test host can run. */
 public enum EngineKind {
-  /** This machine's own. */
+  /** The Docker Engine that is installed on the test machine. */
   STOCK {
     @Override
     List<String> command(Host host) {
@@ -45,7 +45,7 @@ public enum EngineKind {
     }
   };
 
-  /** What runs the engine on {@code host}, which has it alone. */
+  /** Returns the command line that starts a private instance of the engine on {@code host}. */
   abstract List<String> command(Host host);
 
   private static List<String> dockerd(Host host) {

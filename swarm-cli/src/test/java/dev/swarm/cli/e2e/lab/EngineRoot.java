@@ -16,11 +16,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A file tree with another engine than this machine's own, made of Debian's packages and kept as
- * long as the build's other results. Needs mmdebstrap.
+ * A Debian root filesystem with a container engine other than the installed one. It is built with
+ * mmdebstrap and cached in the build directory.
  */
 enum EngineRoot {
-  /** Docker's newest. */
+  /** The newest Docker Engine, from Debian unstable. */
   DOCKER("sid", "docker.io,docker-cli"),
   PODMAN("trixie", "podman,runc,aardvark-dns");
 
@@ -28,8 +28,8 @@ enum EngineRoot {
   private static final String TOOLS = ",iptables,nftables,iproute2,procps,conntrack";
 
   /**
-   * Runs a program in a root: what is under /proc, /sys, /dev, /run and /tmp is the host's. Not by
-   * chroot, which a program that enters one of its containers would find its way out of.
+   * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
+   * and /tmp. It uses pivot_root, because a process that enters a container would escape a chroot.
    */
   private static final String ENTER =
       """
@@ -48,7 +48,7 @@ enum EngineRoot {
     this.packages = packages;
   }
 
-  /** The words that run {@code command} in this root, on the host where they are run. */
+  /** Returns a command line that runs {@code command} in this root filesystem. */
   List<String> inside(List<String> command) {
     List<String> words =
         new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));
@@ -57,14 +57,14 @@ enum EngineRoot {
     return words;
   }
 
-  /** Makes it if it is not there yet; a machine that cannot skips the test, but not in CI. */
+  /** Returns the root, building it if needed. A failed build skips the test, or fails it in CI. */
   synchronized Path path() {
     Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
     Path roots = records.toAbsolutePath().resolveSibling("e2e-roots");
     Path root = roots.resolve(name());
     try {
       Files.createDirectories(roots);
-      // Two processes run stories.
+      // Two JVMs run end-to-end tests concurrently.
       try (FileChannel file = FileChannel.open(roots.resolve(name() + ".lock"), CREATE, WRITE);
           FileLock _ = file.lock()) {
         if (!Files.isDirectory(root)) {

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /**
- * Maven replaces JUnit's configuration parameters as a whole, so an override can drop a setting.
+ * Checks that integration tests run with a timeout. Maven replaces JUnit's configuration parameters
+ * as a whole, so an override can drop that setting.
  */
 class FailsafeSettingsIT {
   @Test

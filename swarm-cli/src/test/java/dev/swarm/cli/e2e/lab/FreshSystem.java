@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Debian that has never seen the program, with files, processes and a network of its own. What is
- * changed there is in memory, and gone with it.
+ * A disposable Debian system without Swarm installed, in its own mount, PID and network namespaces.
+ * Changes to its files are kept in memory and discarded on close.
  */
 public final class FreshSystem implements AutoCloseable {
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(20);
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** The first process. The cached root stays as it is, below what this system writes. */
+  /** The script for PID 1. An overlay mount keeps the cached root filesystem unchanged. */
   private static final String BOOT =
       """
       new=$2/root
@@ -32,8 +32,8 @@ public final class FreshSystem implements AutoCloseable {
       """;
 
   /**
-   * The same with systemd as the first process, which finds what it would on a machine: devices of
-   * its own and, in the place of the machine's control groups, the one that it was started in.
+   * Like {@link #BOOT}, but with systemd as PID 1. It gets its own /dev, and sees the cgroup that
+   * it was started in as the root cgroup.
    */
   private static final String SYSTEMD =
       """
@@ -54,7 +54,7 @@ public final class FreshSystem implements AutoCloseable {
         /lib/systemd/systemd >/dev/null 2>&1
       """;
 
-  /** Runs a program in a control group of its own. */
+  /** A script that runs a command in a new cgroup. */
   private static final String GROUPED =
       "mkdir \"$0\" && echo $$ >\"$0/cgroup.procs\" && exec \"$@\"";
 
@@ -73,13 +73,15 @@ public final class FreshSystem implements AutoCloseable {
     this.firstProcess = firstProcess;
   }
 
-  /** Starts one; a machine that cannot make it skips the test, but not in CI. */
+  /**
+   * Starts a system without systemd. If it cannot be built, the test is skipped, or fails in CI.
+   */
   public static FreshSystem start(Journal journal) throws IOException {
     Path place = Files.createTempDirectory("swarm-fresh");
     return start(journal, place, Optional.empty(), EngineRoot.PODMAN.path(), BOOT);
   }
 
-  /** Starts one as a machine boots, with a Docker Engine and all else that systemd starts there. */
+  /** Boots a system with systemd, which starts Docker Engine and the other enabled units. */
   public static FreshSystem boot(Journal journal) throws IOException {
     Path place = Files.createTempDirectory("swarm-booted");
     Path groups =
@@ -115,21 +117,21 @@ public final class FreshSystem implements AutoCloseable {
     return new FreshSystem(place, group, journal, power, first);
   }
 
-  /** Runs a program to its end. */
+  /** Runs a command in the system and waits for it to exit. */
   public Output run(String... command) {
     Output output = Programs.run(inside(List.of(command)), Map.of(), LIMIT);
     journal.ran(output);
     return output;
   }
 
-  /** Starts a program in the background, all its output into {@code log}. */
+  /** Starts a command in the background, with all output appended to {@code log}. */
   public Process start(List<String> command, Map<String, String> environment, Path log) {
     return Programs.start(inside(command), environment, log);
   }
 
   /**
-   * Starts a program at the first call at {@code socket}, a path of this machine, and gives it that
-   * socket as its standard input. So does a service manager, whose own tool this is.
+   * Starts a command by systemd socket activation, with the socket as its standard input. {@code
+   * socket} is a path on the test machine.
    */
   public Process startAtCall(Path socket, List<String> command, Path log) {
     List<String> words = new ArrayList<>(List.of("systemd-socket-activate", "--inetd"));
@@ -138,10 +140,10 @@ public final class FreshSystem implements AutoCloseable {
     return Programs.start(words, Map.of(), log);
   }
 
-  /** What this machine's service manager finds wrong in units of that system; empty for nothing. */
+  /** Returns the problems that {@code systemd-analyze verify} finds in the units, or "" if none. */
   public String unitProblems(String... units) {
     String own = "/lib/systemd/system/";
-    // Units refer to those of systemd, which this system does not have.
+    // The units refer to systemd's own units, which this system lacks.
     Programs.run(List.of("cp", "-rn", own + ".", file(own).toString())).ok();
     List<String> words = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
     words.add("--root=" + file("/"));
@@ -159,7 +161,7 @@ public final class FreshSystem implements AutoCloseable {
     return words;
   }
 
-  /** One of its files, as this process reaches it. */
+  /** Returns the path by which this JVM can access a file of the system. */
   public Path file(String path) {
     return Path.of("/proc", Long.toString(firstProcess), "root").resolve(path.substring(1));
   }
@@ -171,7 +173,7 @@ public final class FreshSystem implements AutoCloseable {
     Until.holds("its control groups are gone", BOOT_LIMIT, () -> Programs.run(words).succeeded());
   }
 
-  /** Ends everything that runs there. */
+  /** Kills all processes of the system. */
   @Override
   public void close() {
     ProcessHandle.of(firstProcess).ifPresent(ProcessHandle::destroyForcibly);

@@ -11,16 +11,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host: network, processes, host name and mounts of its own. Its disk is a directory and survives
- * a loss of power; {@code /run} does not.
+ * A simulated machine with its own network, PID, UTS and mount namespaces. Its disk is a directory
+ * that survives a power loss; {@code /run} does not.
  *
- * <p>All its processes live in one process namespace, so killing the first one ends them all,
- * containers included, as a power cut does.
+ * <p>Killing its PID 1 ends all its processes, including containers, which simulates a power loss.
  */
 public final class Host {
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(20);
 
-  /** The first process. Fresh directories under /run, so that engines do not meet there. */
+  /**
+   * The script for PID 1. It mounts private directories under /run so that engines do not clash.
+   */
   private static final String BOOT =
       """
       hostname "$1" &&
@@ -67,42 +68,42 @@ public final class Host {
     return lab;
   }
 
-  /** One of its own files, as this process reaches it, while it is powered on. */
+  /** Returns the path by which this JVM can access a file of the host while it is powered on. */
   public Path file(String path) {
     return Path.of("/proc", Long.toString(firstProcess), "root").resolve(path.substring(1));
   }
 
-  /** Where output of this host's program goes. */
+  /** Returns the log file for the named program on this host. */
   public Path log(String program) {
     return lab.records().resolve(name + "." + program + ".log");
   }
 
-  /** A name for control groups that nobody else uses. */
+  /** Returns a cgroup name that is unique to this host. */
   String group() {
     return lab.directory().getFileName() + "-" + number;
   }
 
-  /** Its stock engine, which may not be running. */
+  /** Returns the host's container engine, which may not be running. */
   public Engine engine() {
     return engine;
   }
 
-  /** Its daemon of ours, which may not be running. */
+  /** Returns the host's Swarm daemon, which may not be running. */
   public Daemon daemon() {
     return daemon;
   }
 
-  /** The {@code docker} client on this host's engine. */
+  /** Runs the {@code docker} CLI against this host's engine. */
   public Output docker(String... arguments) {
     return engine.docker(arguments);
   }
 
-  /** The {@code swarm} client on this host's daemon. */
+  /** Runs the {@code swarm} CLI against this host's daemon. */
   public Output swarm(String... arguments) {
     return daemon.swarm(arguments);
   }
 
-  /** Powers on and plugs in. Programs must be started again. */
+  /** Boots the host and connects it to the network. Does not start the engine or the daemon. */
   public void powerOn() {
     try {
       Files.createDirectories(disk);
@@ -116,7 +117,7 @@ public final class Host {
       throw new UncheckedIOException(e);
     }
     String port = port();
-    // The same hardware address at every start: neighbours remember it.
+    // Use the same MAC address at every boot, because neighbours cache it.
     lab.onSwitch(
             "ip",
             "link",
@@ -163,7 +164,7 @@ public final class Host {
     return "p" + number;
   }
 
-  /** Ends everything at once. The network goes first: a lost host says no farewell. */
+  /** Kills all processes. Disconnects the network first, so that peers see no connection close. */
   public void powerOff() {
     Process running = power;
     if (running == null) {
@@ -180,12 +181,12 @@ public final class Host {
     lab.onSwitch("ip", "link", "delete", port());
   }
 
-  /** Loses everything sent to and from this host, which runs on. */
+  /** Partitions this host from the network. The host keeps running. */
   public void cut() {
     lab.unplug(port());
   }
 
-  /** Everything sent to and from this host takes so much longer. */
+  /** Delays every frame to and from this host by the given time. */
   public void delay(Duration each) {
     endDelay = lab.delay(port(), each);
   }
@@ -197,12 +198,12 @@ public final class Host {
     lab.plugIn(port());
   }
 
-  /** Loses all that is sent to this host, while others hear what it says. */
+  /** Drops all incoming packets. Outgoing packets still pass. */
   public void loseWhatComes() {
     run("iptables", "-I", "INPUT", "-i", "eth0", "-j", "DROP").ok();
   }
 
-  /** Loses all that this host sends, while it hears the others. */
+  /** Drops all outgoing packets. Incoming packets still pass. */
   public void loseWhatGoes() {
     run("iptables", "-I", "OUTPUT", "-o", "eth0", "-j", "DROP").ok();
   }
@@ -212,17 +213,17 @@ public final class Host {
     run("iptables", "-F").ok();
   }
 
-  /** Runs a program in this host. */
+  /** Runs a command on this host and waits for it to exit. */
   public Output run(String... command) {
     return Programs.run(inside(List.of(command)));
   }
 
-  /** Starts a program in this host; its process is the only child of the one returned. */
+  /** Starts a command on this host. Its process is the only child of the returned process. */
   public Process start(List<String> command, Map<String, String> environment, Path log) {
     return Programs.start(inside(command), environment, log);
   }
 
-  /** The words that run a program in this host. */
+  /** Returns a command line that runs {@code command} on this host. */
   public List<String> inside(List<String> command) {
     List<String> words = new ArrayList<>();
     words.addAll(
@@ -232,14 +233,14 @@ public final class Host {
     return words;
   }
 
-  /** What a web server in this network answers at its root, as this host sees it; or it fails. */
+  /** Fetches a web server's root page from this host and returns the body. Fails if unreachable. */
   public String page(Host server, int port) {
     return page(Path.of("/proc/self/ns/net"), server.address(), port);
   }
 
-  /** The same, asked from one of this host's namespaces. */
+  /** Fetches a web server's root page from the given network namespace of this host. */
   public String page(Path namespace, String address, int port) {
-    // Not busybox: a static one crashes in name services that other machines configure.
+    // Avoids busybox: the static build crashes in NSS modules that some machines configure.
     String get =
         """
         exec 3<>"/dev/tcp/$0/$1" && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && cat <&3

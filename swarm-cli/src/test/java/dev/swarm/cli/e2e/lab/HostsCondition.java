@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Whether this machine can make hosts. */
+/** A JUnit condition that requires root, Linux namespaces and a list of installed programs. */
 class HostsCondition implements ExecutionCondition {
   private static final List<String> PROGRAMS =
       List.of("dockerd", "docker", "ip", "nsenter", "unshare", "iptables", "faketime", "tcpdump");

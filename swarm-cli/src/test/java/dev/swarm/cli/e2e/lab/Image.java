@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The image of the tests, made of this machine's static busybox: no registry is needed. */
+/** Builds the test container image from the installed static busybox, so no registry is needed. */
 public final class Image {
   public static final String PAGE = "<h1>It works</h1>\n";
 
@@ -34,8 +34,8 @@ public final class Image {
   private Image() {}
 
   /**
-   * Its file tree, made in {@code directory} if it is not there yet. One at a time: engines that
-   * start together would take it half made.
+   * Returns the image's file tree in {@code directory}, creating it if needed. Synchronized so that
+   * engines that start concurrently never import a partial tree.
    */
   static synchronized Path at(Path directory) {
     Path root = directory.resolve("image");

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The record of one story: each step, each command and what it printed, in a file under {@code
- * target/e2e}; steps and figures also on the console.
+ * The log of one end-to-end test. Writes steps, measurements, commands and their output to a file
+ * under {@code target/e2e}. Steps and measurements also go to the console.
  */
 public final class Journal {
   private final Path file;
@@ -23,7 +23,7 @@ public final class Journal {
   }
 
   /**
-   * @param directory of this story; logs of its programs belong there as well
+   * @param directory the test's log directory, which also holds the logs of its processes
    */
   public static Journal of(String story, Path directory) {
     try {
@@ -36,7 +36,7 @@ public final class Journal {
     }
   }
 
-  /** Begins a part of the story. */
+  /** Logs the start of a test step. */
   public void step(String what) {
     write("\n== " + seconds(since(start)) + "  " + what + "\n");
     say("[" + story + " " + seconds(since(start)) + "] " + what);
@@ -46,7 +46,7 @@ public final class Journal {
     write(seconds(since(start)) + " " + output + "\n");
   }
 
-  /** Tells a measured time, and the time it should be within. */
+  /** Logs a measured duration and its target. */
   public void figure(String what, Duration measured, Duration wanted) {
     String verdict = measured.compareTo(wanted) <= 0 ? "" : "  MISSED";
     String text =
@@ -56,12 +56,12 @@ public final class Journal {
     say(text);
   }
 
-  /** Tells a measured ratio, and what it should be or more. */
+  /** Logs a measured ratio and its target minimum. */
   public void atLeast(String what, double measured, double wanted) {
     ratio(what, measured, "at least " + wanted, measured >= wanted);
   }
 
-  /** Tells a measured ratio, and what it should be or less. */
+  /** Logs a measured ratio and its target maximum. */
   public void atMost(String what, double measured, double wanted) {
     ratio(what, measured, "at most " + wanted, measured <= wanted);
   }
@@ -80,7 +80,7 @@ public final class Journal {
   }
 
   /**
-   * Tells what clients of ours waited beside those of another, and how many times that it may be.
+   * Logs two sets of latencies, their ratio, and the target maximum for the ratio of the medians.
    */
   public void compared(String what, Waits ours, Waits theirs, double wanted) {
     double median = ours.median().toNanos() / (double) theirs.median().toNanos();

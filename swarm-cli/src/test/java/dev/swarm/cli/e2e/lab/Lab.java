@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Several hosts on one machine, on one network of their own. Needs root, iproute2 and util-linux.
+ * A test environment of several simulated hosts on a private network, all on one machine. Needs
+ * root, iproute2 and util-linux.
  *
- * <p>The switch is a bridge in a namespace that only a process of ours holds; hosts are namespaces
- * held in the same way. Those processes end when their standard input does, so that nothing but
- * files outlives this JVM, however it ends. Nothing here has a name that another program sees.
+ * <p>The switch is a bridge in its own network namespace. Each namespace is anonymous and is kept
+ * alive by a child process that exits when its standard input closes, so only files can outlive
+ * this JVM, even if it is killed.
  */
 public final class Lab implements AutoCloseable {
   private static final String BRIDGE = "br0";
@@ -30,7 +31,7 @@ public final class Lab implements AutoCloseable {
   private Lab(String story) {
     try {
       directory = Files.createTempDirectory("swarm-e2e-");
-      // Tasks that are plain processes run as other users, below it.
+      // Process tasks run as other users, who must be able to traverse this directory.
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
       Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
       Path target = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
@@ -49,7 +50,7 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * @param story names the directory of the records
+   * @param story the name of the test's log directory
    */
   public static Lab open(String story) {
     Lab lab = new Lab(story);
@@ -62,7 +63,7 @@ public final class Lab implements AutoCloseable {
     return lab;
   }
 
-  /** A new host, powered on, with nothing running. Addresses are counted from 10.89.0.1. */
+  /** Adds a powered-on host with nothing running. Addresses count up from 10.89.0.1. */
   public Host host(String name) {
     Host host = new Host(this, hosts.size() + 1, name);
     hosts.add(host);
@@ -78,12 +79,12 @@ public final class Lab implements AutoCloseable {
     return directory;
   }
 
-  /** Where logs go, which stay after the tests. */
+  /** Returns the log directory, which is kept after the test. */
   public Path records() {
     return records;
   }
 
-  /** Runs a program in the switch's network. */
+  /** Runs a command in the switch's network namespace. */
   Output onSwitch(String... command) {
     return Programs.run(onSwitch(List.of(command)));
   }
@@ -101,9 +102,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Puts a {@link LongCable} between a port and the switch.
+   * Delays a port's frames by inserting a {@link LongCable} between it and the switch.
    *
-   * @return takes it out again
+   * @return an action that removes the delay
    */
   Runnable delay(String port, Duration each) {
     String near = port + "near";
@@ -125,12 +126,12 @@ public final class Lab implements AutoCloseable {
     };
   }
 
-  /** Takes a port out: what is sent into it is lost, and neither side is told. */
+  /** Detaches a port from the bridge. Its frames are dropped, and neither side is notified. */
   void unplug(String port) {
     onSwitch("ip", "link", "set", port, "nomaster").ok();
   }
 
-  /** Powers everything off and deletes its files. */
+  /** Powers off all hosts and deletes their files. */
   @Override
   public void close() {
     Runtime.getRuntime().removeShutdownHook(atExit);

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The hosts themselves, with stock engines only: what the other tests stand on. */
+/** Tests the simulated hosts that the other end-to-end tests rely on, using only Docker Engine. */
 @NeedsHosts
 final class LabIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -58,7 +58,7 @@ final class LabIT {
     assertEquals(List.of(), ownProcesses(files));
   }
 
-  /** Processes of engines whose files are under {@code directory}. */
+  /** Returns the command lines of all processes that name a file under {@code directory}. */
   private static List<String> ownProcesses(Path directory) {
     return ProcessHandle.allProcesses()
         .map(process -> process.info().commandLine().orElse(""))

@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients on a host that ask web servers for their page without a pause: see {@link WebLoad}. */
+/**
+ * Starts and controls a {@link WebLoad} process, which sends continuous HTTP requests from a host.
+ */
 public final class Load implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** One host may have several, each with a log of its own. */
+  /** Numbers the log files, since one host may run several generators. */
   private static final AtomicInteger COUNT = new AtomicInteger();
 
   private final Path log;
@@ -26,7 +28,7 @@ public final class Load implements AutoCloseable {
   private int marks;
   private int forgiven;
 
-  /** How many requests were answered as they should be, and how many were not. */
+  /** The numbers of successful and failed requests. */
   public record Tally(int served, int failed) {}
 
   public Load(Host clients) {
@@ -34,7 +36,7 @@ public final class Load implements AutoCloseable {
   }
 
   /**
-   * @param before words by which a program is run in another place of that host
+   * @param before a command prefix, for example to enter a container's network namespace
    */
   public Load(Host clients, List<String> before) {
     log = clients.log("load" + COUNT.incrementAndGet());
@@ -48,9 +50,9 @@ public final class Load implements AutoCloseable {
   }
 
   /**
-   * Whom to ask from now on, in turns.
+   * Sets the servers that receive requests, in round-robin order.
    *
-   * @param servers addresses with their ports
+   * @param servers entries of the form {@code address:port}
    */
   public void to(List<String> servers) throws IOException {
     tell("to " + String.join(" ", servers));
@@ -68,8 +70,7 @@ public final class Load implements AutoCloseable {
   }
 
   /**
-   * Ends a part of the story: how often each page was served in it, after checking that no request
-   * failed.
+   * Returns how often each page was served since the last count. Asserts that no request failed.
    */
   public Map<String, Integer> served() throws IOException {
     String line = mark("mark");
@@ -81,7 +82,7 @@ public final class Load implements AutoCloseable {
     return pages(line);
   }
 
-  /** Ends a part in which requests may fail. */
+  /** Returns the totals since the last count, and tolerates failed requests. */
   public Tally tally() throws IOException {
     String line = mark("mark");
     forgiven = Files.readAllLines(log).size();
@@ -121,7 +122,7 @@ public final class Load implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** The same, once at least one request more was served. */
+  /** Like {@link #served()}, but waits until at least one request has been served. */
   public Map<String, Integer> servedMore() {
     List<Map<String, Integer>> more = new ArrayList<>();
     Until.holds(

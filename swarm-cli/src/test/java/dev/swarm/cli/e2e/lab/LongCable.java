@@ -17,8 +17,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that passes frames between two tap devices, each after a delay: not every kernel has
- * netem. Its arguments are the names of the two, which go with it, and the delay in milliseconds.
+ * A program that forwards frames between two tap devices with a fixed delay, because not every
+ * kernel has netem. Arguments: the two device names and the delay in milliseconds. The devices
+ * disappear when it exits.
  */
 @SuppressWarnings("restricted")
 public final class LongCable {

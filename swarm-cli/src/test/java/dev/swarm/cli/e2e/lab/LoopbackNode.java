@@ -22,7 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A daemon on loopback that runs plain processes: a node that needs neither host nor engine. */
+/**
+ * A Swarm daemon on the loopback interface that runs tasks as plain processes, so it needs neither
+ * a simulated host nor a container engine.
+ */
 public final class LoopbackNode implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
   private static final Duration SCRAPE_LIMIT = Duration.ofSeconds(10);
@@ -34,15 +37,15 @@ public final class LoopbackNode implements AutoCloseable {
   private final Journal journal;
   private Process process;
 
-  /** Starts it and waits until it answers. */
+  /** Starts the daemon and waits until it responds. */
   public LoopbackNode(String name, Path directory, Journal journal) {
     this(name, directory, journal, freePort(), Map.of());
   }
 
   /**
-   * Starts another machine at the address of {@code lost}, which lost its power.
+   * Starts a new node at the address of {@code lost}, which has been powered off.
    *
-   * @param name no earlier machine's
+   * @param name a name that no earlier node has used
    */
   public static LoopbackNode inPlaceOf(LoopbackNode lost, String name) {
     return new LoopbackNode(name, lost.directory, lost.journal, lost.port, Map.of());
@@ -72,9 +75,9 @@ public final class LoopbackNode implements AutoCloseable {
   }
 
   /**
-   * Stops the daemon in order and starts another program in its place; what it runs is left alone.
+   * Stops the daemon gracefully and restarts it as another version. Its tasks keep running.
    *
-   * @param environment that makes it another program
+   * @param environment the variables that select the version
    */
   public void replaceProgram(Map<String, String> environment) {
     process.destroy();
@@ -82,7 +85,7 @@ public final class LoopbackNode implements AutoCloseable {
     process = start(environment);
   }
 
-  /** The address of its Engine API. */
+  /** Returns the address of the daemon's Engine API. */
   public Endpoint endpoint() {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }
@@ -100,12 +103,12 @@ public final class LoopbackNode implements AutoCloseable {
     return "unix://" + directory.resolve(name + ".sock");
   }
 
-  /** Where it listens as a manager. */
+  /** Returns the address on which the node listens as a manager. */
   public String address() {
     return "127.0.0.1:" + port;
   }
 
-  /** The client on this node. */
+  /** Runs the {@code swarm} CLI against this node. */
   public Output swarm(String... arguments) {
     Output output = quietly(arguments);
     journal.ran(output);
@@ -118,7 +121,7 @@ public final class LoopbackNode implements AutoCloseable {
     return Programs.run(words, Map.of("SWARM_HOST", url()), Programs.LIMIT);
   }
 
-  /** What its Engine API says at that path, without the start of a client. */
+  /** Sends a GET request directly to the Engine API, which avoids starting a CLI process. */
   public JsonNode ask(String... path) throws IOException {
     try (ApiClient client = new ApiClient(endpoint())) {
       return client.get(Target.of(path));
@@ -129,7 +132,7 @@ public final class LoopbackNode implements AutoCloseable {
     return ask("info").at("/Swarm/LocalNodeState").asText().equals("active");
   }
 
-  /** What Prometheus would read now. */
+  /** Returns the daemon's metrics in Prometheus text format. */
   public String scrape() throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metricsPort + "/metrics"))
@@ -144,9 +147,9 @@ public final class LoopbackNode implements AutoCloseable {
   }
 
   /**
-   * One figure of a scrape.
+   * Returns the current value of one metric.
    *
-   * @param series its name, with its labels if it has any
+   * @param series the metric's name, with its labels if it has any
    */
   public double figure(String series) throws IOException {
     return Pattern.compile("(?m)^" + Pattern.quote(series) + " (\\S+)$")
@@ -157,7 +160,7 @@ public final class LoopbackNode implements AutoCloseable {
         .orElseThrow(() -> new AssertionError(name + " has no figure " + series));
   }
 
-  /** When each process began that runs {@code program} here. */
+  /** Returns the start times, by PID, of the daemon's descendants that run {@code program}. */
   public Map<Long, Instant> running(String program) {
     return process
         .descendants()
@@ -167,7 +170,7 @@ public final class LoopbackNode implements AutoCloseable {
                 ProcessHandle::pid, one -> one.info().startInstant().orElse(Instant.EPOCH)));
   }
 
-  /** The daemon and all it runs are gone at once. */
+  /** Simulates a power loss by killing the daemon and all its descendants. */
   public void losePower() {
     List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
     all.add(process.toHandle());

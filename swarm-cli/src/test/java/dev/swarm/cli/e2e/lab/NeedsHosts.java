@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests that make hosts with stock engines. Skipped, and it says so, on a machine that cannot; a
- * failure there when {@code CI} is set.
+ * Marks tests that need simulated hosts with Docker Engine. On a machine that cannot run them they
+ * are skipped with a message, or fail when {@code CI} is set.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @EnabledOnOs(architectures = "amd64")
 @ExtendWith(NeedsVirtualMachine.Condition.class)
 public @interface NeedsVirtualMachine {
-  /** Checks for the programs. */
+  /** A JUnit condition that requires QEMU and the tools for building the guest. */
   final class Condition extends HostsCondition {
     Condition() {
       super(

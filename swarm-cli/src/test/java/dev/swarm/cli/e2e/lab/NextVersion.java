@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * This program as its next version could be. Made of the sources as they are, with a few lines
- * changed, and put in their place while a daemon's JVM loads them.
+ * Simulates a future Swarm version. Compiles patched copies of a few source files, and builds a
+ * Java agent that substitutes those classes when the daemon loads them.
  */
 public final class NextVersion {
   private static final Path SOURCES = Path.of("../swarm-core/src/main/java/dev/swarm/core");
@@ -62,7 +62,7 @@ public final class NextVersion {
 
   private NextVersion() {}
 
-  /** What stands in a source once, and what does there in the next version. */
+  /** A text replacement in one source file. */
   private record Edit(String file, String before, String after) {
     String apply(String source) {
       assertTrue(
@@ -73,20 +73,20 @@ public final class NextVersion {
   }
 
   /**
-   * Builds one that knows one feature level more, and from that level on writes configs as a kind
-   * of change that this one does not know.
+   * Builds a version with one more feature level. At that level it writes configs as a change type
+   * that the current version does not know.
    *
-   * @param directory an empty one, for its files
-   * @return the environment in which a daemon is the next version
+   * @param directory an empty directory for the build output
+   * @return the environment variables that make a daemon run this version
    */
   public static Map<String, String> build(Path directory) throws IOException {
     return build(directory, EDITS);
   }
 
   /**
-   * As {@link #build}: one whose managers rotate the keys of the networks' gossip so often.
+   * Like {@link #build}, but builds a version that rotates the gossip keys at the given interval.
    *
-   * @param keys a file to which they add the bytes of each
+   * @param keys a file to which the managers append each new key
    */
   public static Map<String, String> rotatingKeys(Path directory, Duration every, Path keys)
       throws IOException {
@@ -124,9 +124,9 @@ public final class NextVersion {
     int code =
         ToolProvider.getSystemJavaCompiler().run(null, null, null, words.toArray(String[]::new));
     assertEquals(0, code, "the next version does not compile");
-    // Classes from the start-up cache would stay what they are.
+    // Classes from the AOT cache would not be replaced.
     String agent = "-XX:AOTMode=off -javaagent:" + jar(directory.resolve("next.jar"), classes);
-    // The packaged launcher reads the first, that of quick builds the second.
+    // The packaged launcher reads the first variable; the quick-build launcher reads the second.
     return Map.of("SWARM_DAEMON_JAVA_OPTS", agent, "SWARM_JAVA_OPTS", agent);
   }
 
@@ -141,7 +141,7 @@ public final class NextVersion {
     return sources;
   }
 
-  /** Its path, and the names of the classes that it replaces. */
+  /** Writes the agent jar and returns its {@code -javaagent} argument: the path and class names. */
   private static String jar(Path file, Path classes) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

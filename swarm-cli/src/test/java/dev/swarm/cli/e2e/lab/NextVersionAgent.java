@@ -9,9 +9,9 @@ import java.security.ProtectionDomain;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Puts classes of its own jar in the place of the program's: see {@link NextVersion}. */
+/** A Java agent that replaces daemon classes with the patched ones built by {@link NextVersion}. */
 public final class NextVersionAgent implements ClassFileTransformer {
-  /** Where they are in the jar. */
+  /** The directory of the replacement classes in the agent's jar. */
   static final String FOLDER = "next/";
 
   private final Set<String> names;
@@ -21,9 +21,9 @@ public final class NextVersionAgent implements ClassFileTransformer {
   }
 
   /**
-   * Called by the JVM before the program.
+   * Called by the JVM before {@code main}.
    *
-   * @param names of the classes, with slashes, and commas between them
+   * @param names the comma-separated internal names (with slashes) of the classes to replace
    */
   public static void premain(String names, Instrumentation jvm) {
     jvm.addTransformer(new NextVersionAgent(Set.of(names.split(","))));

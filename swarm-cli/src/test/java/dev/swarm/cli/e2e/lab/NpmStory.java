@@ -12,18 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** A {@code story.js} with the packages that it needs, from a test's resources. */
+/**
+ * Installs a Node.js test script ({@code story.js}) and its npm dependencies from test resources.
+ */
 public final class NpmStory {
   private static final Duration INSTALL_LIMIT = Duration.ofMinutes(3);
 
   private NpmStory() {}
 
   /**
-   * Copies the directory {@code name} next to {@code test} into the lab and installs exactly what
-   * its lock file says, nothing of it run. Where npm does not work the test is skipped, except in
-   * CI.
+   * Copies the resource directory {@code name}, relative to {@code test}, into the lab and runs
+   * {@code npm ci} without install scripts. If npm fails, the test is skipped, or fails in CI.
    *
-   * @return the story, for {@code node}
+   * @return the path of the script
    */
   public static Path install(Lab lab, Class<?> test, String name) {
     Path directory = lab.directory().resolve(name);

@@ -4,30 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What a program left behind.
+ * The exit code, standard output and standard error of a finished command.
  *
- * @param command the words it was started with, for messages
- * @param code its exit code
+ * @param command the command line, for failure messages
+ * @param code the exit code
  */
 public record Output(String command, int code, String out, String err) {
 
-  /** Its standard output, after checking that it succeeded. */
+  /** Asserts that the command succeeded and returns its standard output. */
   public String ok() {
     assertEquals(0, code, this::toString);
     return out;
   }
 
-  /** {@link #ok} without the white space around it. */
+  /** Like {@link #ok}, but strips surrounding white space. */
   public String line() {
     return ok().strip();
   }
 
-  /** {@link #ok} as the table it is. */
+  /** Like {@link #ok}, but parses the output as a table. */
   public Table table() {
     return Table.parse(ok());
   }
 
-  /** Checks that it refused with exit code 1 and one line of error that has all these words. */
+  /** Asserts exit code 1 and a one-line error message that contains all these words. */
   public void refused(String... words) {
     assertEquals(1, code, this::toString);
     assertEquals(1, err.strip().lines().count(), this::toString);
@@ -36,7 +36,7 @@ public record Output(String command, int code, String out, String err) {
     }
   }
 
-  /** Checks that it did not understand its own command line, which ends with docker's code. */
+  /** Asserts a usage error: Docker's exit code 125, and a message that contains all these words. */
   public void misused(String... words) {
     assertEquals(125, code, this::toString);
     for (String word : words) {

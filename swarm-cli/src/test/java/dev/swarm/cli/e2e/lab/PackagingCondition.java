@@ -2,7 +2,9 @@ package dev.swarm.cli.e2e.lab;
 
 import java.util.List;
 
-/** Whether this machine can make fresh Debian systems, and has what judges packages and units. */
+/**
+ * A JUnit condition that requires the tools to build Debian systems and lint packages and units.
+ */
 final class PackagingCondition extends HostsCondition {
   PackagingCondition() {
     super(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs of this machine, each within a time limit. */
+/** Runs external commands on the test machine, with a timeout or in the background. */
 public final class Programs {
   static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -20,12 +20,12 @@ public final class Programs {
     return run(command, Map.of(), LIMIT);
   }
 
-  /** Runs it to its end with nothing to read; one that outlives the limit is killed and fails. */
+  /** Runs a command with empty input. After the timeout it is killed and reports exit code -1. */
   public static Output run(List<String> command, Map<String, String> environment, Duration limit) {
     return run(command, environment, limit, new File("/dev/null"));
   }
 
-  /** {@link #run(List, Map, Duration)} with {@code input} to read. */
+  /** Like {@link #run(List, Map, Duration)}, with {@code input} as standard input. */
   public static Output run(
       List<String> command, Map<String, String> environment, Duration limit, File input) {
     Path out = null;
@@ -47,7 +47,7 @@ public final class Programs {
     }
   }
 
-  /** The words that run a program of these tests. */
+  /** Returns the command line that runs a test class's main method in a new JVM. */
   public static List<String> java(Class<?> program) {
     return List.of(
         System.getProperty("java.home") + "/bin/java",
@@ -60,7 +60,7 @@ public final class Programs {
         program.getName());
   }
 
-  /** Its exit code, or -1 after the limit. */
+  /** Waits for the process and returns its exit code. On timeout, kills it and returns -1. */
   private static int await(Process process, Duration limit) {
     try {
       if (process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -76,7 +76,7 @@ public final class Programs {
     }
   }
 
-  /** Starts it in the background, all its output into {@code log}. */
+  /** Starts a command in the background, with all output appended to {@code log}. */
   static Process start(List<String> command, Map<String, String> environment, Path log) {
     try {
       ProcessBuilder builder = new ProcessBuilder(command);

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A host with an ssh server, whose users see a disk of their own: the machine's, with what they
- * change kept in memory. Its Docker Engine is the host's.
+ * A simulated host that runs an SSH server. SSH sessions see the test machine's files through an
+ * in-memory overlay, and use the host's Docker Engine.
  */
 public final class SshHost {
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(20);
 
-  /** In the host: a system above this machine's, and the server within it. */
+  /** A script that mounts an overlay on the test machine's root and runs sshd inside it. */
   private static final String SERVE =
       """
       set -e
@@ -76,7 +76,7 @@ public final class SshHost {
     return new SshHost(host);
   }
 
-  /** The key that opens it. */
+  /** Returns the path of the private key for logging in. */
   public String key() {
     return host.disk().resolve("key").toString();
   }
@@ -85,7 +85,10 @@ public final class SshHost {
     return "ssh://root@" + host.address();
   }
 
-  /** Has {@code client}'s ssh ask nobody, and leave the machine's own settings alone. */
+  /**
+   * Configures ssh on {@code client} to accept new host keys without a prompt. The test machine's
+   * own settings stay unchanged.
+   */
   public void knownTo(Host client) throws IOException {
     Path settings = client.disk().resolve("ssh_config");
     Files.writeString(
@@ -100,7 +103,7 @@ public final class SshHost {
     client.run("mount", "--bind", settings.toString(), "/etc/ssh/ssh_config").ok();
   }
 
-  /** The files that came ({@code +/path}) and went ({@code -/path}) since the server's start. */
+  /** Returns the files added ({@code +/path}) and removed ({@code -/path}) since sshd started. */
   public List<String> changes() {
     Set<String> now = files();
     return Stream.concat(
@@ -111,8 +114,8 @@ public final class SshHost {
   }
 
   /**
-   * Those where a program could have left one. Not what shows through from this machine, where
-   * others are at work.
+   * Lists the files in directories that an installation could write to. Skips the overlay's lower
+   * layer, which other processes on the test machine may change.
    */
   private Set<String> files() {
     String list =

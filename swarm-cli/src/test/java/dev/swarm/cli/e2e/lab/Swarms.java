@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** What stories do with a swarm of ours, seen from its manager. */
+/**
+ * Drives a test cluster through its native manager: joins nodes, creates services, awaits states.
+ */
 public final class Swarms {
-  /** For anything but a lost node: far longer than it ever takes on a busy machine. */
+  /** The timeout for everything except node loss. It is generous even on a busy machine. */
   public static final Duration LIMIT = Duration.ofSeconds(60);
 
   private final Host manager;
@@ -26,7 +28,7 @@ public final class Swarms {
     return new Swarms(manager);
   }
 
-  /** The swarm that {@code manager} already manages. */
+  /** Wraps the swarm that {@code manager} already manages. */
   public static Swarms of(Host manager) {
     return new Swarms(manager);
   }
@@ -39,7 +41,7 @@ public final class Swarms {
     return manager.swarm("join-token", "-q", "worker").line();
   }
 
-  /** A worker of ours. */
+  /** Starts the host's engine and daemon, and joins it as a native worker. */
   public void join(Host worker) {
     worker.engine().start();
     worker.daemon().start();
@@ -48,7 +50,7 @@ public final class Swarms {
     awaitReady(worker);
   }
 
-  /** An unmodified engine as a worker. */
+  /** Starts the host's Docker Engine and joins it as a worker. */
   public void joinStock(Host worker) {
     worker.engine().start();
     Output joined = worker.docker("swarm", "join", "--token", workerToken(), endpoint());
@@ -56,7 +58,7 @@ public final class Swarms {
     awaitReady(worker);
   }
 
-  /** By the stock client, which starts in a tenth of the time: who waits asks often. */
+  /** Runs a query with the docker CLI, which starts ten times faster and so suits polling. */
   private String ask(String... words) {
     return manager.daemon().docker(words).ok();
   }
@@ -69,7 +71,7 @@ public final class Swarms {
     return Until.holds(node + " is " + status, LIMIT, () -> status(node).equals(status));
   }
 
-  /** As {@code node ls} tells it; empty when the node is not listed. */
+  /** Returns the node's status in {@code node ls}, or "" if the node is not listed. */
   public String status(Host node) {
     return ask("node", "ls", "--format", "{{.Hostname}} {{.Status}}")
         .lines()
@@ -84,7 +86,7 @@ public final class Swarms {
     assertEquals(node.name(), updated.line());
   }
 
-  /** Creates a service of busybox that does nothing, and waits until all its tasks run. */
+  /** Creates a busybox service that only sleeps, and waits until all its tasks run. */
   public void createIdle(String name, int replicas) {
     manager
         .swarm(
@@ -123,7 +125,7 @@ public final class Swarms {
         .orElse("");
   }
 
-  /** Tasks that should run and do, as {@code slot node}, in order. */
+  /** Returns a sorted {@code slot node} line for each task that should be running and is. */
   public List<String> placement(String service) {
     String format = "{{.Name}} {{.Node}} {{.CurrentState}}";
     return ask("service", "ps", "-f", "desired-state=running", "--format", format, service)
@@ -140,7 +142,7 @@ public final class Swarms {
     return placement(service).stream().filter(task -> task.endsWith(" " + node.name())).count();
   }
 
-  /** Whether each of these hosts' engines runs exactly so many containers of tasks. */
+  /** Waits until each host's engine runs exactly the given number of task containers. */
   public static void awaitContainers(Map<Host, Integer> wanted) {
     wanted.forEach(
         (host, count) ->

@@ -8,10 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A table as the command line prints it: a line of heads, each column as wide as its widest cell.
+ * A parsed table of CLI output, with a header line and aligned columns.
  *
- * @param heads from left to right
- * @param rows each a map from head to cell, as tall as the table is
+ * @param heads the column headers, from left to right
+ * @param rows one map from header to cell for each row
  */
 public record Table(List<String> heads, List<Map<String, String>> rows) {
   private static final Pattern HEAD = Pattern.compile("\\S+(?: \\S+)*");

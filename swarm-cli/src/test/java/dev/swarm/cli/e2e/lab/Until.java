@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for what other processes do. Every wait ends, in success or with the last reason. */
+/** Polls a condition until it holds or a timeout expires. A timeout reports the last failure. */
 public final class Until {
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
   private Until() {}
 
   /**
-   * Waits until {@code condition} holds; one that throws does not hold yet.
+   * Waits until {@code condition} returns true. An exception counts as false.
    *
-   * @return how long it took
+   * @return the time waited
    */
   public static Duration holds(String what, Duration limit, Callable<Boolean> condition) {
     long start = System.nanoTime();
@@ -32,7 +32,7 @@ public final class Until {
     }
   }
 
-  /** Checks again and again that {@code condition} holds, for as long as {@code time}. */
+  /** Asserts repeatedly that {@code condition} holds, for the duration {@code time}. */
   public static void stays(String what, Duration time, Callable<Boolean> condition) {
     long start = System.nanoTime();
     do {
@@ -44,7 +44,7 @@ public final class Until {
     } while (System.nanoTime() - start < time.toNanos());
   }
 
-  /** Null when it holds; otherwise why not. */
+  /** Evaluates the condition once. Returns null if it holds, and otherwise the failure. */
   private static @Nullable Throwable look(Callable<Boolean> condition) {
     try {
       return condition.call() ? null : new AssertionError("it does not hold");

@@ -61,7 +61,7 @@ public final class VirtualMachine implements AutoCloseable {
     return directory.resolve(name).toString();
   }
 
-  /** The words before a command that run it in the guest. */
+  /** Returns the prefix that makes a command run in the guest. */
   public List<String> prefix() {
     return List.of("bash", file("guest-exec.sh"));
   }

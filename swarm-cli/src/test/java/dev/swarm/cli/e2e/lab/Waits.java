@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How long a client waited, each time it asked for the same. */
+/** Records the latencies of a repeated operation and reports their percentiles. */
 public final class Waits {
-  /** What is waited for. */
+  /** The operation to time. */
   public interface Asking {
     void ask() throws Exception;
   }
 
   private final List<Duration> each = new ArrayList<>();
 
-  /** Asks once and notes how long that took. */
+  /** Runs the operation once and records its duration. */
   public void note(Asking asking) throws Exception {
     long start = System.nanoTime();
     asking.ask();
@@ -24,7 +24,7 @@ public final class Waits {
     return at(0.5);
   }
 
-  /** The 95th percentile: one of twenty waits longer. */
+  /** Returns the 95th percentile. */
   public Duration slow() {
     return at(0.95);
   }

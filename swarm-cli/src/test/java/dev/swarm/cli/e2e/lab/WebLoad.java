@@ -14,14 +14,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * A program that asks web servers for their root page, in several threads, one request after the
- * other, each to the next server and each once: what fails is not tried again. It runs inside a
- * host, so it is on its own and needs only the JDK.
+ * An HTTP load generator. Several threads request the root page from the servers in round-robin
+ * order, without retries. It runs as a separate process on a host and depends only on the JDK.
  *
- * <p>Told by lines: {@code to <address:port>…} names the servers from now on; {@code mark <word>}
- * has it print how often each page was served since the last mark, and how many requests failed.
- * {@code settle <word>} does the same once the requests in progress have ended. {@code pause
- * <millis>} sets the pause between two requests of a thread.
+ * <p>It reads commands from standard input. {@code to <address:port>…} sets the servers. {@code
+ * mark <word>} prints the count per page and the failures since the last mark. {@code settle
+ * <word>} does the same once the requests in progress have ended. {@code pause <millis>} sets the
+ * pause between two requests of a thread.
  */
 final class WebLoad {
   private static final int THREADS = 4;

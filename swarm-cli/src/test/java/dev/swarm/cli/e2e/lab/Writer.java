@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * A client that creates configs without a pause, each under a name of its own, and remembers those
- * that it was told are there. Where one manager does not answer it goes on with the next.
+ * A background client that continuously creates uniquely named configs and records the acknowledged
+ * ones. After a failed request it switches to the next manager.
  */
 public final class Writer implements AutoCloseable {
   private final List<Endpoint> managers;
@@ -30,7 +30,7 @@ public final class Writer implements AutoCloseable {
       try {
         create(managers.get(manager), "written-" + number);
       } catch (IOException e) {
-        // Whether it is there is not known, and so it is not counted.
+        // The outcome is unknown, so the write is not recorded.
         manager = (manager + 1) % managers.size();
       }
     }
@@ -45,7 +45,7 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /** What is certainly there. */
+  /** Returns the names of the configs whose creation was acknowledged. */
   public Set<String> acknowledged() {
     return acknowledged;
   }

@@ -1,6 +1,6 @@
 /**
- * The lab of the end-to-end tests: hosts in network namespaces, stock engines and our daemons on
- * them, what they are told and what they answer.
+ * The fixtures of the end-to-end tests: hosts simulated with Linux namespaces, the Docker Engines
+ * and Swarm daemons on them, and helpers that run commands and check the output.
  */
 @NullMarked
 package dev.swarm.cli.e2e.lab;

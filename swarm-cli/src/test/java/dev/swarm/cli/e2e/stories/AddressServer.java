@@ -8,14 +8,14 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A program that says who called: its name and the client's address, by TCP and UDP. What it is
- * sent by TCP it sends back.
+ * A TCP and UDP test server that replies with its own name and the client's IP address. Over TCP it
+ * then echoes all input.
  */
 final class AddressServer {
   private AddressServer() {}
 
   /**
-   * @param arguments its name and its port
+   * @param arguments the server's name and port
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException {

@@ -18,9 +18,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What one client waits for at our daemon and at a stock engine of the newest version, asked in
- * turns, on disks of one kind. {@code -Dswarm.answers.rounds} says how often each is started,
- * {@code -Dswarm.answers.calls} how often each is asked for the same.
+ * Benchmarks API latency for a single client, alternating between the Swarm daemon and the newest
+ * Docker Engine on the same kind of disk. {@code -Dswarm.answers.rounds} sets the number of
+ * restarts, and {@code -Dswarm.answers.calls} the repetitions of each call.
  */
 @NeedsHosts
 final class AnswerFigures {
@@ -28,23 +28,23 @@ final class AnswerFigures {
   private static final int ROUNDS = Integer.getInteger("swarm.answers.rounds", 3);
   private static final int CALLS = Integer.getInteger("swarm.answers.calls", 150);
 
-  /** Each of them makes three calls. */
+  /** The iterations timed right after a start. Each makes three calls. */
   private static final int FIRST_TURNS = 20;
 
   private static final int SERVICES = 20;
 
-  /** Wanted at most, of the stock engine's median. */
+  /** Target maximums, as multiples of Docker Engine's median latency. */
   private static final double WRITE = 1.5;
 
   private static final double READ = 1.2;
   private static final double PASSED_ON = 1.5;
   private static final double MEMBERSHIP = 1;
 
-  /** What is asked on a host. */
+  /** The API server being measured: the Swarm daemon or Docker Engine. */
   private interface Program {
     String url(Host host);
 
-    /** Begins anew, in no swarm. */
+    /** Restarts the server outside any swarm. */
     void restart(Host host);
   }
 
@@ -77,7 +77,7 @@ final class AnswerFigures {
         }
       };
 
-  /** A swarm of two managers, and the waits of its client. */
+  /** One side of the comparison: two manager hosts and the latencies measured on them. */
   private static final class Side {
     private final Program program;
     private final Host first;
@@ -103,7 +103,9 @@ final class AnswerFigures {
       return new ApiClient(Endpoint.parse(program.url(host)));
     }
 
-    /** From the start of a daemon to its second manager. */
+    /**
+     * Restarts both servers, then times init, the first calls, leave and a second manager's join.
+     */
     void begin() throws Exception {
       program.restart(first);
       program.restart(second);
@@ -153,12 +155,12 @@ final class AnswerFigures {
       client.get(Target.of("services").with("status", "true"));
     }
 
-    /** Of what is not the swarm's. */
+    /** Makes a non-swarm API call, which the Swarm daemon forwards to the engine. */
     private static void askEngine(ApiClient client) throws IOException {
       client.get(Target.of("volumes"));
     }
 
-    /** A swarm to be asked, with services that have no tasks. */
+    /** Initializes a swarm and creates services with zero replicas. */
     void settle(ApiClient client) throws IOException {
       init(client);
       for (int i = 0; i < SERVICES; i++) {
@@ -176,7 +178,7 @@ final class AnswerFigures {
 
     void ask(ApiClient client, int turn) throws Exception {
       JsonNode service = client.get(Target.of("services", "s0"));
-      String id = service.at("/ID").asText(); // as clients name it in changes
+      String id = service.at("/ID").asText(); // clients use the ID in updates
       String version = service.at("/Version/Index").asText();
       Target change = Target.of("services", id, "update").with("version", version);
       update.note(() -> client.post(change, service("s0", turn + 1)));

@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Machines with one and the same file found a swarm, and never a second one. */
+/**
+ * Tests that hosts with the same bootstrap configuration form one swarm, and never a second one.
+ */
 @NeedsHosts
 final class BootstrapIT {
   private static final Duration A_WHILE = Duration.ofSeconds(4);
@@ -43,7 +45,7 @@ final class BootstrapIT {
     return host.swarm("info", "--format", "{{.Swarm." + field + "}}").line();
   }
 
-  /** Of a manager's swarm. */
+  /** Returns the root CA certificate, which identifies the manager's swarm. */
   private static String clusterOf(Host host) {
     return host.swarm("ca").ok();
   }

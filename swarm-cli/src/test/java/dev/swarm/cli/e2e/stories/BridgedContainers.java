@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A program that is the engine's plugin and has for each network a bridge in a namespace, without
- * managers or other nodes. Arguments: where the engine looks for plugins, and where to keep files.
+ * A standalone program that serves the Docker network plugin without a swarm, backing each network
+ * with a bridge in a namespace. Arguments: the engine's plugin directory and a state directory.
  */
 final class BridgedContainers implements Cables, HostPorts {
   private BridgedContainers() {}

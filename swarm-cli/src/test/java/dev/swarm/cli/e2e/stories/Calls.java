@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Calls to an {@link AddressServer}, made from some place.
+ * A TCP and UDP client for {@link AddressServer} that connects from a given host or container.
  *
- * @param place runs a program there
+ * @param place runs a command on that host or in that container
  */
 record Calls(Function<List<String>, Output> place) {
-  // A datagram is read at once or lost in part, so not by bash, which reads byte by byte.
+  // A datagram must be read in one call, so use head: bash reads byte by byte.
   private static final String LINE =
       "exec 3<>/dev/$0/$1/$2 && { [ $0 = tcp ] || echo x >&3; } && timeout 3 head -n 1 <&3";
-  // Sends while it receives; what it does not get back is missing in the count.
+  // Sends and receives concurrently, and counts the bytes that come back.
   private static final String BULK =
       "exec 3<>/dev/tcp/$0/$1 && read -r line <&3 && { head -c $2 /dev/zero >&3 & }"
           + " && head -c $2 <&3 | wc -c";
@@ -28,13 +28,13 @@ record Calls(Function<List<String>, Output> place) {
     return new Calls(words -> node.inContainer(container, words.toArray(String[]::new)));
   }
 
-  /** Sends so many bytes, and hears the line that is said when all have come. */
+  /** Sends the given number of bytes and returns the line with which the server confirms them. */
   String send(String address, int port, long bytes) {
     String script = "exec 3<>/dev/tcp/$0/$1 && head -c $2 /dev/zero >&3 && head -n 1 <&3";
     return bash(script, address, Integer.toString(port), Long.toString(bytes)).line();
   }
 
-  /** From the network of a process on a host. */
+  /** Returns a client that connects from the network namespace of a process on a host. */
   static Calls from(Host host, long pid) {
     return new Calls(
         words -> {
@@ -59,7 +59,7 @@ record Calls(Function<List<String>, Output> place) {
     return bash(LINE, "udp", address, Integer.toString(port));
   }
 
-  /** How many bytes came back of those that were sent. */
+  /** Sends the given number of bytes and returns how many were echoed. */
   long bulk(String address, int port, long bytes) {
     return Long.parseLong(bash(BULK, address, Integer.toString(port), Long.toString(bytes)).line());
   }

@@ -22,29 +22,29 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Kills tasks of a service one after another while a {@link NetworkWatch} on another node asks for
- * them without a pause. The swarm has an attachable network {@code lan}.
+ * Measures how fast DNS and the VIP follow task changes. Kills a service's tasks one by one while a
+ * {@link NetworkWatch} on another node polls. The swarm needs an attachable network {@code lan}.
  *
- * @param manager where the watch is
- * @param workers where the tasks are
- * @param control runs the stock client against the swarm
+ * @param manager the host that runs the poller
+ * @param workers the hosts that run the tasks
+ * @param control runs the docker CLI against the swarm
  */
 record Churn(Host manager, List<Host> workers, Function<List<String>, Output> control) {
   private static final int KILLS = 20;
 
-  /** After each, before the next: a call that fails does not say whose it was. */
+  /** The wait after each kill, because a failed call does not show which task it was routed to. */
   private static final Duration WATCHED = Duration.ofSeconds(2);
 
-  /** Each fails so seldom that it is replaced at once. */
+  /** Enough replicas that each one fails rarely and is replaced without backoff. */
   private static final int PROBES = 10;
 
   /**
-   * What the watch saw, of each task.
+   * The propagation delays measured for each task.
    *
-   * @param named from its start until its name led to it
-   * @param called from its start until the service's virtual address led to it
-   * @param stillNamed from its end until its name was told last
-   * @param stillCalled from its end until a call failed last
+   * @param named from the task's start until DNS first returned its address
+   * @param called from the task's start until the VIP first routed to it
+   * @param stillNamed from the task's exit until DNS last returned its address
+   * @param stillCalled from the task's exit until the last failed call to the VIP
    */
   record Seen(
       List<Duration> named,
@@ -52,11 +52,11 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
       List<Duration> stillNamed,
       List<Duration> stillCalled) {}
 
-  /** A task as its engine tells of it, times in microseconds. */
+  /** A task's container as its engine reports it. The start time is in microseconds. */
   private record Task(String hostname, String address, long started) {}
 
   /**
-   * @param calls whether virtual addresses work here
+   * @param calls whether VIPs work in this environment
    */
   Seen run(boolean calls) throws IOException {
     create("watcher", 1, "==manager", "sleep", "100000");
@@ -123,7 +123,7 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
         .orElseThrow();
   }
 
-  /** Each, with the time of its end. */
+  /** Kills tasks one by one and returns the exit time of each. */
   private Map<Task, Long> kill(SortedMap<String, Task> seen) {
     Map<Task, Long> killed = new LinkedHashMap<>();
     for (int i = 0; i < KILLS; i++) {
@@ -186,14 +186,14 @@ record Churn(Host manager, List<Host> workers, Function<List<String>, Output> co
     return Duration.of(Math.max(0, then - start), ChronoUnit.MICROS);
   }
 
-  /** When what was asked first after {@code start} was answered with that word. */
+  /** Returns the time of the first probe after {@code start} whose result contains {@code word}. */
   private static long first(List<String> lines, String what, String word, long start) {
     return times(lines, what, word, start)
         .min(Long::compare)
         .orElseThrow(() -> new AssertionError("never " + what + " " + word));
   }
 
-  /** The same for the last within {@link #WATCHED}, or {@code start} where there was none. */
+  /** Returns the time of the last such probe within {@link #WATCHED}, or {@code start} if none. */
   private static long last(List<String> lines, String what, String word, long start) {
     return times(lines, what, word, start)
         .filter(time -> time < start + WATCHED.toNanos() / 1_000)

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Libraries that programs use on Docker's socket: a service's whole life, on ours. */
+/** Tests a service's whole lifecycle on the Swarm daemon with docker-java and dockerode. */
 @NeedsHosts
 final class ClientLibrariesIT {
   private static final long SECOND = 1_000_000_000L;

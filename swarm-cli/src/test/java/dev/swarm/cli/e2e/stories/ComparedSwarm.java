@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A manager and a worker, of Docker or of this project, in which probes run. Addresses that differ
- * between two swarms are written as placeholders, such as {@code <web@front>} for the address of
- * container web on network front, in both a probe's command and its output.
+ * A two-node cluster, of Docker or of Swarm, that runs the probe commands of a differential test.
+ * Addresses that differ between two swarms are written as placeholders, such as {@code <web@front>}
+ * for the address of container web on network front, in both a probe's command and its output.
  */
 final class ComparedSwarm {
   private static final Pattern ADDRESS = Pattern.compile("\\b\\d+\\.\\d+\\.\\d+\\.\\d+\\b");

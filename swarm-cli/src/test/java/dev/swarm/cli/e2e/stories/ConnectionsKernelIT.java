@@ -44,8 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * What happens to existing flows when backends come and go, on real kernels and without an engine.
- * Node alpha runs a client container and the task "local"; node beta runs the task "remote".
+ * Tests existing TCP and UDP flows while backends are added and removed, on real kernel networking
+ * without an engine. Node alpha runs a client container and the task "local"; node beta runs the
+ * task "remote".
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard in a real browser, in front of a real swarm that loses a node. */
+/** Tests the dashboard in Chromium against a real swarm in which a node fails. */
 @NeedsBrowser
 final class DashboardIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String CUE = "cue: worker1 loses power";
 
-  /** What would run as a script if anything took it for more than text. */
+  /** An XSS payload that would run if the dashboard rendered it as HTML. */
   private static final String HOSTILE = "<img src=x onerror=\"document.title='taken'\">";
 
   private static Lab lab;

@@ -18,11 +18,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code swarm demo}, as any user without an engine starts it. */
+/** Tests {@code swarm demo} as an unprivileged user without a container engine. */
 final class DemoIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Debian's user who owns nothing. */
+  /** The UID of Debian's user "nobody". */
   private static final String NOBODY = "65534";
 
   @Test
@@ -63,7 +63,10 @@ final class DemoIT {
     }
   }
 
-  /** The launcher gives the client and the node different class paths. */
+  /**
+   * The launcher must find the subcommand, because the CLI and the daemon have different class
+   * paths.
+   */
   @Test
   void aCommandOfTheNodeIsFoundBehindTheHost() {
     String program = Daemon.program().toString();
@@ -86,7 +89,7 @@ final class DemoIT {
     return words;
   }
 
-  /** Whether that user can start the program: root's own directories are closed to others. */
+  /** Returns whether that user can execute the launcher, which may be in a root-only directory. */
   private static boolean reachable(List<String> nobody) {
     List<String> words = new ArrayList<>(nobody);
     words.addAll(List.of("test", "-x", Daemon.program().toString()));

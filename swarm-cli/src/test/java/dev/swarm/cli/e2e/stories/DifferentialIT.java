@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The unmodified {@code docker} client plays the same scenarios to a stock swarm and to ours. What
- * differs is what {@code differences.txt} explains, line by line, and nothing else.
+ * Runs the same {@code docker} CLI scripts against Docker's swarm mode and against Swarm, and
+ * compares the output. Only the commands listed in {@code differences.txt} may differ.
  */
 @NeedsHosts
 final class DifferentialIT {
@@ -34,9 +34,9 @@ final class DifferentialIT {
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
 
   /**
-   * One side: a host and the socket on it that the client talks to.
+   * One side of the comparison: a host and the API socket that the CLI connects to.
    *
-   * @param other a stock engine, which {@code there} asks in place of {@code docker}
+   * @param other a second Docker Engine, which scripts address with the command {@code there}
    */
   private record Side(Host host, String socket, Path directory, Optional<Host> other) {
     Output run(String line) {
@@ -96,7 +96,7 @@ final class DifferentialIT {
     }
   }
 
-  /** A manager of either kind, and a stock worker. */
+  /** Compares a Docker manager with a native manager, each with a Docker Engine worker. */
   @Test
   void mixedSwarm() throws IOException {
     try (Lab lab = Lab.open("differential-mixed")) {

@@ -49,7 +49,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Our worker's adapter on a stock engine: each promise of the port it implements. */
+/**
+ * Tests the worker's {@link DockerEngine} adapter, which runs tasks, against a real Docker Engine.
+ */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DockerEngineIT {

@@ -410,7 +410,7 @@ final class EncryptedOverlayIT {
     return in(namespace, "grep ^Icmp: /proc/net/snmp").ok();
   }
 
-  /** The packets between the nodes while {@code action} runs, as tcpdump prints them. */
+  /** Returns tcpdump's lines for the packets between the nodes while {@code action} runs. */
   private List<String> capture(Runnable action) {
     String start = delimit();
     action.run();

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code swarm demo --engine}: a stack over three machines, one of which loses power. */
+/** Tests {@code swarm demo --engine}, which runs a stack on three nodes and powers one off. */
 @NeedsHosts
 final class EngineDemoIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -34,7 +34,7 @@ final class EngineDemoIT {
             Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("engine-demo"))
         .ran(demo);
     List<String> lines = demo.ok().lines().toList();
-    // Three nodes, and two when one is gone, are called twice each.
+    // Two requests per node: to three nodes, then to the two that remain.
     assertEquals(10, count(lines, "shop_page\\.\\d on \\w+ saw 10\\.87\\.0\\.254"));
     assertEquals(10, count(lines, "shop_store\\.\\d on \\w+ saw 10\\.0\\.\\d+\\.\\d+"));
     assertTrue(lines.stream().anyMatch(line -> line.matches(".* worker1 +Down .*")));

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The example stack's Postgres, and a client that inserts rows over the overlay network. */
+/**
+ * A test fixture that keeps inserting rows into the example stack's Postgres over the overlay
+ * network, and checks that none are lost.
+ */
 final class ExampleDatabase {
   /** Prints the id of each row that the server acknowledged. An id is never tried twice. */
   private static final String WRITER =
@@ -57,7 +60,7 @@ final class ExampleDatabase {
     writer = container(manager, "writer");
   }
 
-  /** The only running container of a service on a host. */
+  /** Returns the ID of a service's container on a host, asserting that exactly one is running. */
   static String container(Host host, String service) {
     String filter = "label=com.docker.swarm.service.name=" + service;
     List<String> ids = host.docker("ps", "-q", "--filter", filter).ok().lines().toList();

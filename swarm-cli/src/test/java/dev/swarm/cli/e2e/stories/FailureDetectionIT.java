@@ -15,15 +15,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How soon a lost worker is noticed and replaced, and that a short cut is not a loss. */
+/**
+ * Tests how quickly a failed worker is marked Down and its tasks are rescheduled, and that a brief
+ * network partition moves no tasks.
+ */
 @NeedsHosts
 @Tag("alone") // a 2 s partition is within half a second of the heartbeat timeout
 final class FailureDetectionIT {
   private static final Duration SHORT_CUT = Duration.ofSeconds(2);
 
-  /**
-   * How far over its bound a figure may be before a test fails: other work may load the machine.
-   */
+  /** The factor by which a measurement may exceed its target, since the machine may be busy. */
   private static final int SLACK = 4;
 
   @Test
@@ -68,7 +69,7 @@ final class FailureDetectionIT {
     }
   }
 
-  /** Back to two tasks on each of two workers. */
+  /** Recreates the tasks so that each of the two workers has two. */
   private static void spread(Swarms swarm, Host manager) {
     swarm.scale("idle", 0);
     // A new task avoids the node on which its slot's previous task is still stopping.
@@ -85,7 +86,7 @@ final class FailureDetectionIT {
     worker.cut();
     Until.pause(SHORT_CUT);
     worker.heal();
-    // Longer than any silence that a cut of this length causes.
+    // Longer than any heartbeat gap that such a partition causes.
     Until.stays(
         "nothing moves after a cut of " + worker,
         Duration.ofSeconds(10),

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The packet filters of the host and the ingress network, on two nodes without an engine. */
+/**
+ * Tests the firewall rules for the host and the ingress network, on two nodes without an engine.
+ */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FirewallKernelIT {

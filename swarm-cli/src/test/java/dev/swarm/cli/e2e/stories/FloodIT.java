@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three managers, a writer at a follower, and a stranger who floods the leader in one way after the
- * other: the cluster is led, and the log has a few lines more. What the flood costs the writer is
- * printed beside what is quiet; the stranger's own work is on the same processors.
+ * Tests that three managers keep serving, and log little, while an unauthenticated client floods
+ * the leader in several ways. Reports a follower's API latency with and without the flood; the
+ * flooding process shares the same CPUs.
  */
 @NeedsHosts
 final class FloodIT {
@@ -38,13 +38,13 @@ final class FloodIT {
   private static final int SAMPLES = 40;
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** Wanted at most, of a flood's median and the quiet one's. */
+  /** The target maximum ratio of latency under a flood to idle latency. */
   private static final int RATIO = 2;
 
-  /** Of log that a flood may cost the manager it meets. */
+  /** The maximum growth of the leader's daemon log during one flood. */
   private static final long LOG_BYTES_MAX = 64 << 10;
 
-  /** Medians of what a follower's client waits for: an answer of the leader, and a commit. */
+  /** API latencies at a follower: the median read, the median write and the slowest write. */
   private record Waits(Duration answer, Duration write, Duration worstWrite) {}
 
   private int written;
@@ -62,13 +62,13 @@ final class FloodIT {
       leader.swarm("init", "--advertise-addr", leader.address()).ok();
       String token = leader.swarm("join-token", "-q", "manager").line();
       for (Host manager : managers.subList(1, 3)) {
-        // On a busy machine it goes on in the background.
+        // On a busy machine the join continues in the background.
         manager.swarm("join", "--token", token, leader.address() + ":2377");
       }
       awaitManagers(leader);
       try (ApiClient follower = new ApiClient(Endpoint.parse(managers.get(1).daemon().url()))) {
         lab.journal().step("quiet");
-        measure(follower); // for the compilers
+        measure(follower); // JIT warm-up
         Waits quiet = measure(follower);
         lab.journal().figure("quiet, an answer of the leader", quiet.answer(), quiet.answer());
         lab.journal().figure("quiet, a write", quiet.write(), quiet.write());
@@ -145,7 +145,7 @@ final class FloodIT {
     Object ask() throws IOException;
   }
 
-  /** Until it is answered well: a refusal while nobody leads is a part of the wait. */
+  /** Times a request until it succeeds, including retries after rejections during an election. */
   private static Duration wait(Asking asking) throws IOException {
     long start = System.nanoTime();
     while (true) {
@@ -160,7 +160,7 @@ final class FloodIT {
     }
   }
 
-  /** One leads, and the others are there. */
+  /** Waits until one manager is the leader and the other two are reachable. */
   private static void awaitManagers(Host asked) {
     Until.holds(
         "three managers",

@@ -22,9 +22,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the program takes of a machine. {@code -Dswarm.before=FOLDER} names the distribution of
- * another build, which is measured in turns with it; without, it is compared with itself, which
- * shows the noise.
+ * Benchmarks the daemon's disk size, memory, startup time and latency. {@code
+ * -Dswarm.before=FOLDER} names another build to compare with, in alternating runs. Without it, the
+ * build is compared with itself, which shows the noise.
  */
 @NeedsHosts
 final class FootprintFigures {
@@ -32,7 +32,7 @@ final class FootprintFigures {
   private static final int CALLS = 60;
   private static final Duration IDLE = Duration.ofSeconds(45);
 
-  /** A manager and a worker of one build, each with an engine. */
+  /** A manager and a worker that run one build, and the latencies measured on them. */
   private static final class Build {
     private final String name;
     private final Path launcher;

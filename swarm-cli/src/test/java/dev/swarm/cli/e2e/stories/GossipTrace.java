@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** All gossip that a host sends, as tcpdump sees it on the wire. */
+/** Captures a host's outgoing gossip traffic with tcpdump, then decrypts and decodes it. */
 final class GossipTrace {
   private static final int FILE_HEAD = 24;
   private static final int RECORD_HEAD = 16;
@@ -38,10 +38,10 @@ final class GossipTrace {
   private final Process tcpdump;
   private final List<byte[]> datagrams = new ArrayList<>();
 
-  /** By the other end's address and both ports, then by sequence number. */
+  /** TCP segments, keyed by destination address and both ports, then by sequence number. */
   private final Map<Long, Map<Integer, ByteString>> streams = new HashMap<>();
 
-  /** Begins to listen. */
+  /** Starts the capture. */
   GossipTrace(Host host) {
     file = host.disk().resolve("gossip.pcap");
     Path log = host.log("tcpdump");
@@ -55,10 +55,10 @@ final class GossipTrace {
   }
 
   /**
-   * Ends it, and checks that everything opens, and reads the same once we have written it.
+   * Stops the capture, and asserts that every message decrypts and survives a codec round trip.
    *
-   * @param keyFile all keys that there were, one after the other
-   * @return how many messages these were
+   * @param keyFile all gossip keys that were used, concatenated
+   * @return the number of messages
    */
   int readAll(Path keyFile) throws IOException, MalformedException {
     tcpdump.children().forEach(ProcessHandle::destroy);

@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A network namespace in a virtual machine, configured by the worker's data plane. The data plane
- * runs in virtual time, so it repairs nothing until the test calls {@link #audit}.
+ * A test node inside a virtual machine: a network namespace that the worker's data plane
+ * configures. The data plane runs in virtual time, so it repairs nothing until the test calls
+ * {@link #audit}.
  */
 final class GuestNode {
   private static final int ATTEMPTS = 3;
@@ -49,7 +50,7 @@ final class GuestNode {
   }
 
   /**
-   * @param name of an existing network namespace
+   * @param name the name of an existing network namespace
    */
   GuestNode(VirtualMachine guest, String name, IpAddress address) throws KernelException {
     this.guest = guest;
@@ -71,7 +72,7 @@ final class GuestNode {
     return advertised;
   }
 
-  /** Takes effect at the next {@link #apply}. */
+  /** Changes the node's addresses, with effect from the next {@link #apply}. */
   void setAddresses(IpAddress newAdvertised, IpAddress newLocal) {
     advertised = newAdvertised;
     local = newLocal;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code swarm health} and the figures say while a worker and two of three managers die. */
+/** Tests {@code swarm health} and the metrics while a worker and two of three managers fail. */
 final class HealthIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int REPLICAS = 4;
@@ -47,7 +47,7 @@ final class HealthIT {
     LoopbackNode node = start(name);
     String token = manager.swarm("join-token", "-q", role).line();
     node.swarm("join", "--token", token, manager.address());
-    // On a busy machine that goes on in the background.
+    // On a busy machine the join continues in the background.
     Until.holds(name + " is in the swarm", LIMIT, node::isMember);
     return node;
   }
@@ -145,7 +145,8 @@ final class HealthIT {
   }
 
   /**
-   * By Prometheus' own tool, where it is installed: it says 3 for names that it would not choose.
+   * Validates the metrics and alert rules with promtool, if it is installed. Exit code 3 means only
+   * lint warnings, such as unconventional names.
    */
   private void checkFormat(String scraped) throws IOException {
     if (!Programs.run(List.of("sh", "-c", "command -v promtool")).succeeded()) {

@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Hosts whose own networks lie in the address pool, and the loss of their only manager. */
+/**
+ * Tests hosts whose own subnets overlap the swarm's address pool, and service discovery after the
+ * only manager fails.
+ */
 @NeedsHosts
 final class HostNetworksIT {
   private static final int PORT = 8080;

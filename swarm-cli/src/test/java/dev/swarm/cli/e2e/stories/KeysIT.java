@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Managers that are locked, and a root certificate that makes way for another. */
+/** Tests manager autolock and root CA rotation. */
 @NeedsHosts
 final class KeysIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -102,7 +102,7 @@ final class KeysIT {
       Swarms swarm = Swarms.init(manager);
       swarm.join(ours);
       swarm.joinStock(stock);
-      // It speaks another Raft, so it stays a worker.
+      // Docker Engine's Raft implementation is incompatible, so it cannot be promoted.
       manager.swarm("node", "promote", stock.name()).refused("only nodes that run 'swarm daemon'");
       swarm.createIdle("idle", 3);
       List<String> placed = swarm.placement("idle");

@@ -18,13 +18,13 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
-/** A program that asks a name server, and prints a line of what it hears for each question. */
+/** A command-line DNS client for tests that prints one line per query. */
 final class Lookup {
   private static final int WARM = 2_000;
 
   private Lookup() {}
 
-  /** The words that run it. */
+  /** Returns the command line that runs this client. */
   static List<String> program() {
     return program(Lookup.class);
   }
@@ -46,8 +46,8 @@ final class Lookup {
   }
 
   /**
-   * @param arguments the server, its port, {@code udp} or {@code tcp}, how long to wait in ms, and
-   *     then a type and a name for each question; {@code time} in front of a question measures it
+   * @param arguments the server, its port, {@code udp} or {@code tcp}, the timeout in ms, then a
+   *     record type and a name per query; {@code time} before a query prints its latency instead
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException {

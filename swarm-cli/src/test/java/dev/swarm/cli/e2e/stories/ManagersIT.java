@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Several managers are one: they join, are promoted, replace each other, and go. */
+/**
+ * Tests a multi-manager cluster: join, promotion, leader failover, demotion and quorum recovery.
+ */
 @NeedsHosts
 final class ManagersIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** With the time that one command of ours takes. */
+  /** The target failover time, including the time to run one CLI command. */
   private static final Duration TO_LEAD = Duration.ofSeconds(3);
 
-  /**
-   * How far over its bound a figure may be before a test fails: other work may load the machine.
-   */
+  /** The factor by which a measurement may exceed its target, since the machine may be busy. */
   private static final int SLACK = 10;
 
   @Test
@@ -114,7 +114,7 @@ final class ManagersIT {
     }
   }
 
-  /** Has the manager write one now, and none for a long time to come. */
+  /** Makes the manager write a Raft snapshot now, and no other for a long time. */
   private static void takeSnapshot(Host manager) {
     manager.swarm("update", "--snapshot-interval", "2").ok();
     for (String label : List.of("a", "b", "c", "d")) {
@@ -129,7 +129,7 @@ final class ManagersIT {
       return files.anyMatch(
           file -> file.getFileName().toString().matches("snapshot-[0-9a-f]+-[0-9a-f]+"));
     } catch (IOException | UncheckedIOException e) {
-      return false; // it is about to be renamed
+      return false; // a file was renamed during the walk
     }
   }
 
@@ -142,7 +142,7 @@ final class ManagersIT {
     swarm.awaitReady(joining);
   }
 
-  /** As {@code node ls} tells it, in order: name and manager status of those that have one. */
+  /** Returns the sorted "hostname status" lines of the managers, from {@code node ls}. */
   private static List<String> managers(Host asked) {
     return asked
         .daemon()

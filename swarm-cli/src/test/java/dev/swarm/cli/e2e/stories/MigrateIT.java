@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The way from a stock swarm to one of ours, as docs/migration.md tells it. */
+/** Tests the migration from Docker's swarm mode to Swarm that docs/migration.md describes. */
 @NeedsHosts
 final class MigrateIT {
   private static final String STACK =

@@ -20,7 +20,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A network of stock engines and nodes of ours through what happens to machines and managers. */
+/**
+ * Tests that an overlay network shared by Docker Engine nodes and native nodes recovers from
+ * drains, crashes, partitions and the replacement of the manager.
+ */
 @NeedsHosts
 final class MixedFaultsIT {
   private static final String DATA_PATH = "10.89.0.104";
@@ -70,7 +73,7 @@ final class MixedFaultsIT {
     lab.journal().step("a stock engine joins with a data path of its own, and tells no manager");
     newer.engine().of(EngineKind.NEWER).start();
     newer.run("ip", "addr", "add", DATA_PATH + "/32", "dev", "eth0").ok();
-    // Its frames come from there, as they would from a second interface.
+    // Send VXLAN traffic from the data path address, as a second interface would.
     newer.run("ip", "route", "add", "default", "dev", "eth0", "src", DATA_PATH, "table", "7").ok();
     newer.run("ip", "rule", "add", "ipproto", "udp", "dport", "4789", "table", "7").ok();
     newer

@@ -31,11 +31,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Stock engines of two generations and nodes of ours on one network. */
+/** Tests one overlay network shared by native nodes and two versions of Docker Engine. */
 @NeedsHosts
 final class MixedNetworkIT {
 
-  /** The next key is known to all before it is used: that takes a busy machine some seconds. */
+  /** Every node must receive a key before it is used, which takes seconds on a busy machine. */
   private static final Duration KEY_ROTATES = Duration.ofSeconds(30);
 
   @Test
@@ -137,7 +137,7 @@ final class MixedNetworkIT {
         "http://tasks.web");
   }
 
-  /** How often the manager has made a key. */
+  /** Counts the gossip key rotations in the manager's log. */
   private static long rotations(Host manager) {
     try (Stream<String> lines = Files.lines(manager.log("swarm"))) {
       return lines.filter(line -> line.contains("gossip encryption keys")).count();

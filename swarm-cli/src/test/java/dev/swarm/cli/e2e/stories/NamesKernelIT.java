@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The resolver in a kernel's networks, asked from containers' namespaces. One container is on two
- * networks, one of which has no way out; the others are on one of them each.
+ * Tests the DNS resolver on real kernel networking, with queries from container namespaces. One
+ * container is on two networks, one of them internal; the others are on one network each.
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -167,7 +167,7 @@ final class NamesKernelIT {
     return new NetworkState(shape, endpoints, services.build(), nodes.build());
   }
 
-  /** Questions are of a type and a name each; a line comes back for each. */
+  /** Sends DNS queries, each written as "TYPE name", and returns one line per query. */
   private String ask(String container, String... questions) {
     return ask(container, OWN, "udp", 10_000, questions);
   }

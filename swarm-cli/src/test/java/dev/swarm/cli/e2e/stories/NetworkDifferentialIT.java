@@ -67,7 +67,7 @@ final class NetworkDifferentialIT {
     return results;
   }
 
-  /** The outside host is the lab's first, so its address is 10.89.0.1. */
+  /** Starts DNS and web servers on an outside host. It is the lab's first host, 10.89.0.1. */
   private static void startUpstreamServers(Lab lab) throws IOException {
     Files.writeString(
         lab.directory().resolve("resolv.conf"),
@@ -116,7 +116,7 @@ final class NetworkDifferentialIT {
         (probe, result) -> {
           String[] parts = probe.split(": ", 2);
           try {
-            // Names and routes take time to spread. After one error, the rest is only a report.
+            // DNS records and routes take time to propagate. After one error, stop waiting.
             Until.holds(
                 probe,
                 errors.isEmpty() ? Swarms.LIMIT : Duration.ZERO,

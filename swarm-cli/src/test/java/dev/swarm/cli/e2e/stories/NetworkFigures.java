@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Prints the figures of docs/performance.md, and fails only where something does not work at all.
- * The build leaves it out: it is run by its name.
+ * Benchmarks overlay networking for docs/performance.md. It fails only if something does not work
+ * at all. The regular build skips it; run it by name.
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -90,7 +90,7 @@ final class NetworkFigures {
     return node.docker("ps", "-q", "--filter", "name=" + service + ".").line();
   }
 
-  /** On the network {@code lan}. */
+  /** Returns the container's address on the network {@code lan}. */
   private static String address(Host node, String container) {
     String format = "{{(index .NetworkSettings.Networks \"lan\").IPAddress}}";
     return node.docker("inspect", "-f", format, container).line();
@@ -152,7 +152,7 @@ final class NetworkFigures {
     figures("a task is killed, a call fails last", ours.stillCalled(), atOnce, half);
   }
 
-  /** Of stock engines alone; their virtual addresses need IPVS, which not every kernel has. */
+  /** The baseline with Docker Engine only. Skips VIPs, which need IPVS; not every kernel has it. */
   @Test
   void tasksThatComeAndGoInAStockSwarm() throws IOException {
     List<Host> stock =
@@ -181,7 +181,7 @@ final class NetworkFigures {
                 .formatted(what, at(times, 50).toMillis(), at(times, 99).toMillis()));
   }
 
-  /** Both ways to a service, and both orders of an update. */
+  /** Covers both the routing mesh and the VIP, and both stop-first and start-first updates. */
   @Test
   void updatesAndDrainsThatClientsDoNotNotice() throws IOException {
     String server =
@@ -235,7 +235,7 @@ final class NetworkFigures {
     Process server = startIn(worker, target, sink, "sink");
     Calls from = Calls.from(manager, Long.parseLong(pid(manager, container(manager, "shell"))));
     String to = address(worker, target);
-    // They would repair what is taken away.
+    // Stop the daemons, which would restore the removed rules.
     List<Host> both = List.of(manager, worker);
     both.forEach(node -> node.daemon().stop());
     both.forEach(node -> rules(node, "save"));
@@ -264,7 +264,7 @@ final class NetworkFigures {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  /** Of the node and its overlay networks, and that bridged frames meet them. */
+  /** Saves, drops or reloads the nftables rules and bridge filtering of a node and its overlays. */
   private static void rules(Host node, String what) {
     String script =
         """

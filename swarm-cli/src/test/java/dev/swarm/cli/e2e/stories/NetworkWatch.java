@@ -19,9 +19,9 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /**
- * A program that asks for a name and calls an address again and again. Of each it prints when it
- * began, in microseconds since 1970, and what it heard: {@code name} and addresses, or {@code call}
- * and the first line; a dash where nobody answered.
+ * A program that repeatedly resolves a DNS name and connects to an address. For each attempt it
+ * prints the start time in epoch microseconds, then {@code name} and the addresses, or {@code call}
+ * and the first line of the reply. A dash marks a failure.
  */
 final class NetworkWatch {
   private static final int PATIENCE_MILLIS = 2_000;
@@ -30,7 +30,7 @@ final class NetworkWatch {
   private NetworkWatch() {}
 
   /**
-   * @param arguments the name, the address and its port
+   * @param arguments the DNS name, the address and the port
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Record question = Record.newRecord(Name.fromString(arguments[0], Name.root), Type.A, DClass.IN);

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * A stack over three nodes with engines of two generations. A fourth host has clients and is not of
- * the swarm. Every story leaves the stack as it found it.
+ * Tests overlay networking, DNS and the routing mesh with a stack on three nodes and two Docker
+ * Engine versions. Clients run on a fourth host outside the swarm. Each test restores the stack.
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class NetworksIT {
-  /** Tells who called, and what it is. */
+  /** A web server that replies with its name and the client's address. */
   private static final String SERVER =
       """
       busybox mkdir -p /tmp/www/cgi-bin
@@ -100,7 +100,7 @@ final class NetworksIT {
     awaitStack();
   }
 
-  /** For Compose, whose own variables begin with a dollar, too. */
+  /** Quotes a script as a YAML string, escaping {@code $} against Compose interpolation. */
   private static String quoted(String script) {
     return '"'
         + script.replace("\\", "\\\\").replace("\"", "\\\"").replace("$", "$$").replace("\n", "\\n")
@@ -118,7 +118,7 @@ final class NetworksIT {
     lab.close();
   }
 
-  /** The newest: another may be ending. */
+  /** Returns the newest shell container on the host, since an older one may be stopping. */
   private static String shell(Host host) {
     return host.daemon()
         .docker("ps", "-q", "--filter", "name=shop_shell")
@@ -128,7 +128,7 @@ final class NetworksIT {
         .orElseThrow();
   }
 
-  /** What is answered at {@code address}, as the shell of the stack on that node sees it. */
+  /** Fetches the page at {@code address} from inside the host's shell container. */
   private static String page(Host host, String address) {
     return host.daemon()
         .docker("exec", shell(host), "wget", "-q", "-O", "-", "http://" + address)
@@ -400,13 +400,13 @@ final class NetworksIT {
     assertTrue(page(newer, "keeper").startsWith("store 10.0."));
   }
 
-  /** How many containers' cables end in the node's networks. */
+  /** Counts the container veth pairs in the node's overlay namespaces. */
   private static long cables(Host node) {
     String list = "for n in /run/netns/*; do ip -n ${n##*/} -o link show type veth; done";
     return node.run("sh", "-c", list).ok().lines().filter(line -> line.contains(": swp")).count();
   }
 
-  /** How many networks its containers are on, all told. */
+  /** Counts the network attachments of all running containers on the node. */
   private static int places(Host node) {
     String format = "{{len .NetworkSettings.Networks}}";
     return node.docker("ps", "-q")
@@ -451,7 +451,7 @@ final class NetworksIT {
     }
   }
 
-  /** Has an {@link AddressServer} in the network of the node's task of the service echo. */
+  /** Starts an {@link AddressServer} in the network namespace of the node's "echo" task. */
   private static Process serve(Host node) {
     String task = node.daemon().docker("ps", "-q", "--filter", "name=echo").line();
     List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid(node, task), "--net", "--"));
@@ -467,7 +467,7 @@ final class NetworksIT {
     return node.docker("inspect", "-f", "{{.State.Pid}}", container).line();
   }
 
-  /** A service's on the stack's network. */
+  /** Returns a service's VIP on the stack's network. */
   private String virtualIp(String service) {
     String network =
         manager.daemon().docker("network", "inspect", "-f", "{{.Id}}", "shop_default").line();
@@ -483,7 +483,7 @@ final class NetworksIT {
         .orElseThrow();
   }
 
-  /** Has all servers say another name, and waits for the last. */
+  /** Updates the name that the web servers reply with, and waits until the update completes. */
   private void rename(String name) {
     manager
         .daemon()
@@ -527,7 +527,7 @@ final class NetworksIT {
       assertEquals(page, load.servedMore().keySet());
 
       newer.powerOn();
-      // As the units have it: the engine asks us for its networks when it starts.
+      // The same order as under systemd: the engine calls the network plugin when it starts.
       newer.daemon().start();
       newer.engine().start();
       swarm.awaitReady(newer);
@@ -574,7 +574,7 @@ final class NetworksIT {
         .succeeded();
   }
 
-  /** Waits for the last task: what follows is not to meet this update. */
+  /** Waits until the update completes, so that it cannot affect later steps. */
   private void awaitStoreUpdated() {
     String format = "{{.UpdateStatus.State}}";
     Until.holds(
@@ -622,7 +622,7 @@ final class NetworksIT {
                 && !guest.run("nft", "list", "tables").ok().contains("swarm")
                 && guest.run("ip", "netns").line().isEmpty()
                 && !guest.run("ip", "-o", "link").ok().contains("sw"));
-    // The bridge to the world stays, as it does on stock nodes.
+    // docker_gwbridge remains, as it does on Docker Engine nodes.
     assertEquals(
         List.of("bridge", "docker_gwbridge", "host", "none"),
         guest.docker("network", "ls", "--format", "{{.Name}}").ok().lines().sorted().toList());

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A machine with nothing but a Docker Engine and an ssh server becomes a node by one command. */
+/**
+ * Tests {@code swarm node add}, which turns a machine with only Docker Engine and SSH into a node.
+ */
 @NeedsHosts
 final class NodeAddIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
-  /** The command as a user of {@code manager} types it. */
+  /** Returns the {@code node add} command line for a user on {@code manager}. */
   private static List<String> add(Host manager, SshHost there, String... flags) {
     List<String> words = new ArrayList<>(List.of("env", "SWARM_HOST=" + manager.daemon().url()));
     words.addAll(List.of(Daemon.program().toString(), "node", "add", there.url()));
@@ -39,9 +41,9 @@ final class NodeAddIT {
     return output;
   }
 
-  /** A command that has handed the token over and hears no more, however fast the machine is. */
+  /** Starts {@code node add} and suspends its ssh client once the remote join has begun. */
   private static Process heldAfterItsJoin(Host manager, Host bare, SshHost there) {
-    // The check only connects, and passes; a join has something to say.
+    // Drop only data packets: the connectivity check passes, but the join blocks.
     String silence = "iptables -I OUTPUT -p tcp --dport 2377 --tcp-flags PSH PSH -j DROP";
     bare.run(silence.split(" ", -1)).ok();
     Process command = manager.start(add(manager, there), Map.of(), manager.log("killed"));

@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Output without what must differ between two swarms: ids, times, tokens, addresses, names. */
+/**
+ * Normalizes CLI output for comparison between two swarms, by replacing IDs, times, tokens,
+ * addresses and hostnames with placeholders.
+ */
 final class Normal {
   private static final Map<String, String> PATTERNS = new LinkedHashMap<>();
   private static final Pattern ENVIRONMENT = Pattern.compile("\"Env\":\\[([^\\]]*)\\]");
@@ -18,7 +21,7 @@ final class Normal {
     PATTERNS.put("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}", "TOKEN");
     PATTERNS.put("\\b[0-9a-f]{64}\\b", "HASH");
     PATTERNS.put("\\b[0-9a-z]{25}\\b", "ID");
-    PATTERNS.put("\\b[0-9a-z]{12}\\b", "ID"); // and every word of twelve letters, on both sides
+    PATTERNS.put("\\b[0-9a-z]{12}\\b", "ID"); // also matches twelve-letter words, on both sides
     PATTERNS.put(
         "\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d[.0-9]*( ?\\+0000)?( ?UTC)?Z?", "TIME");
     PATTERNS.put("(Less than a|About a|\\d+) (second|minute)s?( ago)?", "AGO");
@@ -38,7 +41,7 @@ final class Normal {
     return sorted(text.replaceAll("\\b" + host.name() + "\\b", "HOST"));
   }
 
-  /** Docker's client sends a changed environment in another order every time. */
+  /** Sorts the Env list, because the docker CLI sends a changed environment in random order. */
   private static String sorted(String text) {
     return ENVIRONMENT
         .matcher(text)

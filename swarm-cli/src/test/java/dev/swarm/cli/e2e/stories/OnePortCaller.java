@@ -9,14 +9,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program that calls several servers from one port of its own, and prints what each says. */
+/** A program that connects to several servers from one source port, and prints each one's reply. */
 final class OnePortCaller {
   private static final int PATIENCE_MILLIS = 5_000;
 
   private OnePortCaller() {}
 
   /**
-   * @param arguments its port, the servers' port, and the servers' addresses
+   * @param arguments the source port, the servers' port, and the servers' addresses
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException {

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** What a daemon's file says counts from its start, and anew after SIGHUP. */
+/** Tests that the daemon reads its configuration file at startup and reloads it on SIGHUP. */
 @NeedsHosts
 final class OptionsIT {
   @Test

@@ -45,9 +45,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Networks over three hosts' kernels: tasks reach each other, virtual addresses and published ports
- * reach tasks on other nodes, and the server sees who called. Containers are namespaces; no engine
- * takes part. A fourth host is not of the swarm.
+ * Tests overlay networks on three hosts with real kernel networking: task-to-task traffic, VIPs,
+ * published ports and client IP preservation. Containers are plain namespaces, with no engine. A
+ * fourth host is outside the swarm.
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -93,7 +93,9 @@ final class OverlayKernelIT {
     node(node).expect(INGRESS, Ipv4.of("10.20.0." + host), task + "i");
   }
 
-  /** As the engine plugs in a container: a task on ingress has our gateway. */
+  /**
+   * Attaches a container as the engine would, with its default route through the ingress network.
+   */
   private void attach(String node, String task, int host) {
     node(node).plug(task, task + "b", Ipv4.of("10.20.1." + host), "eth0", 24);
     node(node).plug(task, task + "i", Ipv4.of("10.20.0." + host), "eth1", 24);
@@ -167,7 +169,7 @@ final class OverlayKernelIT {
         true);
   }
 
-  /** Everybody who answers {@code times} calls, with the client each of them saw. */
+  /** Makes 16 calls and returns the distinct replies: a server's name and the client IP it saw. */
   private static Set<String> answers(Calls calls, String address, int port, boolean udp) {
     TreeSet<String> seen = new TreeSet<>();
     for (int i = 0; i < 16; i++) {
@@ -189,7 +191,7 @@ final class OverlayKernelIT {
 
   @Test
   void aVirtualAddressReachesAllTasksAndTheySeeTheClient() {
-    // Itself it sees at its node's address, so that the reply comes back by that node.
+    // A task that reaches itself sees its node's address, so that the reply returns via the node.
     assertEquals(
         new TreeSet<>(List.of("one 10.20.1.201", "two 10.20.1.5")),
         answers(Calls.from(node("alpha"), "one"), VIRTUAL, 80, false));
@@ -234,7 +236,7 @@ final class OverlayKernelIT {
 
   @Test
   void oneClientPortThroughTwoNodesIsTwoConnections() {
-    // Both are open at once, and both are with the same task.
+    // Both connections are open concurrently and go to the same task.
     apply(view(everybody(), Map.of("two", 6)));
 
     List<String> call = new ArrayList<>(Programs.java(OnePortCaller.class));
@@ -404,7 +406,7 @@ final class OverlayKernelIT {
     return new NetworkView(++index, all);
   }
 
-  /** A thousand services with virtual addresses, and ten tasks of each on other nodes. */
+  /** Returns a network of 1,000 services with VIPs, each with ten tasks on other nodes. */
   private static NetworkState large(NetworkView base) {
     NetworkShape shape =
         new NetworkShape(

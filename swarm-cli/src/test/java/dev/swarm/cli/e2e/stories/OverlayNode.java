@@ -31,7 +31,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A host whose kernel is kept by the worker's own classes, with containers made of namespaces. */
+/**
+ * A test node whose kernel networking is configured by the worker's real data plane. Its containers
+ * are plain network namespaces.
+ */
 final class OverlayNode implements AutoCloseable {
   static final int PORT = 80;
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -67,9 +70,9 @@ final class OverlayNode implements AutoCloseable {
   }
 
   /**
-   * Makes it so, and checks that the kernel then holds exactly that.
+   * Applies the view, and asserts that the kernel state then matches it exactly.
    *
-   * @return how long it took to make it so
+   * @return the time taken to apply the view
    */
   Duration apply(NetworkView view) {
     long start = System.nanoTime();
@@ -94,7 +97,7 @@ final class OverlayNode implements AutoCloseable {
     return inPlace.get() == index;
   }
 
-  /** What is read back from the kernel differs in nothing from what it is to hold. */
+  /** Asserts that the state read from the kernel equals the desired state for the view. */
   void assertHolds(NetworkView view) {
     try {
       assertEquals(
@@ -124,7 +127,7 @@ final class OverlayNode implements AutoCloseable {
     return facts.namespaceOf(network);
   }
 
-  /** Says that a container is to be plugged in here, at the next {@link #apply}. */
+  /** Requests a veth pair for a container at the next {@link #apply}. */
   void expect(String network, Ipv4 address, String suffix) {
     ports.computeIfAbsent(network, _ -> new TreeMap<>()).put(address, suffix);
     SortedMap<String, SortedMap<Ipv4, String>> copy = new TreeMap<>();
@@ -132,7 +135,7 @@ final class OverlayNode implements AutoCloseable {
     facts = facts.withPorts(copy);
   }
 
-  /** Does with the cable's other end what an engine does. */
+  /** Moves the veth pair's free end into the container and configures it, as an engine does. */
   void plug(String container, String suffix, Ipv4 address, String device, int length) {
     if (host.run("ip", "netns", "add", container).succeeded()) {
       host.run("ip", "-n", container, "link", "set", "lo", "up").ok();
@@ -151,7 +154,7 @@ final class OverlayNode implements AutoCloseable {
     return host.run(words.toArray(String[]::new));
   }
 
-  /** Starts the program that tells who called, and waits until it listens. */
+  /** Starts an {@link AddressServer} in the container and waits until it listens. */
   void serve(String container) {
     Path log = host.log(container);
     List<String> command =

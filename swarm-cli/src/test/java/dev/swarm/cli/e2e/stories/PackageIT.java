@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Debian package, from its installation to its purge on a system without a JDK. */
+/** Tests the Debian package from installation to purge, on a system without a JDK. */
 @NeedsPackaging
 final class PackageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration LINTIAN_LIMIT = Duration.ofMinutes(3);
   private static final String UNITS = "/usr/lib/systemd/system/";
 
-  /** A node that needs neither engine nor address, told by a file as administrators do. */
+  /** A drop-in configuration for a node that needs neither an engine nor an external address. */
   private static final String OPTIONS =
       """
       engine: none
@@ -41,7 +41,7 @@ final class PackageIT {
       listen-addr: 127.0.0.1:2377
       """;
 
-  /** As systemd does for a unit of its type: prints the first message, and ends. */
+  /** A Perl stand-in for systemd's notify socket. It prints the first message and exits. */
   private static final String NOTIFIED =
       """
       my $s = IO::Socket::UNIX->new(Type => SOCK_DGRAM, Local => $ARGV[0]) or die $!;
@@ -52,7 +52,7 @@ final class PackageIT {
       "POST /Plugin.Activate HTTP/1.1\r\nHost: plugin\r\nConnection: close\r\n"
           + "Content-Length: 0\r\n\r\n";
 
-  /** Without the runtime and the libraries, which are others' and take most of its time. */
+  /** Runs lintian without the third-party runtime and libraries, which take most of its time. */
   private static final String CHECK =
       """
       dpkg-deb --raw-extract "$1" "$2/tree"
@@ -106,7 +106,7 @@ final class PackageIT {
     return system.run("swarm", "service", "ls", "--format", "{{.Replicas}}").line();
   }
 
-  /** All but what dpkg notes for itself. */
+  /** Lists all files except those in dpkg's database, /var/log and /var/cache. */
   private static String files(FreshSystem system) {
     return system
         .run(
@@ -117,7 +117,7 @@ final class PackageIT {
         .ok();
   }
 
-  /** Starts the service as its unit says, and waits until it says that it is ready. */
+  /** Runs the unit's ExecStart command and waits for the daemon's READY=1 notification. */
   private Process startUnit(FreshSystem system) throws Exception {
     Path log = records.resolve("notified.log");
     Files.writeString(log, "");

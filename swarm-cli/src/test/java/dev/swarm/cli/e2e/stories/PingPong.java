@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A program that sends a byte to each of several {@link AddressServer}s in turns and waits for it
- * to come back. Prints the median time of each in microseconds.
+ * A program that measures TCP round-trip time by sending one byte to several {@link AddressServer}s
+ * in turn. Prints each server's median in microseconds.
  */
 final class PingPong {
   private static final int WARM = 5_000;
@@ -17,7 +17,7 @@ final class PingPong {
   private PingPong() {}
 
   /**
-   * @param arguments the servers, each an address, a colon and a port
+   * @param arguments the servers, as {@code address:port}
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException {
@@ -28,7 +28,7 @@ final class PingPong {
       socket.setTcpNoDelay(true);
       InputStream in = socket.getInputStream();
       while (in.read() != '\n') {
-        // it says who called first
+        // skip the greeting line
       }
       sockets.add(socket);
     }

@@ -15,7 +15,7 @@ import dev.swarm.cli.e2e.lab.Until;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A short walkthrough with Podman in the engine's place, in front and as worker. */
+/** Tests a service's lifecycle and Engine API forwarding with Podman as the container engine. */
 @NeedsHosts
 final class PodmanIT {
   @Test

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Checks which servers a client can reach. A server answers with a line. */
+/** Asserts that a client can or cannot reach a server. Any reply line counts as reachable. */
 final class Probes {
   private static final String CALL =
       "exec 3<>/dev/$0/$1/$2 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3 && head -n 1 <&3";
 
   private final Map<String, CompletableFuture<String>> blocked = new LinkedHashMap<>();
 
-  /** The answer, or an empty string if there is none within two seconds. */
+  /** Returns the server's reply, or an empty string if none arrives within two seconds. */
   private static String call(Calls from, String protocol, String address, int port) {
     List<String> command =
         List.of("timeout", "2", "bash", "-c", CALL, protocol, address, Integer.toString(port));

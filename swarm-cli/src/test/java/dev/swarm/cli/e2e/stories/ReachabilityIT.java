@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Which clients reach which servers, on two nodes with engines of two generations. */
+/**
+ * Tests network isolation: which clients can reach which servers, on two nodes with different
+ * Docker Engine versions.
+ */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -49,7 +49,7 @@ final class RealStackIT {
   @AfterEach
   void closeLab() {
     try (lab) {
-      // For the journal, which is all that remains of a failed run.
+      // Logs the final state, because only the log remains after a failed run.
       manager.daemon().docker("stack", "ps", "--no-trunc", "shop");
       manager.daemon().docker("service", "logs", "--tail=20", "shop_proxy");
     }

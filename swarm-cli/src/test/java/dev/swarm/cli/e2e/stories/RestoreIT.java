@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The only manager's machine is lost with its disk, and the swarm goes on from last night's. */
+/** Tests restoring a swarm from a backup after its only manager is lost together with its disk. */
 final class RestoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ONLY_WORKERS = "node.role == worker";
@@ -93,7 +93,7 @@ final class RestoreIT {
   @Test
   void workersFindTheNewManagerAtTheOldAddressAndTheirTasksRunOn() {
     Path file = directory.resolve("swarm.backup");
-    manager.swarm("backup", file.toString()).ok(); // an older one, whose place is taken
+    manager.swarm("backup", file.toString()).ok(); // the next backup overwrites this one
     String made = manager.swarm("backup", file.toString()).ok();
     String key =
         made.lines()
@@ -102,7 +102,7 @@ final class RestoreIT {
             .findFirst()
             .orElseThrow();
     String swarm = manager.swarm("info", "--format", "{{.Swarm.Cluster.ID}}").line();
-    // Made after the backup, as what runs now: taken over. A new service is not known to it.
+    // Changes after the backup: web's running tasks will be adopted, but "later" is unknown to it.
     manager.swarm("service", "scale", "web=4").ok();
     create("later", 1);
     String before = tasks(manager, "web");
@@ -129,7 +129,7 @@ final class RestoreIT {
     assertTrue(found.swarm("health").out().contains("swarm restore --finish"));
     assertEquals(running, worker.running("sleep"));
 
-    // Nobody says yes here.
+    // The confirmation prompt gets no answer.
     Output asked = found.swarm("restore", "--finish");
     assertEquals(1, asked.code());
     assertTrue(asked.out().contains("Nodes that have not reconnected: m1"), asked.out());
@@ -177,7 +177,7 @@ final class RestoreIT {
     assertNotEquals(0, refused.code());
     assertTrue(refused.err().contains("damaged"), refused.err());
 
-    // To another address: the worker is told where.
+    // Restore at a different address, which the worker must be given.
     manager.losePower();
     LoopbackNode found = started(new LoopbackNode("m2", directory, journal));
     Map<Long, Instant> running = worker.running("sleep");

@@ -16,15 +16,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Ten replicas of a web server under load, on two hosts: clients notice neither an update, nor one
- * that cannot work and is rolled back.
+ * Tests that no request fails during a rolling update or an automatic rollback, with ten web server
+ * replicas under load on two hosts.
  */
 @NeedsHosts
 final class RollingUpdateIT {
   private static final int REPLICAS = 10;
   private static final Duration UPDATE_LIMIT = Duration.ofMinutes(3);
 
-  /** Serves its version; goes on serving for a while when told to stop, until nobody asks it. */
+  /** Serves its version, and keeps serving for 2 s after SIGTERM so that clients can drain. */
   private static final String SERVER =
       """
       echo "$VERSION" > /www/index.html
@@ -127,7 +127,7 @@ final class RollingUpdateIT {
                 && inspect(manager, "{{.UpdateStatus.State}}").equals(state));
   }
 
-  /** Tells one update from the next. */
+  /** Returns the update's start time, which distinguishes it from the previous update. */
   private static String updateStarted(Host manager) {
     return inspect(manager, "{{.UpdateStatus.StartedAt}}");
   }

@@ -8,12 +8,15 @@ import dev.swarm.cli.e2e.lab.Until;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A network with a web server on each node, of whatever kind, and what these see of each other. */
+/**
+ * A test fixture: an overlay network with a web server on every node, and helpers that check DNS
+ * and connectivity between those servers.
+ */
 final class SharedNetwork {
   static final String NETWORK = "shared";
   static final String BYTES = "20971520";
 
-  /** Answers with its host's name, and with as many bytes as {@link #BYTES} says. */
+  /** Serves its node's hostname at {@code /}, and {@link #BYTES} bytes at {@code /large}. */
   private static final String SERVER =
       "mkdir -p /tmp/www && echo $HOST > /tmp/www/index.html"
           + " && busybox dd if=/dev/zero of=/tmp/www/large bs=1048576 count=20 2>/dev/null"
@@ -21,7 +24,7 @@ final class SharedNetwork {
 
   private SharedNetwork() {}
 
-  /** Makes the network and the service {@code web}. */
+  /** Creates the network and the global service {@code web}. */
   static void create(Host manager) {
     manager.daemon().docker("network", "create", "-d", "overlay", "--attachable", NETWORK).ok();
     onEachNode(
@@ -37,7 +40,9 @@ final class SharedNetwork {
         SERVER);
   }
 
-  /** Until the servers on these nodes reach each other by their host names, and find no others. */
+  /**
+   * Waits until the servers on these nodes reach each other by hostname and DNS lists no others.
+   */
   static void awaitOnly(Host... nodes) {
     for (Host from : nodes) {
       Until.holds(
@@ -67,7 +72,7 @@ final class SharedNetwork {
     return inside(from, "busybox timeout 10 wget -q -O - http://" + name + "/" + file);
   }
 
-  /** How many addresses a name has. */
+  /** Returns the number of addresses that a name resolves to from the host's web container. */
   static long found(Host from, String name) {
     return inside(from, "busybox nslookup " + name + " | grep -c 'Address.* 10\\.0\\.'")
         .out()
@@ -78,7 +83,7 @@ final class SharedNetwork {
         .orElse(0);
   }
 
-  /** A service on the network with a task on each node. */
+  /** Creates a global service on the network. */
   static void onEachNode(Host manager, String name, String... rest) {
     List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
     words.addAll(List.of("--mode", "global", "--network", NETWORK));

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Our daemon as a worker of a stock {@code docker swarm init} manager. */
+/** Tests the Swarm daemon as a worker of a Docker Engine manager. */
 @NeedsHosts
 final class StockManagerIT {
   @Test

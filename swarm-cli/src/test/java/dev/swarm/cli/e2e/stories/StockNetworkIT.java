@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Workers of ours on the networks of a stock swarm. */
+/** Tests native workers on the overlay networks of a swarm that Docker Engine manages. */
 @NeedsHosts
 final class StockNetworkIT {
   private static final String NETWORK = "shared";
@@ -107,7 +107,7 @@ final class StockNetworkIT {
       }
 
       lab.journal().step("our node answers what a stock node's load balancer would send it");
-      // This kernel has no IPVS, but the place from which it would send.
+      // The kernel may lack IPVS, so send from the namespace that Docker's load balancer uses.
       Path balancer = manager.disk().resolve("run/netns/ingress_sbox");
       String ports =
           "{{range .Services.web.Tasks}}{{if not .Info}}{{println .EndpointIP}}{{end}}{{end}}";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** An unmodified Docker Engine as a worker of our manager. */
+/** Tests an unmodified Docker Engine as a worker of a native manager. */
 @NeedsHosts
 final class StockWorkerIT {
   private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
@@ -67,7 +67,9 @@ final class StockWorkerIT {
     }
   }
 
-  /** A token with limits is one of docker's, too; what it says of the node counts. */
+  /**
+   * Checks that Docker Engine accepts a single-use join token, and that the token's label is set.
+   */
   private static void joinOnceByLimitedToken(Host manager, Host stock, Swarms swarm) {
     String token =
         manager
@@ -136,7 +138,10 @@ final class StockWorkerIT {
     renewals("stock-worker-rotation", "SWARM_TEST_CERTIFICATE_ROTATION", "PT20S");
   }
 
-  /** Two renewals on all nodes, for the reason that {@code value} of the variable sets. */
+  /**
+   * Checks certificate renewal on all nodes, triggered by the manager's environment variable. The
+   * Docker Engine node must renew twice.
+   */
   private static void renewals(String story, String variable, String value) {
     try (Lab lab = Lab.open(story)) {
       Host manager = lab.host("manager0");

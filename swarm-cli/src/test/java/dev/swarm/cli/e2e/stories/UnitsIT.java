@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The package's units on a machine that systemd has booted, beside a Docker Engine. */
+/** Tests the package's systemd units on a booted Debian system with Docker Engine. */
 @NeedsPackaging
 final class UnitsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -40,7 +40,7 @@ final class UnitsIT {
       Files.createDirectories(system.file("/etc/swarm/daemon.d"));
       Files.writeString(system.file("/etc/swarm/daemon.d/here.yaml"), OPTIONS);
       DebianPackage.install(system);
-      // Its type is notify: it is active once the daemon has said so.
+      // The unit has Type=notify, so it is active only after the daemon reports readiness.
       assertEquals("active", state(system, "swarm.service"));
       assertEquals("enabled", system.run("systemctl", "is-enabled", "swarm.socket").line());
       system.run("swarm", "init", "--advertise-addr", "127.0.0.1").ok();
@@ -66,7 +66,7 @@ final class UnitsIT {
       system.run("systemctl", "stop", "swarm.service").ok();
       assertEquals(task, task(system));
       assertEquals("inactive", state(system, "swarm.service"));
-      // It is the daemon that refuses: such networks are made at its own socket.
+      // The error comes from the daemon: such networks must be created through its own API.
       system.run("docker", "network", "create", "--driver", "swarm", "n").refused("the swarm's");
       Until.holds("it is up", LIMIT, () -> isBack(system, "0"));
 

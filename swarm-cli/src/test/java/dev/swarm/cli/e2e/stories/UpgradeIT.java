@@ -30,7 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A swarm gets the next version of the program, node by node, while clients write. */
+/**
+ * Tests a node-by-node upgrade to the next Swarm version, and a downgrade, while a client writes.
+ */
 final class UpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Map<String, String> THIS_VERSION = Map.of();
@@ -38,7 +40,7 @@ final class UpgradeIT {
 
   private static final String TOO_NEW = "feature level " + (LEVEL + 1);
 
-  /** Nobody else sleeps for so long. */
+  /** A unique sleep argument that identifies this test's task processes. */
   private static final String SECONDS = "100814";
 
   @TempDir Path directory;
@@ -73,7 +75,7 @@ final class UpgradeIT {
     Until.holds(name + " is in the swarm", LIMIT, node::isMember);
   }
 
-  /** When each task's process began. */
+  /** Returns the start time of each task's process, by PID. */
   private static Map<Long, Instant> tasks() {
     return ProcessHandle.allProcesses()
         .filter(one -> one.info().arguments().map(List::of).equals(Optional.of(List.of(SECONDS))))
@@ -92,7 +94,7 @@ final class UpgradeIT {
     join("m2", first, "manager");
     join("m3", first, "manager");
     join("w1", first, "worker");
-    // The next version starts slower than a node may be silent: here it is made while it starts.
+    // The next version starts without the AOT cache, too slowly for the default heartbeat timeout.
     insist("update", "--dispatcher-heartbeat", "30s", "--feature-level", "" + LEVEL);
     insist(
         "service",
@@ -174,7 +176,7 @@ final class UpgradeIT {
                 && asked.ask("swarm", "health").path("Status").asText().equals("healthy"));
   }
 
-  /** Whoever leads may change at any time: what came to nothing for that is asked again. */
+  /** Retries a command until it takes effect, because the leader may change at any time. */
   private void insist(String... command) {
     Until.holds(
         String.join(" ", command),
@@ -189,7 +191,7 @@ final class UpgradeIT {
     return node("m1").ask("swarm").path("FeatureLevel").asInt();
   }
 
-  /** Whom {@code node upgrade-order} names. */
+  /** Returns the node that {@code node upgrade-order} recommends upgrading next. */
   private String next() {
     String advice = node("m2").swarm("node", "upgrade-order").ok().lines().toList().getLast();
     Matcher named = Pattern.compile("(?:Upgrade|begin with) (\\w+)").matcher(advice);

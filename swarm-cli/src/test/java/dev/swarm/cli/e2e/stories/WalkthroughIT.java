@@ -26,9 +26,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The story this project exists to tell, on three hosts with an engine and a daemon each: from
- * {@code swarm init} to failover and the restart of the manager. What users read is compared with
- * what Docker's users know.
+ * Tests the main user workflow on three hosts, from {@code swarm init} through failover to a
+ * manager restart. Checks that the CLI output matches what Docker users expect.
  */
 @NeedsHosts
 @ParameterizedClass
@@ -111,7 +110,7 @@ final class WalkthroughIT {
     String token = swarm.workerToken();
     refusedJoin(altered(token, token.length() - 3), swarm.endpoint(), "valid join token");
     refusedJoin(altered(token, 20), swarm.endpoint(), "fingerprint");
-    // Nobody is there, who may yet come: that is tried on until it is called off.
+    // The manager may still appear, so the join is retried until 'leave' cancels it.
     worker0
         .swarm("join", "--token", token, "10.89.0.200:2377")
         .refused("this node has not joined the swarm yet");
@@ -125,7 +124,7 @@ final class WalkthroughIT {
     worker0.swarm("leave").refused("not part of a swarm");
   }
 
-  /** The token with another character at {@code index}. */
+  /** Returns the token with the character at {@code index} changed. */
   private static String altered(String token, int index) {
     char other = token.charAt(index) == '1' ? '2' : '1';
     return token.substring(0, index) + other + token.substring(index + 1);
@@ -208,7 +207,7 @@ final class WalkthroughIT {
     manager.swarm("service", "create", "--replicas", "-1", "busybox").misused("-1");
   }
 
-  /** Where its one task runs. */
+  /** Checks the service and task listings, and returns the host that runs the only task. */
   private Host listTheService() {
     lab.journal().step("6. service ls and ps");
     Table services = manager.swarm("service", "ls").table();
@@ -292,7 +291,7 @@ final class WalkthroughIT {
     swarm.scale("webserver", 2);
   }
 
-  /** Current state of the row that the loss of power left in the history. */
+  /** Returns the current state of the task that was lost in the power failure. */
   private String lostTask(Host busy) {
     Table tasks = manager.swarm("service", "ps", "webserver").table();
     return tasks.rows().stream()
@@ -324,7 +323,7 @@ final class WalkthroughIT {
       swarm.awaitReady(node);
     }
     swarm.awaitReplicas("webserver", 3);
-    // Longer than a worker's reconnect back-off and a period of beats.
+    // Longer than a worker's reconnect backoff plus one heartbeat period.
     Until.stays(
         "no container is restarted",
         Duration.ofSeconds(12),

@@ -1,6 +1,6 @@
 /**
- * The end-to-end tests: stories of the packaged program, stock engines and stock clients on the
- * hosts of the lab.
+ * End-to-end scenarios that run the packaged Swarm binary, Docker Engine and Docker clients on
+ * simulated hosts.
  */
 @NullMarked
 package dev.swarm.cli.e2e.stories;

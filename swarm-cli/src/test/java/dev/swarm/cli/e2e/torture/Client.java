@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Reads and writes configs through one manager for as long as it is told to, and notes each call.
- * Several contend for the same names, and come back to old ones.
+ * Reads and writes configs through one manager until stopped, and records each call in a history.
+ * Several clients contend for the same names and sometimes revisit old ones.
  */
 final class Client implements Runnable {
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final Duration PAUSE_OF_REFUSED = Duration.ofMillis(100);
 
-  /** Of all clients together, so many turns are about one name; then it is the next one's turn. */
+  /** The number of iterations, across all clients, before they move on to the next config name. */
   private static final int TURNS_A_NAME = 60;
 
   private static final int OLD_NAME_ONE_IN = 6;
@@ -41,21 +41,21 @@ final class Client implements Runnable {
   private int written;
   private volatile boolean over;
 
-  /** A change that is being asked for. */
+  /** A write request. */
   @FunctionalInterface
   private interface Change {
     void ask() throws IOException;
   }
 
-  /** How an answer to a change is noted. */
+  /** Records a write's outcome: accepted, rejected, or empty if unknown. */
   @FunctionalInterface
   private interface Note {
     void write(long called, long returned, Optional<Boolean> answer);
   }
 
   /**
-   * @param id tells its values from those of others
-   * @param turns of all clients
+   * @param id distinguishes this client's values from those of other clients
+   * @param turns the iteration counter that all clients share
    */
   Client(
       String id, String manager, AtomicInteger turns, long seed, History history, Writes writes) {
@@ -80,11 +80,11 @@ final class Client implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException e) {
-      over = true; // only closing fails here, and nothing follows
+      over = true; // only close() throws here
     }
   }
 
-  /** Whether the manager answered. */
+  /** Runs one iteration and returns whether the manager responded. */
   private boolean turn(ApiClient api) {
     int newest = turns.getAndIncrement() / TURNS_A_NAME;
     boolean old = newest > 0 && random.nextInt(OLD_NAME_ONE_IN) == 0;
@@ -96,7 +96,7 @@ final class Client implements Runnable {
       }
       return true;
     } catch (IOException noAnswer) {
-      return false; // a read that failed says nothing; what a write may have done is noted
+      return false; // a failed read proves nothing; a write's possible effect is recorded
     }
   }
 

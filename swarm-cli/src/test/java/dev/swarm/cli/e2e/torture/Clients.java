@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Two clients at each manager: while one manager is silent, those of the others go on. */
+/** Runs two workload clients per manager, so that requests continue while one manager is down. */
 final class Clients implements AutoCloseable {
   private static final int A_MANAGER = 2;
 
-  /** A call that is under way when all has healed is answered by then, well or not. */
+  /** The time in which a pending call must succeed or fail once all faults have ended. */
   private static final Duration LAST_ANSWER = Duration.ofMinutes(3);
 
   private final List<Client> clients = new ArrayList<>();
@@ -31,7 +31,7 @@ final class Clients implements AutoCloseable {
     }
   }
 
-  /** Ends them, and waits for their last answers. */
+  /** Stops the clients and waits for their pending calls. */
   @Override
   public void close() {
     clients.forEach(Client::end);

@@ -23,7 +23,9 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Three managers, of which one has a small disk, and two workers. */
+/**
+ * The cluster for fault-injection tests: three managers, one with a small disk, and two workers.
+ */
 final class Cluster {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -72,7 +74,7 @@ final class Cluster {
     return Stream.of(managers, workers).flatMap(Collection::stream).toList();
   }
 
-  /** Who leads, as the first manager says that knows. */
+  /** Waits for a leader, and returns the one reported by the first manager that knows one. */
   Machine leader() {
     List<Machine> found = new ArrayList<>();
     Until.holds(
@@ -141,7 +143,7 @@ final class Cluster {
     services.put(service, replicas);
   }
 
-  /** Every node is ready, and what was asked for runs, once, where the managers say. */
+  /** Waits until all nodes are ready and each replica runs exactly once, on its assigned node. */
   void awaitRest() {
     managers.forEach(
         asked -> Until.holds("all are ready, says " + asked, LIMIT, () -> allAreReady(asked)));
@@ -172,7 +174,7 @@ final class Cluster {
     }
   }
 
-  /** What runs by the word of a manager. */
+  /** Returns the tasks that should be running according to a manager. */
   private List<RunningTask> wanted() {
     if (services.isEmpty()) {
       return List.of();

@@ -2,7 +2,7 @@ package dev.swarm.cli.e2e.torture;
 
 import java.time.Duration;
 
-/** What happens to a machine, and how it ends. */
+/** The faults that can be injected into a node, each with the action that reverts it. */
 enum Fault {
   KILL("kill -9 of the daemon", true) {
     @Override
@@ -117,12 +117,15 @@ enum Fault {
 
   abstract void heal(Machine machine);
 
-  /** Whether another has to lead, if this happens to the leader. */
+  /** Returns whether this fault forces an election if it hits the leader. */
   boolean silences() {
     return silences;
   }
 
-  /** A disk that does not outlive a loss of power gets none, and only a small one is filled. */
+  /**
+   * Returns whether the fault applies. Only the small disk is filled, and its node is never powered
+   * off, because that disk is a tmpfs.
+   */
   boolean canHit(Machine machine) {
     return switch (this) {
       case POWER_OFF -> !machine.hasSmallDisk();

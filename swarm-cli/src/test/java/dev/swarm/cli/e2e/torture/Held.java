@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a daemon holds of its machine.
+ * A daemon's resource usage: threads, open files, heap and disk space.
  *
- * @param heapKilobytes what is left of it after a collection
- * @param diskKilobytes of its data directory, the log included
+ * @param heapKilobytes the live heap after a garbage collection
+ * @param diskKilobytes the size of the data directory, including the Raft log
  */
 record Held(long threads, long files, long heapKilobytes, long diskKilobytes) {
   static Held by(Machine machine) {
@@ -33,7 +33,9 @@ record Held(long threads, long files, long heapKilobytes, long diskKilobytes) {
         Long.parseLong(words[3]));
   }
 
-  /** What is more than before by more than threads, caches and open segments come and go. */
+  /**
+   * Lists the resources that grew beyond the normal variation of threads, caches and log segments.
+   */
   List<String> grownSince(Held before) {
     List<String> grown = new ArrayList<>();
     compare(grown, "threads", before.threads, threads, 12);

@@ -12,18 +12,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A worker that is lost together with the leader is replaced soon, and one whose daemon is only
- * restarted is not, nor one that only loses the manager that it talks to.
+ * Tests that a worker's tasks are rescheduled quickly if it fails together with the leader, but not
+ * if its daemon merely restarts or it loses only the manager that it is connected to.
  */
 @NeedsHosts
 final class LostTogetherIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration ELSEWHERE = Duration.ofSeconds(8);
 
-  /** How far over its bound a figure may be: other work may load the machine. */
+  /** The factor by which a measurement may exceed its target, since the machine may be busy. */
   private static final int SLACK = 3;
 
-  /** Longer than any silence that is borne of a node that said nothing. */
+  /** Longer than any heartbeat timeout for a node that did not announce a restart. */
   private static final Duration BREAK = Duration.ofSeconds(10);
 
   private static final int REPLICAS = 5;
@@ -62,7 +62,9 @@ final class LostTogetherIT {
     }
   }
 
-  /** A follower that passes a worker's beats on falls silent, and the worker keeps its tasks. */
+  /**
+   * Partitions the follower that forwards a worker's heartbeats, and checks that its tasks stay.
+   */
   private static void loseRelay(Lab lab, Cluster cluster, Machine worker) {
     Machine leader = cluster.leader();
     Machine relay =

@@ -11,25 +11,24 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
-/** A host with a daemon of ours that runs plain processes. */
+/** A node for fault injection: a host whose Swarm daemon runs tasks as plain processes. */
 final class Machine {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Room for a log and its snapshots, and soon filled. */
+  /** Large enough for the Raft log and its snapshots, and small enough to fill quickly. */
   private static final String DISK_SIZE = "160m";
 
   private final Host host;
   private final boolean smallDisk;
 
   /**
-   * @param smallDisk whether its data is on a small disk of its own, which does not outlive a loss
-   *     of power
+   * @param smallDisk whether the data directory is a small tmpfs, which a power loss erases
    */
   Machine(Host host, boolean smallDisk) {
     this.host = host;
     this.smallDisk = smallDisk;
     setClock(Duration.ZERO);
-    // Namespaces share the time of day: libfaketime gives the daemon its own.
+    // Namespaces share the wall clock, so libfaketime gives the daemon its own.
     Faketime.environment("FAKETIME_TIMESTAMP_FILE", clock().toString())
         .forEach(host.daemon()::with);
     if (smallDisk) {
@@ -54,14 +53,14 @@ final class Machine {
   void join(Machine manager, String role) {
     String token = manager.host.swarm("join-token", "-q", role).line();
     host.swarm("join", "--token", token, manager.host.address() + ":2377");
-    // On a busy machine that goes on in the background.
+    // On a busy machine the join continues in the background.
     Until.holds(
         host + " is in the swarm",
         LIMIT,
         () -> host.swarm("info", "--format", "{{.Swarm.LocalNodeState}}").line().equals("active"));
   }
 
-  /** Within two seconds the daemon's time of day is so far ahead of the true one. */
+  /** Sets the daemon's wall clock ahead of real time. Takes effect within two seconds. */
   void setClock(Duration ahead) {
     try {
       Path next =
@@ -77,7 +76,7 @@ final class Machine {
   }
 
   void fillDisk() {
-    // It ends when nothing more goes in.
+    // dd exits when the disk is full.
     host.run("dd", "if=/dev/zero", "bs=64k", "of=" + filling());
   }
 
@@ -89,7 +88,7 @@ final class Machine {
     return host.daemon().data().resolve("filling").toString();
   }
 
-  /** What runs here for services: task ids and their names, as the processes themselves tell it. */
+  /** Returns the tasks that run on this host, read from the environment of their processes. */
   List<RunningTask> tasks() {
     String script =
         """

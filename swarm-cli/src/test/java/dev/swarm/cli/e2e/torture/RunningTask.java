@@ -1,11 +1,13 @@
 package dev.swarm.cli.e2e.torture;
 
 /**
- * @param slot a service and its slot, as {@code web.1}
+ * A task with its slot and node.
+ *
+ * @param slot the service name and slot number, such as {@code web.1}
  */
 record RunningTask(String id, String slot, String node) implements Comparable<RunningTask> {
   /**
-   * @param words its id and its name, which ends with the id
+   * @param words the task's ID and its name, which ends with the ID
    */
   static RunningTask of(String[] words, String node) {
     String name = words[1];

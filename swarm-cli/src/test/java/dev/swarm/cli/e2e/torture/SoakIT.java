@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Services come and go, machines are cut off and come back, for {@code -Dsoak.minutes=N}; when
- * nothing runs any more, every daemon holds what it held after the first minutes.
+ * Checks daemons for resource leaks. Creates and removes services and partitions nodes for {@code
+ * -Dsoak.minutes=N}, then compares each daemon's resource usage with that after the warm-up.
  */
 @NeedsHosts
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "\\d+")
 final class SoakIT {
-  /** Classes are loaded, caches filled and a snapshot taken by then. */
+  /** The warm-up: long enough to load classes, fill caches and take a Raft snapshot. */
   private static final Duration AT_FIRST = Duration.ofMinutes(2);
 
   private final Random random = new Random(Long.getLong("torture.seed", 1));
@@ -68,7 +68,7 @@ final class SoakIT {
   }
 
   private static Map<Machine, Held> held(Lab lab, Cluster cluster) {
-    Until.pause(Duration.ofSeconds(20)); // idle threads and connections end
+    Until.pause(Duration.ofSeconds(20)); // lets idle threads and connections expire
     Map<Machine, Held> held = new LinkedHashMap<>();
     cluster.machines().forEach(machine -> held.put(machine, Held.by(machine)));
     lab.journal().step("held: " + held);

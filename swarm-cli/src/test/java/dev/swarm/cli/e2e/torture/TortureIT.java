@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whatever happens to machines, nothing that was acknowledged is lost, nobody is told what is no
- * longer so, and in the end all runs, once. {@code -Dtorture.faults=N} brings more faults than one
- * of each kind, {@code -Dtorture.seed=N} others.
+ * Injects node faults and checks that no acknowledged write is lost, no read is stale, and each
+ * replica finally runs exactly once. {@code -Dtorture.faults=N} sets the number of faults (default:
+ * one of each kind), and {@code -Dtorture.seed=N} the random seed.
  */
 @NeedsHosts
 final class TortureIT {
   private static final Duration MEDIAN_GAP = Duration.ofMillis(1500);
   private static final Duration WORST_GAP = Duration.ofSeconds(3);
 
-  /** No machine is so busy that a fault keeps writers waiting for longer. */
+  /** The hard limit on a write outage, which must hold even on a busy machine. */
   private static final Duration CONSEQUENCES = Duration.ofSeconds(15);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -39,7 +39,7 @@ final class TortureIT {
   private final History history = new History();
   private final Writes writes = new Writes();
 
-  /** The longest time without a write, from each silencing of a leader to the next fault. */
+  /** For each leader failure, the longest gap between acknowledged writes before the next fault. */
   private final List<Duration> losses = new ArrayList<>();
 
   @Test
@@ -66,7 +66,7 @@ final class TortureIT {
 
   private List<Fault> kinds = List.of();
 
-  /** Each kind in turn, each round in another order. */
+  /** Returns the next fault. Each round has every kind once, in shuffled order. */
   private Fault kind(int number) {
     int of = number % Fault.values().length;
     if (of == 0) {
@@ -76,7 +76,7 @@ final class TortureIT {
     return kinds.get(of);
   }
 
-  /** Most often it is the leader that is hit, and now and then another machine as well. */
+  /** Injects one fault, usually into the leader, then reverts it and waits for writes to resume. */
   private void trouble(Lab lab, Cluster cluster, Fault fault) {
     cluster.scale("web", 2 + random.nextInt(7));
     Machine leader = cluster.leader();

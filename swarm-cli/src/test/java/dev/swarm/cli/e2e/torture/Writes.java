@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** When changes were acknowledged, whichever client asked for them. Any thread. */
+/** Records the time of every acknowledged write, across all clients. Thread-safe. */
 final class Writes {
   private final List<Long> nanos = new ArrayList<>();
 
@@ -16,7 +16,9 @@ final class Writes {
     return nanos.size();
   }
 
-  /** The longest time between two acknowledgements that follow each other, from then on. */
+  /**
+   * Returns the longest gap between consecutive acknowledgements that ends after the given time.
+   */
   synchronized Duration longestGapSince(long fromNanos) {
     long longest = 0;
     for (int i = 1; i < nanos.size(); i++) {

@@ -1,6 +1,6 @@
 /**
- * A cluster of real processes to which all that can happen to machines happens, while clients write
- * and compare what they are told.
+ * Fault-injection tests on a cluster of real daemons. Clients read and write during the faults, and
+ * their history is checked for consistency.
  */
 @NullMarked
 package dev.swarm.cli.e2e.torture;
