@@ -189,7 +189,7 @@ final class AnswerFigures {
   }
 
   @Test
-  void callsAreAnsweredAtOnce() throws Exception {
+  void measuresApiLatencyAgainstDockerEngine() throws Exception {
     try (Lab lab = Lab.open("answers")) {
       Side ours = new Side(OURS, List.of(lab.host("ours0"), lab.host("ours1")));
       Side stock = new Side(STOCK, List.of(lab.host("stock0"), lab.host("stock1")));

@@ -63,7 +63,7 @@ final class BootstrapIT {
   }
 
   @Test
-  void oneFileMakesOneSwarm() throws IOException {
+  void hostsWithSameBootstrapConfigFormExactlyOneSwarm() throws IOException {
     try (Lab lab = Lab.open("bootstrap")) {
       String file = file(lab).toString();
       Host first = lab.host("first");

@@ -63,7 +63,7 @@ final class ClientLibrariesIT {
   }
 
   @Test
-  void dockerJava() throws Exception {
+  void dockerJavaCreatesUpdatesAndRemovesService() throws Exception {
     lab.journal().step("docker-java");
     List<Event> events = new CopyOnWriteArrayList<>();
     try (DockerClient docker = dockerJavaClient();
@@ -174,7 +174,7 @@ final class ClientLibrariesIT {
   }
 
   @Test
-  void dockerode() {
+  void dockerodeCreatesUpdatesAndRemovesService() {
     lab.journal().step("dockerode");
     Path program = NpmStory.install(lab, getClass(), "dockerode");
     Output story =

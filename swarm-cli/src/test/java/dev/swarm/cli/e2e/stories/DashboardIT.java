@@ -86,7 +86,7 @@ final class DashboardIT {
   }
 
   @Test
-  void followsTheSwarmAndChangesIt() throws Exception {
+  void dashboardShowsLiveStateAndCanScaleAndRollBackServices() throws Exception {
     Path program = NpmStory.install(lab, getClass(), "dashboard");
     lab.journal().step("the dashboard");
     Path links = manager.log("dashboard");

@@ -26,7 +26,7 @@ final class DemoIT {
   private static final String NOBODY = "65534";
 
   @Test
-  void playsTheWalkthroughAndCleansUp(@TempDir Path home) throws IOException {
+  void demoRunsAndLeavesNoProcessesOrFiles(@TempDir Path home) throws IOException {
     Files.setPosixFilePermissions(
         home, java.nio.file.attribute.PosixFilePermissions.fromString("rwxrwxrwx"));
     long start = System.nanoTime();
@@ -68,7 +68,7 @@ final class DemoIT {
    * paths.
    */
   @Test
-  void aCommandOfTheNodeIsFoundBehindTheHost() {
+  void daemonCommandIsRecognizedAfterHostFlag() {
     String program = Daemon.program().toString();
     Output help = Programs.run(List.of(program, "--host", "unix:///nowhere", "daemon", "--help"));
     assertTrue(help.ok().startsWith("Usage:  swarm daemon"), help.ok());

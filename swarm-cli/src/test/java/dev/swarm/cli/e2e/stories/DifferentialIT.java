@@ -79,7 +79,7 @@ final class DifferentialIT {
   }
 
   @Test
-  void oneNode() throws IOException {
+  void singleNodeOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (Lab lab = Lab.open("differential")) {
       Host stock = lab.host("stock");
       Host ours = lab.host("ours");
@@ -98,7 +98,7 @@ final class DifferentialIT {
 
   /** Compares a Docker manager with a native manager, each with a Docker Engine worker. */
   @Test
-  void mixedSwarm() throws IOException {
+  void mixedSwarmOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (Lab lab = Lab.open("differential-mixed")) {
       Host stock = lab.host("stock0");
       Host stockWorker = lab.host("stock1");

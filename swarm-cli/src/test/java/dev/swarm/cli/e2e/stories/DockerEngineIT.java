@@ -98,7 +98,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void describesItself() throws Exception {
+  void describeHasPlatformAndMemory() throws Exception {
     EngineOffer offer = get(engine.describe());
     assertEquals("linux", offer.platform().getOs());
     assertTrue(offer.resources().getMemoryBytes() > 0);
@@ -107,7 +107,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void runsToTheEndAndReportsItsExitCode() throws Exception {
+  void failedContainerReportsExitCodeAndLogs() throws Exception {
     Task task = task("t1", "sh", "-c", "echo out; echo err >&2; exit 7");
     Exit exit = run(task);
     assertEquals(7, exit.unit().container().getExitCode());
@@ -124,7 +124,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void stopsWithinTheGracePeriod() throws Exception {
+  void stopSendsTheConfiguredStopSignal() throws Exception {
     Task task = task("t2", "sh", "-c", "trap 'exit 3' USR1; while :; do sleep 0.1; done");
     task = withContainer(task, task.getSpec().getContainer().toBuilder().setStopSignal("SIGUSR1"));
     assertFalse(
@@ -139,7 +139,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void isFoundAgainAfterARestart() throws Exception {
+  void runningTaskIsAdoptedAfterAdapterRestart() throws Exception {
     Task task = task("t3", "sleep", "1000");
     get(engine.prepare(task, AssignmentSet.EMPTY));
     int pid = get(engine.start(task)).container().getPid();
@@ -153,7 +153,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void seesItsSecrets() throws Exception {
+  void containerReadsSecretAndAMissingSecretIsRejected() throws Exception {
     Task task = task("t4", "sh", "-c", "test \"$(cat /run/secrets/key)\" = hush");
     SecretReference reference =
         SecretReference.newBuilder()
@@ -180,7 +180,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void runsOnlyOnceHealthyAndFailsWhenUnhealthy() throws Exception {
+  void startSucceedsIfHealthyButFailsIfUnhealthy() throws Exception {
     Task task = task("t5", "sh", "-c", "touch /tmp/ok; sleep 1000");
     HealthConfig check =
         HealthConfig.newBuilder()
@@ -210,7 +210,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void reportsThePortItGot() throws Exception {
+  void startedContainerReturnsAssignedHostPort() throws Exception {
     Task.Builder task = task("t7", "sleep", "1000").toBuilder();
     task.getEndpointBuilder()
         .addPorts(
@@ -221,7 +221,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void refusesAnImageThatIsNotThere() {
+  void missingImageFailsWithPullError() {
     Task.Builder task = task("t8", "sleep", "1").toBuilder();
     task.getSpecBuilder().getContainerBuilder().setImage("no/such:image");
     ExecutionException missing =

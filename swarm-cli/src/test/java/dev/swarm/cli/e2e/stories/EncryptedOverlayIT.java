@@ -144,7 +144,7 @@ final class EncryptedOverlayIT {
 
   @Test
   @Order(1)
-  void aPlainNetworkBetweenTheSameNodesStaysPlain() {
+  void unencryptedNetworkBetweenTheSameNodesUsesNoEsp() {
     NetworkView both =
         new NetworkView(
             1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
@@ -192,7 +192,7 @@ final class EncryptedOverlayIT {
 
   @Test
   @Order(4)
-  void nothingIsSentWithoutAPolicyWhileEitherGuardRemains() {
+  void missingIpsecPolicyBlocksTrafficInsteadOfSendingClearText() {
     alpha.run("ip xfrm policy flush").ok();
     assertEquals(List.of(), capture(() -> assertLost("one", TWO)), "with only the nftables rules");
     alpha.audit();

@@ -23,7 +23,7 @@ final class EngineDemoIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   @Test
-  void everyNodeAnswersAVisitorWhoseAddressIsSeen(@TempDir Path home) throws IOException {
+  void demoServesRequestsOnEveryNodeAndPreservesClientIp(@TempDir Path home) throws IOException {
     Output demo =
         Programs.run(
             List.of(Daemon.program().toString(), "demo", "--engine"),

@@ -28,7 +28,7 @@ final class FailureDetectionIT {
   private static final int SLACK = 4;
 
   @Test
-  void lostWorkersAreReplacedAndShortCutsMoveNothing() {
+  void workerFailureReschedulesTasksButBriefPartitionDoesNot() {
     try (Lab lab = Lab.open("failure-detection")) {
       Host manager = lab.host("manager0");
       Host ours = lab.host("worker0");

@@ -85,7 +85,7 @@ final class FootprintFigures {
   }
 
   @Test
-  void itIsSmallAndQuick() throws Exception {
+  void measuresDiskSizeMemoryStartupAndLatency() throws Exception {
     try (Lab lab = Lab.open("footprint")) {
       Build now = new Build(lab, "now", Daemon.program());
       Build before =

@@ -58,7 +58,7 @@ final class HealthIT {
   }
 
   @Test
-  void followsTheDeathOfAWorkerAndOfManagers() throws IOException {
+  void healthAndMetricsReportWorkerFailureAndQuorumLoss() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     LoopbackNode first = start("m1");
     assertEquals(3, first.swarm("health").code());

@@ -24,7 +24,7 @@ final class KeysIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   @Test
-  void aManagerIsLockedUntilItIsUnlocked() {
+  void autolockedManagerNeedsUnlockKeyAfterRestartAndKeepsTasks() {
     try (Lab lab = Lab.open("locked")) {
       Host manager = lab.host("manager0");
       Swarms swarm = Swarms.init(manager);
@@ -93,7 +93,7 @@ final class KeysIT {
   }
 
   @Test
-  void everyNodeFollowsTheRoot() {
+  void rootCaRotationKeepsNodesWorkingAndInvalidatesOldJoinToken() {
     try (Lab lab = Lab.open("root-rotation")) {
       Host manager = lab.host("manager0");
       Host ours = lab.host("worker0");

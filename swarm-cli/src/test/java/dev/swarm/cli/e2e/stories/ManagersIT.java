@@ -32,7 +32,7 @@ final class ManagersIT {
   private static final int SLACK = 10;
 
   @Test
-  void managersComeGoAndReplaceEachOther() {
+  void clusterSurvivesPromotionFailoverDemotionAndQuorumLoss() {
     try (Lab lab = Lab.open("managers")) {
       Host first = lab.host("manager0");
       Host second = lab.host("manager1");

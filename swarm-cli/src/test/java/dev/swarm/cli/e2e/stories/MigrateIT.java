@@ -35,7 +35,7 @@ final class MigrateIT {
   private static final String MOTTO = "it moves";
 
   @Test
-  void machinesComeOverOneByOne() throws IOException {
+  void nodesMigrateOneByOneFromDockerSwarmToNewSwarm() throws IOException {
     try (Lab lab = Lab.open("migrate")) {
       Host old = lab.host("old0");
       Host worker = lab.host("old1");
@@ -82,7 +82,7 @@ final class MigrateIT {
   }
 
   @Test
-  void workersAreReplacedUnderStockManagers() throws IOException {
+  void dockerWorkerCanBeReplacedByNativeWorkerUnderDockerManager() throws IOException {
     try (Lab lab = Lab.open("migrate-workers")) {
       Host manager = lab.host("old0");
       Host worker = lab.host("old1");

@@ -41,7 +41,7 @@ final class MixedFaultsIT {
   }
 
   @Test
-  void theyFindEachOtherAgain() {
+  void mixedNodesRestoreDnsAndConnectivityAfterFaults() {
     begin();
     attachByHand();
 

@@ -39,7 +39,8 @@ final class MixedNetworkIT {
   private static final Duration KEY_ROTATES = Duration.ofSeconds(30);
 
   @Test
-  void stockEnginesAndOursShareANetwork() throws IOException, MalformedException {
+  void dockerAndNativeNodesResolveAndReachEachOtherOnOneOverlay()
+      throws IOException, MalformedException {
     try (Lab lab = Lab.open("mixed-network")) {
       Host manager = lab.host("manager0");
       Host ours = lab.host("worker0");

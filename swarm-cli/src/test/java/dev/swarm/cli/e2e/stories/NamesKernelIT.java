@@ -183,7 +183,7 @@ final class NamesKernelIT {
   }
 
   @Test
-  void servicesTasksAndContainersHaveNames() {
+  void serviceAndContainerNamesResolveViaUdpAndTcp() {
     String answers =
         """
         NOERROR 10.30.1.100
@@ -217,14 +217,14 @@ final class NamesKernelIT {
   }
 
   @Test
-  void aContainerKnowsTheNamesOfItsNetworksOnly() {
+  void containerResolvesNamesOnlyOnItsNetworks() {
     assertEquals(
         "NOERROR 10.30.2.7\nNOERROR 10.30.2.5\nSERVFAIL\nSERVFAIL",
         ask("three", "10.30.2.200", "udp", 10_000, "A three", "A web", "A two", "A example.org"));
   }
 
   @Test
-  void whatDoesNotFitIsWholeByTcp() {
+  void oversizedDnsAnswerIsTruncatedOverUdpAndCompleteOverTcp() {
     String whole = ask("one", OWN, "tcp", 10_000, "A store");
     String part = ask("one", "A store");
 
@@ -233,7 +233,7 @@ final class NamesKernelIT {
   }
 
   @Test
-  void lookupsWaitWhileTheDaemonIsAway() throws Exception {
+  void tcpLookupSucceedsAfterResolverRestart() throws Exception {
     resolver.close();
     Until.holds(
         "nobody answers", LIMIT, () -> ask("one", OWN, "udp", 200, "A web").equals("no answer"));
@@ -251,7 +251,7 @@ final class NamesKernelIT {
   }
 
   @Test
-  void aNetworkThatIsMadeAnewIsAnsweredAgain() {
+  void dnsWorksAgainAfterNetworkIsRecreated() {
     node.host().run("ip", "netns", "delete", node.namespaceOf(QUIET)).ok();
     Until.holds("it is there again", LIMIT, () -> node.holds(view));
     node.plug("one", "oneq", Ipv4.of("10.30.2.5"), "eth1", 24);

@@ -138,7 +138,7 @@ final class NetworkFigures {
   }
 
   @Test
-  void tasksThatComeAndGo() throws IOException {
+  void measuresDnsAndVipPropagationUnderTaskChurn() throws IOException {
     Churn.Seen ours =
         new Churn(manager, workers, words -> manager.daemon().docker(words.toArray(String[]::new)))
             .run(true);
@@ -154,7 +154,7 @@ final class NetworkFigures {
 
   /** The baseline with Docker Engine only. Skips VIPs, which need IPVS; not every kernel has it. */
   @Test
-  void tasksThatComeAndGoInAStockSwarm() throws IOException {
+  void measuresDnsPropagationUnderTaskChurnInDockerSwarm() throws IOException {
     List<Host> stock =
         Stream.of("stock0", "stock1", "stock2", "stock3", "stock4").map(lab::host).toList();
     Host first = stock.getFirst();
@@ -183,7 +183,7 @@ final class NetworkFigures {
 
   /** Covers both the routing mesh and the VIP, and both stop-first and start-first updates. */
   @Test
-  void updatesAndDrainsThatClientsDoNotNotice() throws IOException {
+  void measuresFailedRequestsDuringUpdatesAndDrains() throws IOException {
     String server =
         "mkdir /www; hostname >/www/index.html; trap 'exit 0' TERM; httpd -f -p 80 -h /www & wait";
     List<String> create = new ArrayList<>(List.of("service", "create", "-d", "--name", "front"));
@@ -226,7 +226,7 @@ final class NetworkFigures {
   }
 
   @Test
-  void whatTheRulesCost() throws IOException {
+  void measuresThroughputWithAndWithoutFirewallRules() throws IOException {
     Path script = worker.disk().resolve("sink");
     Files.writeString(script, "#!/bin/sh\nhead -c " + BYTES + " >/dev/null; echo done\n");
     script.toFile().setExecutable(true);
@@ -288,7 +288,7 @@ final class NetworkFigures {
   }
 
   @Test
-  void whatAVirtualAddressAndTheMeshAdd() {
+  void measuresLatencyAddedByVipAndRoutingMesh() {
     service(
         "echo",
         "--network",
@@ -338,7 +338,7 @@ final class NetworkFigures {
   }
 
   @Test
-  void startsOfContainers() {
+  void measuresContainerStartTimeOnOverlayAndBridgeNetworks() {
     List<Duration> ours = new ArrayList<>();
     List<Duration> bridged = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
@@ -367,7 +367,7 @@ final class NetworkFigures {
   }
 
   @Test
-  void startsOfEnginesWithManyTasks() {
+  void measuresEngineStartTimeAfterPowerLossWithManyTasks() {
     for (Host node : List.of(worker, newer)) {
       for (int i = 0; i < MANY; i++) {
         String name = "bridged" + i;

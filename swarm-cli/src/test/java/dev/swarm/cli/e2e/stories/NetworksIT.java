@@ -137,7 +137,7 @@ final class NetworksIT {
   }
 
   @Test
-  void everyNodeAnswersAndTheServerSeesWhoCalls() {
+  void routingMeshAnswersOnEveryNodeAndKeepsClientIp() {
     assertTrue(
         nodes.stream().filter(node -> swarm.count("shop_web", node) > 0).count() > 1,
         "the servers are on several nodes");
@@ -152,7 +152,7 @@ final class NetworksIT {
   }
 
   @Test
-  void servicesHaveNamesOnEveryNode() {
+  void serviceNamesAndAliasesAreResolvedOnEveryNode() {
     for (Host node : nodes) {
       Set<String> seen = new TreeSet<>();
       for (String name :
@@ -169,7 +169,7 @@ final class NetworksIT {
   }
 
   @Test
-  void anInternalNetworkHasNamesAndNoWayOut() {
+  void internalNetworkResolvesNamesButNoExternalAccess() {
     manager.swarm("network", "create", "--internal", "cellar").ok();
     manager
         .swarm(
@@ -207,7 +207,7 @@ final class NetworksIT {
   }
 
   @Test
-  void containersOfOnesOwnTakePart() {
+  void standaloneContainersOnOverlayAreReachableByName() {
     for (Host node : nodes) {
       String name = "mine-" + node.name();
       node.daemon()
@@ -243,7 +243,7 @@ final class NetworksIT {
   }
 
   @Test
-  void aContainerThatIsConnectedLaterLearnsTheNamesAndKeepsThoseItHad() {
+  void containerConnectedLaterResolvesBothLocalAndOverlayNames() {
     for (Host node : List.of(worker, newer)) {
       Daemon daemon = node.daemon();
       daemon.docker("network", "create", "local").ok();
@@ -287,7 +287,7 @@ final class NetworksIT {
   }
 
   @Test
-  void aPortOfOneNodeLeadsToItsTaskAlone() {
+  void hostModePortIsOpenOnlyOnNodesWithATask() {
     manager
         .daemon()
         .docker(
@@ -322,7 +322,7 @@ final class NetworksIT {
   }
 
   @Test
-  void clientsNoticeNoUpdateAndNoDrain() throws IOException {
+  void noRequestFailsAcrossUpdateDrainOrDaemonRestart() throws IOException {
     try (Load load = new Load(clients)) {
       load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       String old = "web " + clients.address();
@@ -358,7 +358,7 @@ final class NetworksIT {
   }
 
   @Test
-  void anEngineThatKeepsItsContainersRestartsUnnoticed() throws IOException {
+  void engineRestartWithLiveRestoreKeepsTasksAndFailsNoRequest() throws IOException {
     try (Load load = new Load(clients)) {
       load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       Set<String> page = Set.of("web " + clients.address());
@@ -379,7 +379,7 @@ final class NetworksIT {
   }
 
   @Test
-  void whatAnEngineTakesWithItIsReplaced() throws IOException {
+  void tasksStoppedByAnEngineRestartAreRecreated() throws IOException {
     try (Load load = new Load(clients)) {
       load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       Set<String> page = Set.of("web " + clients.address());
@@ -417,7 +417,7 @@ final class NetworksIT {
   }
 
   @Test
-  void datagramsAndLongTransfersPassToo() {
+  void udpAndBulkTcpTransfersPassThroughVipAndRoutingMesh() {
     List<String> create = new ArrayList<>(List.of("service", "create", "-d", "--name", "echo"));
     create.addAll(List.of("--mode", "global", "--network", "shop_default"));
     create.addAll(List.of("--publish", "7000:80", "--publish", "7000:80/udp"));
@@ -502,7 +502,7 @@ final class NetworksIT {
   }
 
   @Test
-  void aNodeThatWasCutOffTakesPartAgain() {
+  void partitionedNodeServesTrafficAfterPartitionHeals() {
     newer.cut();
     swarm.awaitStatus(newer, "Down");
     assertEquals("web " + clients.address(), clients.page(worker, PORT).strip());
@@ -517,7 +517,7 @@ final class NetworksIT {
   }
 
   @Test
-  void aNodeComesBackFromALossOfPower() throws IOException {
+  void nodeServesTrafficAgainAfterPowerLoss() throws IOException {
     newer.powerOff();
     swarm.awaitStatus(newer, "Down");
     Until.holds("its tasks are elsewhere", LIMIT, () -> swarm.placement("shop_web").size() == 4);
@@ -542,7 +542,7 @@ final class NetworksIT {
   }
 
   @Test
-  void aPortOfAnotherProgramStaysItsOwnUntilItEnds() {
+  void portUsedByAnotherProcessIsPublishedOnlyOnceFree() {
     Path files = lab.directory().resolve("image/www");
     Process other =
         worker.start(

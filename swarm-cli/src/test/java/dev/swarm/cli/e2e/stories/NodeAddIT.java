@@ -58,7 +58,7 @@ final class NodeAddIT {
   }
 
   @Test
-  void aMachineBecomesAManagerOrStaysAsItWas() throws IOException {
+  void nodeAddJoinsAManagerAndLeavesNoFilesIfItFails() throws IOException {
     try (Lab lab = Lab.open("node-add")) {
       Host manager = lab.host("manager0");
       Host bare = lab.host("bare");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @NeedsHosts
 final class OptionsIT {
   @Test
-  void theLogSaysAsMuchAsTheFileAsks() throws IOException {
+  void logLevelComesFromConfigFileAndIsReloadedOnSighup() throws IOException {
     try (Lab lab = Lab.open("options")) {
       Host host = lab.host("alone");
       Path log = host.log("swarm");

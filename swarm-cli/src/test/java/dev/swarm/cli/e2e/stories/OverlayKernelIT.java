@@ -190,7 +190,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void aVirtualAddressReachesAllTasksAndTheySeeTheClient() {
+  void vipReachesAllTasksAndPreservesClientIp() {
     // A task that reaches itself sees its node's address, so that the reply returns via the node.
     assertEquals(
         new TreeSet<>(List.of("one 10.20.1.201", "two 10.20.1.5")),
@@ -203,7 +203,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void everyNodeAnswersAPublishedPortAndTheTaskSeesTheClient() {
+  void publishedPortRespondsOnEveryNodeAndPreservesClientIp() {
     Calls outside = Calls.from(stranger);
     TreeSet<String> wanted =
         new TreeSet<>(List.of("one " + stranger.address(), "two " + stranger.address()));
@@ -235,7 +235,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void oneClientPortThroughTwoNodesIsTwoConnections() {
+  void sameSourcePortViaTwoNodesGivesTwoConnections() {
     // Both connections are open concurrently and go to the same task.
     apply(view(everybody(), Map.of("two", 6)));
 
@@ -285,7 +285,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void whatSomebodyBreaksIsRepaired() throws Exception {
+  void manuallyRemovedRulesAndLinksAreRestored() throws Exception {
     OverlayNode alpha = node("alpha");
     NetworkView now = view(everybody(), Map.of("one", 5, "two", 6));
     alpha.apply(now);
@@ -310,7 +310,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void aSocketThatSendsDatagramsLeavesABackendThatIsGone() throws Exception {
+  void udpFlowMovesToAnotherBackendAfterItsBackendIsRemoved() throws Exception {
     OverlayNode alpha = node("alpha");
     Path log = alpha.host().log("datagrams");
     String send =
@@ -345,7 +345,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void aCallThatADeadBackendNeverAnsweredGoesToAnother() {
+  void unansweredConnectionToDeadBackendGoesToAnother() {
     OverlayNode alpha = node("alpha");
     String inside = "--net=/run/netns/" + alpha.namespaceOf(BACK);
     alpha.apply(view(everybody(), Map.of("two", 6)));
@@ -372,7 +372,7 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void theKernelMatchesAThousandServicesAfterEachChange() {
+  void kernelConfigStaysInSyncWith1000Services() {
     OverlayNode gamma = node("gamma");
     NetworkView base = view(everybody(), Map.of("one", 5, "two", 6));
     gamma.apply(base);

@@ -68,7 +68,7 @@ final class PackageIT {
   private final Journal journal = Journal.of("package", records);
 
   @Test
-  void tasksOutliveAnUpgradeAndNothingAPurge() throws Exception {
+  void upgradeKeepsTasksRunningAndPurgeRemovesAllFiles() throws Exception {
     Path deb = DebianPackage.file();
     try (FreshSystem system = FreshSystem.start(journal)) {
       String before = files(system);
@@ -148,7 +148,7 @@ final class PackageIT {
   }
 
   @Test
-  void theServiceManagerHandsItTheEnginesSocket(@TempDir Path folder) throws Exception {
+  void socketActivatedDaemonServesTheNetworkPlugin(@TempDir Path folder) throws Exception {
     try (FreshSystem system = FreshSystem.start(journal)) {
       DebianPackage.install(system);
       assertEquals("", system.unitProblems("swarm.service", "swarm.socket"));
@@ -166,7 +166,7 @@ final class PackageIT {
   }
 
   @Test
-  void thePackageCarriesTheNoticesOfWhatItBundles() throws IOException {
+  void packageIncludesNoticesForBundledLibraries() throws IOException {
     String extract =
         "dpkg-deb --fsys-tarfile \"$1\" | tar -xO ./usr/share/doc/swarm/THIRD-PARTY-NOTICES";
     String notices =

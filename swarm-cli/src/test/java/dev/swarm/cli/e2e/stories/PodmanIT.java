@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 @NeedsHosts
 final class PodmanIT {
   @Test
-  void aServiceFromCreateToRemove() {
+  void serviceIsCreatedRestartedMovedAndRemovedOnPodman() {
     try (Lab lab = Lab.open("podman")) {
       Host manager = lab.host("manager0");
       Host worker = lab.host("worker0");

@@ -201,7 +201,7 @@ final class ReachabilityIT {
   /** Last, because the restart replaces the containers. */
   @Test
   @Order(2)
-  void dockerUserBlocksAClientBeforeAndAfterAnEngineRestart() {
+  void dockerUserChainRuleBlocksClientBeforeAndAfterEngineRestart() {
     String rule = "iptables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP -s ";
     nodes.forEach(node -> node.run("sh", "-c", rule + client.address()).ok());
     assertOnlyPort8080IsBlocked();

@@ -91,7 +91,7 @@ final class RestoreIT {
   }
 
   @Test
-  void workersFindTheNewManagerAtTheOldAddressAndTheirTasksRunOn() {
+  void restoreAtSameAddressReconnectsWorkerAndKeepsItsTasks() {
     Path file = directory.resolve("swarm.backup");
     manager.swarm("backup", file.toString()).ok(); // the next backup overwrites this one
     String made = manager.swarm("backup", file.toString()).ok();
@@ -143,7 +143,7 @@ final class RestoreIT {
   }
 
   @Test
-  void backupsFromCronAreKeptAndAnswerForThemselves() throws IOException {
+  void repeatedBackupsAreRotatedVerifiableAndRestorable() throws IOException {
     Path all = directory.resolve("backups/swarm");
     Path key = directory.resolve("backup.key");
     String[] nightly = {

@@ -34,7 +34,7 @@ final class RollingUpdateIT {
       """;
 
   @Test
-  void clientsDoNotNotice() throws IOException {
+  void noRequestFailsDuringRollingUpdateOrRollback() throws IOException {
     try (Lab lab = Lab.open("rolling-update")) {
       Host manager = lab.host("manager0");
       Host worker = lab.host("worker0");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @NeedsHosts
 final class StockManagerIT {
   @Test
-  void ourWorkerRunsItsTasks() {
+  void nativeWorkerRunsTasksFromDockerManager() {
     try (Lab lab = Lab.open("stock-manager")) {
       Host manager = lab.host("stock0");
       Host worker = lab.host("worker0");

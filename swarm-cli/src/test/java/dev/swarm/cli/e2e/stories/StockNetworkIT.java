@@ -31,7 +31,7 @@ final class StockNetworkIT {
       "mkdir -p /tmp/www && echo $HOST > /tmp/www/index.html && exec httpd -f -p 80 -h /tmp/www";
 
   @Test
-  void ourWorkersCarryItsNetworks() {
+  void nativeWorkersShareOverlayAndIngressNetworksWithDockerSwarm() {
     try (Lab lab = Lab.open("stock-network")) {
       Host manager = lab.host("stock0");
       Host newer = lab.host("stock1");

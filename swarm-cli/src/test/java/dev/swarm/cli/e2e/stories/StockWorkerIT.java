@@ -27,7 +27,7 @@ final class StockWorkerIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void runsTasksAndSurvivesTheManagersRestart() {
+  void dockerWorkerRunsTasksAndKeepsThemAcrossManagerRestart() {
     try (Lab lab = Lab.open("stock-worker")) {
       Host manager = lab.host("manager0");
       Host stock = lab.host("stock0");
@@ -127,14 +127,14 @@ final class StockWorkerIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void renewsItsCertificateTwice() {
+  void dockerWorkerRenewsShortLivedCertificateTwice() {
     // Engines renew at whole minutes after the start of validity, here once, 40 s after issue.
     renewals("stock-worker-renewal", "SWARM_TEST_CERTIFICATE_VALIDITY", "PT2M,PT20S");
   }
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
-  void renewsWhenItIsToldTo() {
+  void dockerWorkerRenewsCertificateWhenManagerRequestsRotation() {
     renewals("stock-worker-rotation", "SWARM_TEST_CERTIFICATE_ROTATION", "PT20S");
   }
 

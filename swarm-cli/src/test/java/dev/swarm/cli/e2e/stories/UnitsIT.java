@@ -34,7 +34,7 @@ final class UnitsIT {
               .resolve("units"));
 
   @Test
-  void systemdKeepsTheDaemonAndNothingEndsItsTasks() throws Exception {
+  void systemdRestartsDaemonAndTasksSurviveKillUpgradeAndStop() throws Exception {
     try (FreshSystem system = FreshSystem.boot(journal)) {
       journal.step("install");
       Files.createDirectories(system.file("/etc/swarm/daemon.d"));

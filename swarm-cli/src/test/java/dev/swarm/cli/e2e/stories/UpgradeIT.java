@@ -85,7 +85,7 @@ final class UpgradeIT {
   }
 
   @Test
-  void noAcknowledgedWriteIsLostAndNoTaskRestartedOnTheWayThereAndBack() throws IOException {
+  void upgradeAndDowngradeLoseNoWritesAndRestartNoTasks() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     final Map<String, String> nextVersion =
         NextVersion.build(Files.createDirectory(directory.resolve("next")));

@@ -60,7 +60,7 @@ final class WalkthroughIT {
   }
 
   @Test
-  void fromInitToFailover() {
+  void serviceSurvivesWorkerPowerLossAndManagerRestart() {
     for (Host host : List.of(manager, worker0, worker1)) {
       host.engine().of(engines).start();
       host.daemon().start();

@@ -29,7 +29,7 @@ final class LostTogetherIT {
   private static final int REPLICAS = 5;
 
   @Test
-  void whoIsLostWithTheLeaderIsReplacedAndWhoIsRestartedIsNot() {
+  void tasksMoveIfWorkerFailsWithLeaderButNotIfItsDaemonRestarts() {
     try (Lab lab = Lab.open("lost-together")) {
       Cluster cluster = Cluster.start(lab);
       cluster.create("web", REPLICAS);

@@ -32,7 +32,7 @@ final class SoakIT {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
-  void whatDaemonsHoldComesBack() {
+  void resourceUsageReturnsToBaselineAfterChurn() {
     try (Lab lab = Lab.open("soak")) {
       Cluster cluster = Cluster.start(lab);
       churn(cluster, AT_FIRST);

@@ -44,7 +44,7 @@ final class TortureIT {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
-  void nothingAcknowledgedIsLost() throws InterruptedException {
+  void noAcknowledgedWriteIsLostUnderFaults() throws InterruptedException {
     try (Lab lab = Lab.open("torture")) {
       lab.journal().step("seed " + seed + ", " + faults + " faults");
       Cluster cluster = Cluster.start(lab);
