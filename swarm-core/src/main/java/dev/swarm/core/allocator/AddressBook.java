@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 
-/** Allocates free addresses during one decision, and counts those it has just given as taken. */
+/**
+ * Allocates IP addresses against one snapshot, and remembers them so that none is allocated twice.
+ */
 public final class AddressBook {
   private final Snapshot snapshot;
   private final Map<String, Page> pages = new HashMap<>();
@@ -18,7 +20,7 @@ public final class AddressBook {
     private final AddressPool pool;
     private Addresses taken;
 
-    /** Found free by {@link #has} and set aside for the next draws. */
+    /** Addresses that {@link #has} reserved for the next allocations. */
     private final Queue<String> spare = new ArrayDeque<>();
 
     private boolean exhausted;
@@ -33,7 +35,10 @@ public final class AddressBook {
     this.snapshot = snapshot;
   }
 
-  /** {@code wanted} with its prefix length, if it is the network's and nobody has it. */
+  /**
+   * Allocates {@code wanted} and returns it in CIDR notation; empty if it is taken or outside the
+   * network.
+   */
   public Optional<String> draw(Network network, String wanted) {
     Page page = page(network);
     Optional<String> drawn = page.pool.find(wanted, page.taken);
@@ -51,12 +56,14 @@ public final class AddressBook {
         network.id(), id -> new Page(AddressPool.of(network), snapshot.addressesOf(network.id())));
   }
 
-  /** An address nobody has, with its prefix length; absent when the network has none left. */
+  /** Allocates a free address, in CIDR notation; empty if the network is full. */
   public Optional<String> draw(Network network) {
     return has(network, 1) ? Optional.of(page(network).spare.remove()) : Optional.empty();
   }
 
-  /** Whether the next {@code count} draws succeed. A full network is searched once. */
+  /**
+   * Whether the next {@code count} allocations will succeed. A full network is searched only once.
+   */
   boolean has(Network network, int count) {
     Page page = page(network);
     while (page.spare.size() < count && !page.exhausted) {

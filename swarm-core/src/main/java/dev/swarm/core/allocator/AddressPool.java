@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The addresses that tasks, services and nodes may have on one network. */
+/** The IP address ranges of one network from which tasks, services and nodes get addresses. */
 final class AddressPool {
   private final List<Part> parts = new ArrayList<>();
 
   /**
    * One subnet of the network.
    *
-   * @param first and {@code last}: what may be given out lies between them, both included
-   * @param kept what is never given out: the gateway, and what the user keeps for himself
+   * @param first the lowest allocatable address; {@code last} is the highest
+   * @param kept the addresses that are never allocated: the gateway and the user's reserved
+   *     addresses
    */
   private record Part(Subnet subnet, BigInteger first, BigInteger last, Set<String> kept) {
     private Optional<String> next(Addresses taken) {
@@ -33,7 +34,7 @@ final class AddressPool {
               .map(number -> number.add(BigInteger.ONE))
               .filter(this::isInside)
               .orElse(first);
-      // Among so many there is a free one, if there is one at all.
+      // If any address is free, one is found within this many candidates.
       long looks =
           Math.min(
               taken.taken().size() + kept.size() + 1L,
@@ -61,7 +62,7 @@ final class AddressPool {
     for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
       Subnet.parse(config.getSubnet()).ifPresent(subnet -> pool.add(subnet, config));
     }
-    // Tasks get one address: an IPv4 one where there are any.
+    // A task gets one address, and IPv4 is preferred.
     pool.parts.sort(java.util.Comparator.comparingInt(part -> part.subnet().width()));
     return pool;
   }
@@ -79,7 +80,7 @@ final class AddressPool {
     parts.add(new Part(subnet, usableFirst(subnet, range), usableLast(subnet, range), kept));
   }
 
-  /** The lowest address of {@code range} that is not the name of the subnet itself. */
+  /** Returns the lowest address of {@code range}, excluding the subnet's network address. */
   static BigInteger usableFirst(Subnet subnet, Subnet range) {
     BigInteger first = range.first();
     return first.equals(subnet.first()) && subnet.bits() < subnet.width() - 1
@@ -98,7 +99,7 @@ final class AddressPool {
     return parts.stream().anyMatch(part -> part.subnet.find(address).isPresent());
   }
 
-  /** A certain address with its prefix length, if it is free. */
+  /** Returns {@code wanted} in CIDR notation if it is in the pool and free. */
   Optional<String> find(String wanted, Addresses taken) {
     for (Part part : parts) {
       Optional<String> text = part.subnet.find(wanted).map(part.subnet::text);
@@ -110,7 +111,7 @@ final class AddressPool {
     return Optional.empty();
   }
 
-  /** A free address with its prefix length: the next behind the one taken last. */
+  /** Returns the next free address after the last allocated one, in CIDR notation. */
   Optional<String> next(Addresses taken) {
     for (Part part : parts) {
       Optional<String> found = part.next(taken);

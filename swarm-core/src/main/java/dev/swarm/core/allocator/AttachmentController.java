@@ -16,9 +16,11 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Gives nodes their addresses on networks; the decision is {@link NodeAttachments}. */
+/**
+ * The controller that attaches nodes to overlay networks. {@link NodeAttachments} holds the logic.
+ */
 public final class AttachmentController implements Controller<AttachmentsKey> {
-  /** A node's places on networks. */
+  /** The reconcile key for one node's network attachments. */
   public record AttachmentsKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -10,9 +10,12 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Creates and rotates the keys of the engines' gossip; the decision is {@link BootstrapKeys}. */
+/**
+ * The controller that creates and rotates the gossip and IPsec keys. {@link BootstrapKeys} holds
+ * the logic.
+ */
 public final class BootstrapKeyController implements Controller<ClusterKey> {
-  /** The cluster, of which there is one. */
+  /** The single reconcile key, which stands for the cluster. */
   public record ClusterKey() implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -16,12 +16,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The keys with which stock engines encrypt what they tell one another of networks. Each subsystem
- * has three, of which the middle one is in use: when they rotate, every engine knows the next one
- * already and the last one still.
+ * Creates and rotates the encryption keys for gossip and IPsec. Each subsystem has three keys and
+ * encrypts with the middle one, so during a rotation every node knows both the old and the new key.
  *
- * <p>A key's lamport time is the second it was made in, or one more than the newest where that is
- * not later. So the keys themselves say when they are to rotate, whichever manager leads by then.
+ * <p>A key's Lamport time is its creation time in seconds, or the newest key's time plus one if
+ * that is greater. Any leader can therefore derive the next rotation time from the keys.
  */
 public final class BootstrapKeys {
   static final List<String> SUBSYSTEMS = List.of("networking:gossip", "networking:ipsec");
@@ -70,7 +69,7 @@ public final class BootstrapKeys {
         .toList();
   }
 
-  /** The cluster with a new key for each subsystem in place of its oldest, or with a first set. */
+  /** Returns the cluster with each subsystem's oldest key replaced, or with its initial keys. */
   public static Cluster rotate(Cluster cluster, Instant now, IdSource source) {
     docker.swarmkit.v1.Cluster object = cluster.object();
     long lamport = Math.max(object.getEncryptionKeyLamportClock(), newest(object));

@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Resources of a new network: subnets, gateways and VXLAN ids that no other network has.
+ * The result of allocating subnets, gateways and VXLAN IDs for a new network.
  *
- * @param object the network with what it got; empty of it where refused
- * @param refused why it cannot be had, for its user
+ * @param object the network with its allocations; without any if the request was rejected
+ * @param refused the error message, if the request was rejected
  */
 public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> refused) {
   public static final String OVERLAY = "overlay";
@@ -32,16 +32,16 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
 
   static final String VXLAN_IDS = Network.VXLAN_IDS;
 
-  /** What lies below is for people who configure VXLANs by hand. */
+  /** Lower IDs are left for manually configured VXLANs. */
   static final int VXLAN_ID_MIN = 4096;
 
   static final int VXLAN_ID_MAX = (1 << 24) - 1;
   private static final String IPAM_DEFAULT = "default";
 
-  /** Addresses are given out in turn; swarmkit says so where there are options at all. */
+  /** The option for round-robin allocation. SwarmKit adds it if there are other IPAM options. */
   private static final String IPAM_SERIAL = "com.docker.network.ipam.serial";
 
-  /** The network that every swarm has from its beginning, for ports published on every node. */
+  /** Returns the spec of the default ingress network, which carries routing mesh traffic. */
   public static NetworkSpec ingress() {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder().setIngress(true);
     spec.getAnnotationsBuilder().setName("ingress");
@@ -50,7 +50,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return spec.build();
   }
 
-  /** A network that every engine has by itself, so that services can name it. */
+  /**
+   * Returns a network that exists on every engine, such as {@code host}, so that services can refer
+   * to it.
+   */
   public static docker.swarmkit.v1.Network predefined(String name) {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(name).putLabels(Network.PREDEFINED_LABEL, "true");
@@ -80,7 +83,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return new Maker(spec, snapshot).make(hostNetworks);
   }
 
-  /** The subnets of a network that has been given them. */
+  /** Returns a network's allocated subnets. */
   static Stream<Subnet> subnets(Network network) {
     return network.object().getIpam().getConfigsList().stream()
         .flatMap(config -> Subnet.parse(config.getSubnet()).stream());
@@ -89,7 +92,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   private static docker.swarmkit.v1.Network nodeLocal(NetworkSpec spec) {
     docker.swarmkit.v1.Network.Builder made = docker.swarmkit.v1.Network.newBuilder().setSpec(spec);
     made.getDriverStateBuilder().setName(spec.getDriverConfig().getName());
-    // Engines follow the driver of the address management without looking whether it is there.
+    // Docker Engine dereferences the IPAM driver without a null check.
     made.getIpamBuilder().setDriver(Driver.getDefaultInstance());
     return made.build();
   }
@@ -99,7 +102,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     private final Snapshot snapshot;
     private final List<Subnet> subnetsTaken = new ArrayList<>();
     private final Set<Integer> idsTaken = new HashSet<>();
-    // What is no network's any more, but not free on every node yet.
+    // These also include removed networks that still have tasks on some node.
     private final List<Subnet> subnetsHeld = new ArrayList<>();
     private final Set<Integer> idsHeld = new HashSet<>();
 
@@ -196,8 +199,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     }
 
     /**
-     * A subnet of the cluster's pools that overlaps no network's: the next behind the one given
-     * last.
+     * Returns the next free subnet of the cluster's address pools, after the last allocated one.
      */
     private Optional<Subnet> freeSubnet(Stream<Subnet> avoided) {
       List<Subnet> used = Stream.concat(subnetsHeld.stream(), avoided).toList();
@@ -218,7 +220,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
           last.filter(subnet -> !pools.isEmpty() && pools.get(begin).contains(subnet))
               .map(subnet -> subnet.last().add(BigInteger.ONE))
               .orElse(BigInteger.ZERO);
-      // Once around, and at the end what lies before the beginning.
+      // Wrap around: the last iteration searches the first pool from its start.
       for (int i = 0; i <= pools.size() && !pools.isEmpty(); i++) {
         Subnet pool = pools.get((begin + i) % pools.size());
         Optional<Subnet> found =
@@ -243,7 +245,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
         Subnet pool, int bits, BigInteger from, List<Subnet> used) {
       BigInteger size = BigInteger.ONE.shiftLeft(pool.width() - bits);
       BigInteger at = nextMultiple(from, size);
-      // Every step leaves one network behind for good, so there are not many.
+      // Each iteration skips a whole used subnet, so there are few iterations.
       while (at.add(size).subtract(BigInteger.ONE).compareTo(pool.last()) <= 0) {
         Subnet candidate = Subnet.parse(pool.text(at) + "/" + bits).orElseThrow();
         Optional<Subnet> inTheWay = used.stream().filter(candidate::overlaps).findFirst();
@@ -259,7 +261,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       return from.add(size).subtract(BigInteger.ONE).divide(size).multiply(size);
     }
 
-    /** One id for each subnet: those the user names, otherwise the next free ones. */
+    /**
+     * Returns a VXLAN ID for each subnet: the requested IDs, then the next free ones. Empty if a
+     * requested ID is unusable.
+     */
     private Optional<String> vxlanIds(int count) {
       String asked = spec.getDriverConfig().getOptionsOrDefault(VXLAN_IDS, "");
       List<Integer> ids = new ArrayList<>(Network.vxlanIds(asked));

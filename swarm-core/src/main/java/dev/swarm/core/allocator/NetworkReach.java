@@ -7,26 +7,24 @@ import dev.swarm.core.store.Snapshot;
 import java.util.List;
 
 /**
- * Restricts the tasks on networks that span nodes to nodes from which they reach each other. Our
- * own nodes hear from the managers who is on a network, and stock engines from one another and from
- * those of ours that take part in their gossip. One of ours that cannot is alone with its kind: so
- * for as long as it is on a network, no stock engine is, and the other way round.
+ * Restricts the tasks of an overlay network to nodes that can reach each other. Native nodes learn
+ * endpoints from the managers, and Docker Engine nodes only from gossip. A native node that does
+ * not gossip therefore never shares a network with a Docker Engine node.
  */
 public enum NetworkReach {
-  /**
-   * Nobody is there who could not be reached from everywhere: any node, but none that cannot reach
-   * the others that are chosen.
-   */
+  /** No current node restricts the networks, so any node with overlay support may come first. */
   OPEN("the task's networks are not available on %d node%s"),
-  /** Our own nodes, some of which stock engines do not hear of. */
+  /** Native nodes only, because a native node without gossip is on the networks. */
   AS_TOLD(
       "the task's networks are in use on 'swarm daemon' nodes that run without network gossip,"
           + " which %d Docker Engine node%s cannot reach"),
-  /** Stock engines, and our own nodes that they hear of. */
+  /** Docker Engine nodes, and native nodes that gossip. */
   BY_GOSSIP(
       "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
           + " without network gossip cannot reach"),
-  /** None: the networks, or the tasks on one, are on nodes of both kinds. */
+  /**
+   * No node, because the networks have both Docker Engine nodes and native nodes without gossip.
+   */
   TORN(
       "the task's networks are in use on Docker Engine nodes and on 'swarm daemon' nodes without"
           + " network gossip, and %d node%s cannot reach both");
@@ -38,8 +36,8 @@ public enum NetworkReach {
   }
 
   /**
-   * As things are. Services' tasks come before the containers of a node's own user: of a node that
-   * is down or drained those do not keep a network there.
+   * Returns the current restriction. A Down or drained node with only standalone containers on a
+   * network does not restrict it, because service tasks take priority.
    */
   static NetworkReach of(Snapshot snapshot, List<Network> networks) {
     boolean told = false;
@@ -60,12 +58,12 @@ public enum NetworkReach {
     return gossip ? BY_GOSSIP : OPEN;
   }
 
-  /** Whether it reaches its own kind alone, without being a stock engine. */
+  /** Whether the node is a native node with overlay support but without gossip. */
   public static boolean isAlone(Node node) {
     return node.carriesOverlaysAsTold() && !node.tellsStock();
   }
 
-  /** Whether what is on a node restricts its networks as it did before the node changed. */
+  /** Whether a node restricts its networks in the same way before and after a change. */
   public static boolean bindAlike(Node before, Node after) {
     return isVacated(before) == isVacated(after)
         && isAlone(before) == isAlone(after)
@@ -87,7 +85,7 @@ public enum NetworkReach {
                     && task.networks().stream().anyMatch(at -> at.network().equals(network)));
   }
 
-  /** Whether a task on the node reaches the others. */
+  /** Whether a task on the node can reach the other tasks on the networks. */
   boolean includes(Node node) {
     return switch (this) {
       case OPEN -> node.carriesOverlays();
@@ -97,7 +95,7 @@ public enum NetworkReach {
     };
   }
 
-  /** What is told of nodes that do not, with %d for their number and %s for a plural s. */
+  /** The pending reason, with %d for the number of excluded nodes and %s for a plural s. */
   public String sentence() {
     return sentence;
   }

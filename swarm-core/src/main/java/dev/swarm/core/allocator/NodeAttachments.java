@@ -19,18 +19,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Gives a node an address of its own on each network it is reached by: the ingress network, and
- * those of its tasks. Only nodes that carry such networks have any.
+ * Allocates a node's own address on the ingress network and on each overlay network that its tasks
+ * use. Nodes without overlay support get none.
  */
 public final class NodeAttachments {
-  /** How often a node looks again for an address on a network that was full. Thousands may. */
+  /**
+   * The delay before a node retries allocation on a full network. Thousands of nodes may be
+   * waiting.
+   */
   static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private NodeAttachments() {}
 
   /**
-   * The node with an address of its own on {@code network}, which it needs before a task is there;
-   * the same node if it has one, or needs none. Absent when the network has no address left.
+   * Returns the node with an address on {@code network}, which it needs before it runs a task
+   * there. Returns the same node if it has one or needs none, and empty if the network is full.
    */
   public static Optional<Node> join(Node node, Network network, AddressBook book) {
     if (!network.spansNodes() || isOn(node, network)) {
@@ -49,15 +52,12 @@ public final class NodeAttachments {
     return node.networks().stream().anyMatch(place -> place.network().equals(network.id()));
   }
 
-  /**
-   * Idempotent: reconciling the result again asks for nothing, unless a network ran out of
-   * addresses.
-   */
+  /** Plans a node's attachments. Idempotent, but schedules a retry if a network is full. */
   public static Plan reconcile(Snapshot snapshot, NodeId id, Instant now) {
     Node node = snapshot.nodes().get(id);
     if (node == null
         || (node.networks().isEmpty() && !node.carriesOverlays())
-        || node.lacksItsEngine()) { // which may be why it says nothing of networks
+        || node.lacksItsEngine()) { // the engine outage may hide its overlay support
       return Plan.NOTHING;
     }
     Set<String> wanted = node.carriesOverlays() ? wanted(snapshot, node) : Set.of();

@@ -17,9 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** The networks that the tasks of one template are attached to, and the attachments they get. */
+/**
+ * The networks of one task template: checks which nodes support them, and allocates each task's
+ * attachments.
+ */
 public final class TaskNetworks {
-  /** Of tasks that are on no network. */
+  /** The instance for tasks without networks. */
   public static final TaskNetworks NONE =
       new TaskNetworks(
           List.of(),
@@ -39,14 +42,14 @@ public final class TaskNetworks {
   private final Set<NodeId> heldBack;
   private final Set<NodeId> heldByName;
 
-  /** Nodes with the places that they got in this pass. */
+  /** The nodes, with the attachments that they got in this scheduling pass. */
   private final Map<NodeId, Node> nodes = new HashMap<>();
 
   /**
-   * What comes with a task's node.
+   * The network attachments that are allocated when a task is assigned to a node.
    *
-   * @param ofTask its places on networks
-   * @param node its node, if that gets places of its own to be reached by
+   * @param ofTask the task's attachments
+   * @param node the updated node, if it also got new attachments
    */
   public record Places(List<Attachment> ofTask, Optional<Node> node) {}
 
@@ -73,7 +76,7 @@ public final class TaskNetworks {
   }
 
   /**
-   * @param book shared by all who draw in one pass
+   * Resolves a template's networks. All allocations of one scheduling pass must share {@code book}.
    */
   public static TaskNetworks of(Snapshot snapshot, TaskTemplate template, AddressBook book) {
     List<NetworkAttachmentConfig> wanted = template.spec().getNetworksList();
@@ -98,8 +101,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Nodes that have not let go of a network which is no more, and which is in the way of one of
-   * these.
+   * Returns the nodes that still use a removed network which conflicts with one of {@code
+   * networks}.
    */
   private static Set<NodeId> holding(
       Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> inTheWay) {
@@ -114,26 +117,27 @@ public final class TaskNetworks {
     return nodes;
   }
 
-  /** Whether one asked by name for the subnet or the VXLAN of the other. */
+  /** Whether the networks share a subnet or VXLAN ID, which happens only on explicit request. */
   private static boolean clash(Network gone, Network network) {
     return NetworkPlan.subnets(gone)
             .anyMatch(one -> NetworkPlan.subnets(network).anyMatch(one::overlaps))
         || gone.vxlanIds().stream().anyMatch(network.vxlanIds()::contains);
   }
 
-  /** Whether there is none that asks anything of a node. */
+  /** Whether the template has no network other than ingress. */
   public boolean isEmpty() {
     return named.isEmpty();
   }
 
-  /** Whether tasks reach each other over one of them, from node to node. */
+  /** Whether one of the networks, other than ingress, is an overlay network. */
   public boolean spanNodes() {
     return reach.isPresent();
   }
 
   /**
-   * Whether {@code node} would refuse one of the networks for what it still has. An engine has one
-   * network of a name, and puts tasks on the old one; our own workers call theirs something else.
+   * Whether {@code node} still has a removed network that conflicts with one of these. A name
+   * conflict counts only on Docker Engine, which would attach tasks to the old network; native
+   * nodes use another local name.
    */
   public boolean isHeldBack(Node node) {
     return (!heldBack.isEmpty() && heldBack.contains(node.id()))
@@ -142,7 +146,9 @@ public final class TaskNetworks {
             && !node.carriesOverlaysAsTold());
   }
 
-  /** The networks that targets name, in their order, each once; unknown ones are passed over. */
+  /**
+   * Resolves the targets in order, skipping duplicates, unknown networks and the ingress network.
+   */
   static List<Network> named(Snapshot snapshot, List<NetworkAttachmentConfig> wanted) {
     List<Network> found = new ArrayList<>();
     for (NetworkAttachmentConfig config : wanted) {
@@ -153,7 +159,7 @@ public final class TaskNetworks {
     return found;
   }
 
-  /** A network by its id, or by its name. */
+  /** Finds a network by ID or name. */
   public static Optional<Network> find(Snapshot snapshot, String target) {
     return snapshot
         .networks()
@@ -161,16 +167,15 @@ public final class TaskNetworks {
         .or(() -> snapshot.networks().stream().filter(n -> n.isNamedBy(target)).findAny());
   }
 
-  /** The network for ports published on every node; there is at most one. */
+  /** Returns the ingress network, if there is one. */
   public static Optional<Network> ingress(Snapshot snapshot) {
     return snapshot.networks().stream().filter(Network::isIngress).findAny();
   }
 
-  /**
-   * Whether {@code node} has what it takes to make those networks that every node has for itself.
-   */
+  /** Whether {@code node} has the drivers of all node-local networks. */
   public boolean canBeMadeOn(Node node) {
-    // Asked of every node in every pass, mostly for tasks on no network: a stream each would show.
+    // Called for every node in every pass, mostly with an empty list: a stream would be measurably
+    // slower.
     for (int i = 0; i < driversNeeded.size(); i++) {
       if (!node.hasNetworkPlugin(driversNeeded.get(i))) {
         return false;
@@ -179,12 +184,12 @@ public final class TaskNetworks {
     return true;
   }
 
-  /** Whether somebody on {@code node} would reach whoever is on the network now. */
+  /** Whether a container on {@code node} could reach the network's current endpoints. */
   public static boolean reach(Snapshot snapshot, Network network, Node node) {
     return NetworkReach.of(snapshot, List.of(network)).includes(node);
   }
 
-  /** Where its tasks can go, if one of the networks spans nodes. */
+  /** Returns the restriction on eligible nodes; empty if there is no overlay network. */
   public Optional<NetworkReach> reach() {
     return reach;
   }
@@ -204,21 +209,23 @@ public final class TaskNetworks {
     return reach.isEmpty() || reach.get().includes(node);
   }
 
-  /** Whether one of them has no address left, whatever the node. */
+  /** Whether one of the networks has no free address. */
   public boolean isFull() {
     return named.stream()
         .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
   }
 
-  /** Whether the first task to be placed decides where the next can go. */
+  /**
+   * Whether the networks are still unrestricted, so that placing one task can restrict the next.
+   */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));
   }
 
   /**
-   * The places of one more task on {@code node}; absent, and nothing drawn, when a network has too
-   * few addresses left for the task and the node. The ingress network is only for nodes that share
-   * ports through it: the others bind them.
+   * Allocates the attachments of one task on {@code node}. Returns empty, and allocates nothing, if
+   * a network lacks addresses for the task and the node. Only nodes with overlay support use the
+   * ingress network; others bind published ports directly.
    */
   public Optional<Places> attach(Node node) {
     if (book.isEmpty()) {

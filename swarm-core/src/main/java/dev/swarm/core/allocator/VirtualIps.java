@@ -10,15 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Allocates the virtual addresses of a service: one for the whole service on each of its networks.
- */
+/** Allocates a service's virtual IPs (VIPs), one on each of its overlay networks. */
 public final class VirtualIps {
   private VirtualIps() {}
 
   /**
-   * {@code endpoint} with the addresses that {@code spec} asks for: those it has stay, those it no
-   * longer needs go. A network without a free address gets none; see {@link #missing}.
+   * Returns {@code endpoint} with the VIPs that {@code spec} needs, keeping existing ones and
+   * dropping unneeded ones. A full network gets none; see {@link #missing}.
    */
   public static Endpoint assign(Snapshot snapshot, ServiceSpec spec, Endpoint endpoint) {
     List<Network> networks = networks(snapshot, spec);
@@ -38,7 +36,7 @@ public final class VirtualIps {
   }
 
   /**
-   * The name of a network on which {@code endpoint} lacks the address that {@code spec} asks for.
+   * Returns the name of a network on which {@code endpoint} lacks a VIP that {@code spec} needs.
    */
   public static Optional<String> missing(Snapshot snapshot, ServiceSpec spec, Endpoint endpoint) {
     return networks(snapshot, spec).stream()

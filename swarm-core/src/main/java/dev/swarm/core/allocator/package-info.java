@@ -1,6 +1,6 @@
 /**
- * Allocates subnets, VXLAN ids, addresses and gossip keys: what is free is computed from what the
- * objects hold.
+ * Allocates subnets, VXLAN IDs, IP addresses and gossip keys. Free values are derived from the
+ * stored objects.
  */
 @NullMarked
 package dev.swarm.core.allocator;

@@ -3,7 +3,10 @@ package dev.swarm.core.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/** What the checks can observe of a host. No check changes the host's configuration. */
+/**
+ * Access to a host's commands and files for {@code swarm doctor}. No check changes the host's
+ * configuration.
+ */
 public interface Host {
   /**
    * The result of a command.

@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Who is on which network, as every member is told by every other. */
+/**
+ * Tracks which gossip members have joined which networks, from NetworkDB's node and network events.
+ */
 final class Attachments {
   private static final int ENTRIES_MAX = 1_000_000;
   private static final int LEFT_KNOWN_FOR = 1_800_000;
 
-  /** Who is told of others that come and go. */
+  /** A listener for members that join or leave a network. */
   interface Watcher {
     void came(String node, String network, long now);
 
@@ -26,9 +28,9 @@ final class Attachments {
   }
 
   /**
-   * That somebody is on a network.
+   * A member's membership in one network.
    *
-   * @param leaving it has left; kept so that older word does not bring it back
+   * @param leaving the member has left; the entry is kept so that an older event cannot restore it
    */
   private record Attachment(long time, boolean leaving, long since) {}
 
@@ -55,12 +57,12 @@ final class Attachments {
             NodeEvent.newBuilder().setType(type).setLTime(time).setNodeName(node).build()));
   }
 
-  /** This member is on a network from now on, or no more. */
+  /** Records and broadcasts that this member joins or leaves a network. */
   void set(String network, boolean on, long now) {
     put(self, network, clock.next(), !on, now);
   }
 
-  /** Says goodbye: others forget where this member was. */
+  /** Broadcasts that this member leaves the gossip, so that others drop its memberships. */
   void leave() {
     tell(self, NodeEvent.Type.LEAVE, clock.next());
   }
@@ -93,7 +95,7 @@ final class Attachments {
     }
   }
 
-  /** No more is heard of a member, and whatever it says later is new. */
+  /** Forgets a dead or departed member, including the Lamport time of its last event. */
   void went(String node) {
     forget(node);
     heardOf.remove(node);
@@ -108,7 +110,7 @@ final class Attachments {
         now);
   }
 
-  /** All that another member knows. */
+  /** Merges another member's full membership state. */
   void hear(NetworkPushPull state, long now) {
     var _ = isNews(state.getNodeName(), state.getLTime());
     for (NetworkEntry entry : state.getNetworksList()) {
@@ -125,7 +127,7 @@ final class Attachments {
   private void put(String node, String network, long time, boolean leaving, long now) {
     SortedMap<String, Attachment> of = all.computeIfAbsent(node, _ -> new TreeMap<>());
     Attachment known = of.get(network);
-    // That somebody left who was not there is old news: told on, they would never be forgotten.
+    // Ignore a leave event for an unknown entry: if relayed, such events would never expire.
     if (known == null ? leaving || entries >= ENTRIES_MAX : time <= known.time()) {
       return;
     }
@@ -153,7 +155,7 @@ final class Attachments {
     return at != null && !at.leaving();
   }
 
-  /** The others on a network, in order. */
+  /** Returns the other live members on a network, sorted by name. */
   List<String> on(String network) {
     return all.keySet().stream()
         .filter(node -> !node.equals(self) && isOn(network, node) && members.isThere(node))
@@ -162,9 +164,10 @@ final class Attachments {
   }
 
   /**
-   * All that this member knows.
+   * Serializes all memberships for a push/pull sync.
    *
-   * @param joins whether others are to believe again what it says of itself
+   * @param joins whether to give this member's entries a new Lamport time, so that others accept
+   *     them again
    */
   ByteString state(boolean joins) {
     if (joins && all.containsKey(self)) {
@@ -188,7 +191,7 @@ final class Attachments {
     return Envelope.of(GossipMessage.Type.PUSH_PULL, state.build()).toByteString();
   }
 
-  /** Whoever left long ago is not spoken of any more. */
+  /** Drops the entries of members that left a network over 30 minutes ago. */
   void forgetLeft(long now) {
     for (SortedMap<String, Attachment> of : all.values()) {
       int before = of.size();

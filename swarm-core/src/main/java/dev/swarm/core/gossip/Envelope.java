@@ -4,7 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.swarm.core.gossip.Message.User;
 import docker.libnetwork.v1.GossipMessage;
 
-/** What is around everything that is said of networks: which kind of message it is. */
+/** Wraps a NetworkDB message in an envelope that carries its type. */
 final class Envelope {
   private Envelope() {}
 
@@ -12,7 +12,7 @@ final class Envelope {
     return GossipMessage.newBuilder().setType(type).setData(data.toByteString()).build();
   }
 
-  /** As members send it. */
+  /** Wraps a NetworkDB message in a memberlist user message. */
   static User user(GossipMessage.Type type, MessageLite data) {
     return new User(of(type, data).toByteString());
   }

@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One member of the engines' gossip, as steps: it is told what came and how late it is, and says
- * what to send. The same steps have the same results. Not for several threads.
+ * One member of Docker Engine's gossip, as a deterministic state machine: it takes received
+ * messages and the current time, and returns the messages to send. Not thread-safe.
  */
 public final class GossipMember {
-  /** How often {@link #tick} is to be called. */
+  /** The interval at which {@link #tick} must be called. */
   public static final int TICK_MILLIS = 200;
 
   private static final int EXCHANGE_EVERY = 30_000;
@@ -41,7 +41,7 @@ public final class GossipMember {
   private long nextExchange;
   private long now;
 
-  /** When somebody is looked for next, and how long after that again. */
+  /** The time of the next attempt to contact a peer, and the backoff after it. */
   private record Search(long at, long pause) {
     static Search from(long now) {
       return new Search(now, SOUGHT_AGAIN_AFTER);
@@ -53,8 +53,10 @@ public final class GossipMember {
   }
 
   /**
-   * @param name a new one each time: whatever was said under an old one counts as older
-   * @param now milliseconds of a clock that only goes on, as everywhere here
+   * Creates a member.
+   *
+   * @param name must be new at each start: peers would discard updates under an old name as stale
+   * @param now milliseconds of a monotonic clock, like all times in this class
    */
   public GossipMember(String name, MemberAddress address, RandomGenerator random, long now) {
     this.name = name;
@@ -72,26 +74,26 @@ public final class GossipMember {
     return name;
   }
 
-  /** Those who are to be members, too: they are looked for until they are. */
+  /** Sets the peers to contact, with exponential backoff, until they are members. */
   public void seek(Set<MemberAddress> partners) {
     sought.keySet().retainAll(partners);
     partners.forEach(partner -> sought.putIfAbsent(partner, Search.from(now)));
   }
 
-  /** What this member knows of a network that it is on. */
+  /** Returns the live NetworkDB entries of a joined network. */
   Set<TableRow> rowsOn(String network) {
     return tables.rowsOn(network);
   }
 
   /**
-   * The others' rows on each of this member's networks, the latest last; absent if they are what
-   * they were when this was asked last. A network of which nobody has told yet is left out.
+   * Returns the other members' entries on each joined network, oldest first, or empty if nothing
+   * changed since the last call. Omits networks that have not been synced yet.
    */
   public Optional<SortedMap<String, List<TableRow>>> news() {
     return tables.news();
   }
 
-  /** The networks that this member is on from now on, with the rows that it answers for. */
+  /** Sets the networks that this member joins, with the entries that it publishes on each. */
   public List<Sending> have(SortedMap<String, ? extends Collection<TableRow>> rows, long later) {
     now = later;
     tables.have(rows, now);
@@ -99,8 +101,8 @@ public final class GossipMember {
   }
 
   /**
-   * The answer to a ping, which needs nothing that this member knows but its name: whoever waits
-   * for it takes silence for death.
+   * Returns the ack for a ping. It needs no member state, so the caller can reply immediately: a
+   * late ack makes this member look dead.
    */
   public static Optional<Sending> answer(String name, Ping ping, MemberAddress from) {
     return ping.node().isEmpty() || ping.node().equals(name)
@@ -110,7 +112,7 @@ public final class GossipMember {
         : Optional.empty();
   }
 
-  /** A message of a datagram, pings aside. */
+  /** Handles a UDP message other than a ping, and returns the messages to send. */
   public List<Sending> received(Message message, MemberAddress from, long later)
       throws MalformedException {
     now = later;
@@ -127,10 +129,10 @@ public final class GossipMember {
   }
 
   /**
-   * The answer to the first message of a stream, if there is one. What else is to be sent then is
-   * had by {@link #take}.
+   * Handles the first message of an incoming TCP stream and returns the reply, if any. {@link
+   * #take} returns any further messages to send.
    *
-   * @param from whose stream it is, at the port where that listens
+   * @param from the sender's IP address and listening port
    */
   public Optional<Message> asked(Message message, MemberAddress from, long later)
       throws MalformedException {
@@ -153,7 +155,7 @@ public final class GossipMember {
     };
   }
 
-  /** What came back on a stream that this member had opened to {@code from}. */
+  /** Handles the reply on a TCP stream that this member opened to {@code from}. */
   public void answered(Message message, MemberAddress from, long later) throws MalformedException {
     now = later;
     switch (message) {
@@ -175,7 +177,7 @@ public final class GossipMember {
     }
   }
 
-  /** What is to be sent because time has passed, or was left over. */
+  /** Runs the timers and returns all pending messages. */
   public List<Sending> tick(long later) {
     now = later;
     members.tick(now);
@@ -206,12 +208,12 @@ public final class GossipMember {
     return out.take();
   }
 
-  /** What was left to be sent by a step that answers something else. */
+  /** Removes and returns the pending outgoing messages. */
   public List<Sending> take() {
     return out.take();
   }
 
-  /** Says goodbye, to be heard in the next tick or two. */
+  /** Queues a leave announcement, which the next tick or two will send. */
   public void leave() {
     tables.leave();
     members.leave();

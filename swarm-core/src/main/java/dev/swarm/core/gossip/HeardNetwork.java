@@ -20,22 +20,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What gossip says of a network, to be put beside the word of managers of ours. While they are
- * heard they alone say who is there, and gossip adds what stock engines do not tell managers: where
- * their frames are to go, and what else their containers are called. Without them gossip says who
- * has gone and who has come. Nothing here changes what a node knows of itself. Immutable.
+ * The gossiped state of one network, for merging with the state from native managers. While a
+ * manager is connected, only the manager decides which endpoints exist. Gossip adds what Docker
+ * Engine does not report to managers: data path addresses and further container names. Without a
+ * manager, gossip also adds and disables endpoints. The node's own endpoints never change.
+ * Immutable.
  */
 public final class HeardNetwork {
   private final NodeId self;
   private final List<TableRow> rows;
   private final NetworkState heard;
 
-  /** Several where a node of ours speaks for its services on the ingress network. */
+  /**
+   * An address has several endpoints if a native node publishes services on the ingress network.
+   */
   private final Map<Ipv4, List<NetworkEndpoint>> byAddress;
 
-  /**
-   * @param rows of the others, the latest last
-   */
+  /** Builds the state from the other members' NetworkDB entries, given oldest first. */
   public HeardNetwork(NetworkShape shape, NetworkNode self, List<TableRow> rows) {
     this.self = self.id();
     this.rows = rows;
@@ -50,12 +51,15 @@ public final class HeardNetwork {
             .collect(Collectors.groupingBy(NetworkEndpoint::address));
   }
 
-  /** Whether it was made of these very rows. */
+  /** Whether this was built from the same list instance. */
   public boolean isOf(List<TableRow> others) {
     return rows == others;
   }
 
-  /** The network while managers are heard, who have {@code told} it so. */
+  /**
+   * Returns the managers' state {@code told}, completed with gossiped details of Docker Engine
+   * nodes.
+   */
   public NetworkState beside(NetworkState told) {
     Table.Builder<TaskId, NetworkEndpoint> endpoints = told.endpoints().edit();
     for (NetworkEndpoint endpoint : told.endpoints().values()) {
@@ -73,8 +77,8 @@ public final class HeardNetwork {
   }
 
   /**
-   * The network before anybody has spoken of it, as after a restart: frames for stock engines go
-   * where they went {@code before}.
+   * Returns {@code told} with the data path addresses that Docker Engine nodes had {@code before}.
+   * Used until the first gossip sync, such as after a restart.
    */
   public static NetworkState unheard(NetworkState told, NetworkState before) {
     Table<NodeId, NetworkNode> nodes =
@@ -92,11 +96,11 @@ public final class HeardNetwork {
   }
 
   /**
-   * The network while no manager is heard.
+   * Returns the network's state while no manager is connected.
    *
-   * @param told what they said last
-   * @param known the rows that were there then: whom of these the managers left out they knew to be
-   *     dead
+   * @param told the last state from the managers
+   * @param known the entries that existed at that time; if the managers omitted one, it is dead and
+   *     is not re-added
    */
   public NetworkState instead(NetworkState told, Set<TableRow> known) {
     List<TaskId> gone =
@@ -116,7 +120,8 @@ public final class HeardNetwork {
     if (node.stock()) {
       return !serves(endpoint.address(), endpoint.service());
     }
-    // Containers of ours outlive their daemon: only a node that still speaks takes one back.
+    // A native node's containers outlive its daemon, so a missing entry counts only if the node
+    // still gossips.
     return hostOf(node).isPresent()
         && !serves(
             told.shape().ingress() ? node.address().orElseThrow() : endpoint.address(),
@@ -131,7 +136,7 @@ public final class HeardNetwork {
     return byAddress.getOrDefault(address, List.of()).stream();
   }
 
-  /** Where the node's own address on the network is said to be. */
+  /** Returns the data path address that gossip gives for the node's own overlay address. */
   private Optional<IpAddress> hostOf(NetworkNode node) {
     return node.address()
         .flatMap(own -> at(own).findFirst())

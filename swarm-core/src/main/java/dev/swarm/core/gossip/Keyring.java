@@ -14,15 +14,15 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys that members encrypt everything with.
+ * The AES-GCM keys that encrypt gossip messages.
  *
- * @param keys at least one; what is sent is sealed with the first, what comes may be with any
+ * @param keys at least one; the first encrypts, and any of them may decrypt
  */
 public record Keyring(List<ByteString> keys) {
-  /** How many random bytes each message takes. */
+  /** The length of each message's random nonce. */
   public static final int NONCE_BYTES = 12;
 
-  /** What a stream begins with: a mark, and the length of what follows. */
+  /** The length of a TCP stream's header: a type byte and the message length. */
   public static final int STREAM_HEAD_BYTES = 5;
 
   private static final String SUBSYSTEM = "networking:gossip";
@@ -36,8 +36,8 @@ public record Keyring(List<ByteString> keys) {
   }
 
   /**
-   * The keys that a manager hands out, of which the one in the middle is in use: the next one is
-   * known already, and the last one still. Absent if there are none.
+   * Builds a keyring from a manager's keys, or returns empty if none is a gossip key. The middle
+   * key by age encrypts, so that peers one rotation ahead or behind can decrypt.
    */
   public static Optional<Keyring> of(List<EncryptionKey> handed) {
     List<ByteString> byAge =
@@ -56,20 +56,22 @@ public record Keyring(List<ByteString> keys) {
     return Optional.of(new Keyring(keys));
   }
 
-  /** Nothing of the keys. */
+  /** Returns only the number of keys, never their content. */
   @Override
   public String toString() {
     return keys.size() + " keys";
   }
 
   /**
-   * @param nonce {@link #NONCE_BYTES} random bytes, never the same twice
+   * Encrypts a datagram.
+   *
+   * @param nonce {@link #NONCE_BYTES} random bytes, never reused
    */
   public byte[] seal(byte[] plain, byte[] nonce) {
     return seal(plain, nonce, new byte[0]);
   }
 
-  /** As {@link #seal}, with what a stream begins with. */
+  /** Encrypts like {@link #seal} and prepends the TCP stream header. */
   public byte[] sealStream(byte[] plain, byte[] nonce) {
     int length = 1 + NONCE_BYTES + plain.length + TAG_BYTES;
     byte[] head = ByteBuffer.allocate(STREAM_HEAD_BYTES).put((byte) STREAM).putInt(length).array();
@@ -91,12 +93,12 @@ public record Keyring(List<ByteString> keys) {
     }
   }
 
-  /** What a datagram says, if one of the keys opens it. */
+  /** Decrypts a datagram with the first key that fits. */
   public byte[] open(byte[] sealed) throws MalformedException {
     return open(sealed, new byte[0]);
   }
 
-  /** The length of what follows on a stream that begins so. */
+  /** Returns the message length that a TCP stream header declares. */
   public static int streamLength(byte[] head) throws MalformedException {
     ByteBuffer read = ByteBuffer.wrap(head);
     if (read.get() != STREAM) {
@@ -112,7 +114,7 @@ public record Keyring(List<ByteString> keys) {
     return length;
   }
 
-  /** What a stream says behind its {@code head}, if one of the keys opens it. */
+  /** Decrypts the message that follows the stream header {@code head}. */
   public byte[] openStream(byte[] head, byte[] sealed) throws MalformedException {
     return open(sealed, head);
   }
@@ -131,7 +133,7 @@ public record Keyring(List<ByteString> keys) {
                 .doFinal(sealed, 1 + NONCE_BYTES, sealed.length - 1 - NONCE_BYTES);
         return sealed[0] == PADDED ? withoutPadding(plain) : plain;
       } catch (AEADBadTagException e) {
-        // sealed with another one, perhaps
+        // try the next key
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("this JVM cannot decrypt with AES-GCM", e);
       }

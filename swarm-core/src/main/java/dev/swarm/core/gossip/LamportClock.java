@@ -1,8 +1,8 @@
 package dev.swarm.core.gossip;
 
-/** Counts so that whatever is said after something was heard has a greater time than that. */
+/** A Lamport clock: each new event gets a greater time than every event received before it. */
 final class LamportClock {
-  // Nobody gets there by counting: it would be the last time there is.
+  // Counting never reaches this limit. A larger received time could overflow the clock.
   private static final long MAX = 1L << 62;
 
   private long time;
@@ -15,7 +15,7 @@ final class LamportClock {
     return ++time;
   }
 
-  /** Whether that time can be. */
+  /** Advances the clock past a received time. Returns false if that time is out of range. */
   boolean hear(long heard) {
     if (heard < 0 || heard > MAX) {
       return false;

@@ -3,8 +3,8 @@ package dev.swarm.core.gossip;
 import java.io.ByteArrayOutputStream;
 
 /**
- * Unpacks what members packed: LZW as in GIF images, with codes of 9 to 12 bits, the least
- * significant one first. Nothing need be packed by us: everybody reads what is not.
+ * Decompresses gossip messages: LZW as in GIF, with codes of 9 to 12 bits, least significant bit
+ * first. No compressor is needed, because every member accepts uncompressed messages.
  */
 final class Lzw {
   private static final int CLEAR = 256;
@@ -26,9 +26,7 @@ final class Lzw {
     this.packed = packed;
   }
 
-  /**
-   * @param bytesMax more than that is refused
-   */
+  /** Decompresses the data, and fails if the result would exceed {@code bytesMax}. */
   static byte[] unpack(byte[] packed, int bytesMax) throws MalformedException {
     return new Lzw(packed).unpack(bytesMax);
   }
@@ -52,7 +50,8 @@ final class Lzw {
       if (last < 0 ? code > CLEAR : code > next || (code == next && next == CODES_MAX)) {
         throw new MalformedException("invalid code in an LZW-compressed gossip message");
       }
-      // A code that is about to be made: what the last one stands for, and its first byte again.
+      // A code that is not yet defined stands for the previous string plus that string's first
+      // byte.
       int from = code == next ? last : code;
       int length = code == next ? 1 : 0;
       for (; from > END; from = prefix[from]) {

@@ -1,6 +1,6 @@
 package dev.swarm.core.gossip;
 
-/** Something that came by gossip is not what it claims to be. */
+/** A received gossip message cannot be decrypted or parsed. */
 public final class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 

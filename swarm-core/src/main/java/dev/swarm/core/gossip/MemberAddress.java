@@ -4,19 +4,19 @@ import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import java.util.Optional;
 
-/** Where a member listens, for datagrams and for streams. */
+/** The IP address and port on which a gossip member listens, for both UDP and TCP. */
 public record MemberAddress(IpAddress ip, int port) implements Comparable<MemberAddress> {
-  /** The one port that stock engines listen on. */
+  /** Docker Engine's fixed gossip port. */
   public static final int PORT = 7946;
 
   private static final int PORT_MAX = 65_535;
 
-  /** Of a machine, at the usual port. */
+  /** Returns a host's address with the default gossip port. */
   public static MemberAddress at(IpAddress ip) {
     return new MemberAddress(ip, PORT);
   }
 
-  /** Absent if it is none that anybody could listen at. */
+  /** Returns empty if the IP address or port is invalid. */
   static Optional<MemberAddress> read(byte[] ip, long port) {
     if (port < 1 || port > PORT_MAX) {
       return Optional.empty();

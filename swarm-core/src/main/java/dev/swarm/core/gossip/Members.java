@@ -27,15 +27,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is there, as members of SWIM find out together: each asks one other at a time, has others ask
- * in its place when there is no answer, and spreads what it found; whoever is suspected wrongly
- * says so. Times are milliseconds of a clock that only goes on.
+ * Tracks gossip membership with the SWIM protocol. Each member probes one peer at a time, asks
+ * others to probe indirectly if it gets no ack, and broadcasts the result. A wrongly suspected
+ * member refutes the suspicion. Times are milliseconds of a monotonic clock.
  */
 final class Members {
   static final int DATAGRAM_BYTES_MAX = 1400;
   private static final int SEAL_BYTES = 29;
 
-  /** What a datagram has around a message that it consists of. */
+  /** The overhead of a datagram with a single message, in bytes. */
   static final int PART_OF_DATAGRAM = SEAL_BYTES + 1;
 
   private static final int COMPOUND_BYTES = 2;
@@ -60,7 +60,7 @@ final class Members {
     private long since;
     private long deadAt;
 
-    /** What it was asked last of all before it is taken for dead. */
+    /** The sequence number of the final ping before this suspect is declared dead. */
     private OptionalLong lastQuestion = OptionalLong.empty();
 
     private final Set<String> accusers = new HashSet<>();
@@ -75,10 +75,10 @@ final class Members {
     }
   }
 
-  /** A question to {@code node} that has not been answered. */
+  /** An unanswered probe of {@code node}. */
   private record Probe(Known node, long sequence, long askedAt, boolean inPlaceAsked) {}
 
-  /** A question that was asked for somebody else. */
+  /** An unanswered ping that was sent on behalf of another member. */
   private record InPlace(MemberAddress asker, long sequence, boolean wantsNack, long askedAt) {}
 
   private final String self;
@@ -97,7 +97,8 @@ final class Members {
   private boolean leaving;
 
   /**
-   * @param gone is told of members that no more is heard of
+   * Creates a list with only this member; {@code gone} is called for each member that dies or
+   * leaves.
    */
   Members(
       String self,
@@ -117,12 +118,12 @@ final class Members {
     rumours.add(self, MessageCodec.write(new Alive(incarnation, self, address)));
   }
 
-  /** Something for everybody, in place of what was said about the same before. */
+  /** Queues a broadcast, replacing any queued one with the same key {@code about}. */
   void tell(Object about, Message message) {
     rumours.add(about, MessageCodec.write(message));
   }
 
-  /** How many there are, this one included. */
+  /** Returns the number of live or suspected members, including this one. */
   int count() {
     return 1 + (int) others.values().stream().filter(Known::isThere).count();
   }
@@ -140,7 +141,7 @@ final class Members {
     return Optional.ofNullable(others.get(node)).filter(Known::isThere).map(known -> known.address);
   }
 
-  /** Some of those that are there, at random. */
+  /** Returns up to {@code count} random members that are alive or suspected. */
   List<String> some(int count) {
     List<String> names = new ArrayList<>();
     others.values().stream().filter(Known::isThere).forEach(known -> names.add(known.name));
@@ -164,7 +165,7 @@ final class Members {
       switch (peer.state()) {
         case ALIVE -> alive(new Alive(peer.incarnation(), peer.name(), peer.address()), now);
         case LEFT -> dead(new Dead(peer.incarnation(), peer.name(), peer.name()), now);
-        // Whoever is dead to somebody may not know it yet: being suspected it can say otherwise.
+        // Only suspect a member that a peer considers dead, so that it can still refute.
         case SUSPECT, DEAD -> suspect(new Suspect(peer.incarnation(), peer.name(), self), now);
       }
     }
@@ -182,7 +183,7 @@ final class Members {
     Known known = others.get(said.node());
     if (known == null) {
       if (said.node().isEmpty() || others.size() >= MEMBERS_MAX || said.address().equals(address)) {
-        return; // at our address is nobody but us, and whoever we were before
+        return; // invalid, over the limit, or an earlier name of this node
       }
       known = new Known(said.node(), said.address());
       others.put(said.node(), known);
@@ -230,7 +231,7 @@ final class Members {
     return count() < SUSPICION_FACTOR ? 0 : SUSPICION_FACTOR - 2;
   }
 
-  /** The more found the same, the sooner it is believed. */
+  /** Returns the suspicion timeout, which shrinks as more members confirm the suspicion. */
   private long suspicionLasts(int confirmed) {
     double least = SUSPICION_FACTOR * Math.max(1, Math.log10(count())) * PROBE_EVERY;
     int wanted = accusersWanted();
@@ -264,7 +265,7 @@ final class Members {
     tellOfSelf();
   }
 
-  /** Says goodbye; nobody is contradicted any more. */
+  /** Broadcasts that this member leaves, and stops refuting suspicions. */
   void leave() {
     leaving = true;
     tell(self, new Dead(incarnation, self, self));
@@ -321,8 +322,8 @@ final class Members {
   }
 
   /**
-   * Not before it was asked once more: it may have said long ago that it is there, and we missed
-   * that. It would not say so again to an accusation as old as ours.
+   * Declares a suspect dead after its timeout, but pings it once more first. This member may have
+   * missed a refutation, which the suspect would not repeat for an old incarnation.
    */
   private void giveUp(Known suspect, long now) {
     if (suspect.lastQuestion.isEmpty()) {

@@ -4,21 +4,24 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 
-/** What members tell one another. Members have names, new ones each time that they start. */
+/**
+ * A message of the memberlist (SWIM) protocol. Members are identified by names, which change at
+ * each start.
+ */
 public sealed interface Message {
   /**
-   * Asks whether {@code node} is there.
+   * A probe that checks whether {@code node} is alive.
    *
-   * @param node whoever has another name is not meant
-   * @param replyTo where the answer goes; where the question came from if absent
+   * @param node a member with another name does not reply
+   * @param replyTo the address for the ack; the sender's address if absent
    */
   record Ping(long sequence, String node, Optional<MemberAddress> replyTo, String from)
       implements Message {}
 
   /**
-   * Asks to ping somebody else.
+   * A request to ping another member on the sender's behalf.
    *
-   * @param wantsNack whether to say, too, that there is no answer
+   * @param wantsNack whether to send a nack if the target does not reply
    */
   record IndirectPing(
       long sequence,
@@ -32,36 +35,41 @@ public sealed interface Message {
   /** The answer to a ping. */
   record Ack(long sequence) implements Message {}
 
-  /** Who was to be pinged has not answered. */
+  /** A report that the target of an indirect ping did not reply. */
   record Nack(long sequence) implements Message {}
 
-  /** Somebody does not answer, as {@code from} found. */
+  /** A report by {@code from} that {@code node} does not answer probes. */
   record Suspect(long incarnation, String node, String from) implements Message {}
 
-  /** Somebody is gone, by its own word if it is {@code from} itself. */
+  /**
+   * A report that {@code node} is dead, or has left gracefully if {@code from} is the node itself.
+   */
   record Dead(long incarnation, String node, String from) implements Message {}
 
   /**
-   * Somebody is there.
+   * An announcement that {@code node} is alive.
    *
-   * @param incarnation how often it had to say so against others' suspicion
+   * @param incarnation a counter that the node increases to refute a suspicion
    */
   record Alive(long incarnation, String node, MemberAddress address) implements Message {}
 
-  /** For those above the members: of networks. */
+  /** An application message, which carries NetworkDB data. */
   record User(ByteString payload) implements Message {}
 
-  /** All that its sender knows. Only by stream, and answered with the same. */
+  /**
+   * A push/pull sync with the sender's full state. Sent over TCP only; the reply is the receiver's
+   * state.
+   */
   record Exchange(boolean joins, List<Peer> peers, ByteString state) implements Message {
     public Exchange {
       peers = List.copyOf(peers);
     }
   }
 
-  /** How a member is, as another one sees it. */
+  /** One entry of a member list in a push/pull sync. */
   record Peer(String name, MemberAddress address, long incarnation, State state) {}
 
-  /** How a member can be. Their order is that of their numbers on the wire. */
+  /** A member's SWIM state. The ordinals are the numbers on the wire. */
   enum State {
     ALIVE,
     SUSPECT,
@@ -69,6 +77,6 @@ public sealed interface Message {
     LEFT
   }
 
-  /** The other side of a stream did not understand. */
+  /** An error reply on a TCP stream. */
   record Failure(String text) implements Message {}
 }

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
-/** Reads and writes messages as they are inside the cipher. */
+/** Encodes and decodes unencrypted gossip messages in memberlist's wire format. */
 public final class MessageCodec {
-  /** The most bytes that one message may come to: everything about 15,000 tasks on a network. */
+  /** The maximum message size: enough for a full sync of 15,000 tasks on a network. */
   public static final int BYTES_MAX = 8 << 20;
 
   private static final int PING = 0;
@@ -40,20 +40,23 @@ public final class MessageCodec {
   private static final int CHECKED = 12;
   private static final int FAILURE = 13;
 
-  /** Of a datagram, unpacked: members pack what would not fit otherwise, and no more than that. */
+  /** The maximum size of a datagram after decompression. */
   private static final int DATAGRAM_BYTES_MAX = 1 << 20;
 
   private static final int PARTS_MAX = 255;
   private static final int PEERS_MAX = 100_000;
   private static final int NESTED_MAX = 4;
 
-  /** Protocols 1 to 5 understood, 2 spoken; and none of the members' users. */
+  /** Protocol versions: minimum 1, maximum 5, current 2; and no delegate versions. */
   private static final byte[] VERSIONS = {1, 5, 2, 0, 0, 0};
 
   private final List<Message> read = new ArrayList<>();
   private final boolean stream;
 
-  /** What may still be unpacked: many small parts could come to more than memory together. */
+  /**
+   * The remaining decompression budget in bytes: many small parts could otherwise exhaust the
+   * memory.
+   */
   private int unpackable;
 
   private MessageCodec(boolean stream) {
@@ -61,12 +64,12 @@ public final class MessageCodec {
     unpackable = stream ? BYTES_MAX : DATAGRAM_BYTES_MAX;
   }
 
-  /** The messages of a datagram. Those of a kind that is not known are passed over. */
+  /** Decodes the messages of a UDP datagram, skipping unknown types. */
   public static List<Message> datagram(byte[] plain) throws MalformedException {
     return read(plain, false);
   }
 
-  /** The message of a stream; absent if it is of a kind that is not known. */
+  /** Decodes the message of a TCP stream, or returns empty if its type is unknown. */
   public static Optional<Message> stream(byte[] plain) throws MalformedException {
     return read(plain, true).stream().findFirst();
   }
@@ -200,7 +203,7 @@ public final class MessageCodec {
     return new Exchange(header.flag("Join"), peers, state);
   }
 
-  /** One message of a datagram. */
+  /** Encodes one message for a UDP datagram. */
   static byte[] write(Message message) {
     return switch (message) {
       case Ping ping ->
@@ -297,7 +300,7 @@ public final class MessageCodec {
     return out.toByteArray();
   }
 
-  /** The message of a stream. */
+  /** Encodes a message for a TCP stream. */
   public static byte[] writeStream(Message message) {
     return message instanceof User user
         ? joined(
@@ -306,7 +309,7 @@ public final class MessageCodec {
         : write(message);
   }
 
-  /** A datagram of messages that were written one by one; at most 255. */
+  /** Combines up to 255 encoded messages into one datagram. */
   static byte[] compound(List<byte[]> parts) {
     if (parts.size() == 1) {
       return parts.getFirst();

@@ -28,8 +28,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The tables of each network, which all members on it hold: every row has an owner, whose latest
- * word counts. Who missed something gets everything at once, from anybody on the network.
+ * The NetworkDB tables of the joined networks, replicated among each network's members. Every entry
+ * has an owner, and the update with the highest Lamport time wins. Bulk syncs with random members
+ * repair missed updates.
  */
 final class NetworkTables implements Attachments.Watcher {
   private static final int ROWS_MAX = 200_000;
@@ -41,8 +42,8 @@ final class NetworkTables implements Attachments.Watcher {
   private static final int DELETED_FOR = 1_800_000;
 
   /**
-   * Of a row that was never known a deletion is remembered, so that older word does not bring it
-   * back; but not when others are about to forget it, or it would go round for ever.
+   * The minimum remaining lifetime for storing the tombstone of an unknown entry. The tombstone
+   * blocks older updates, but one that is about to expire would circulate forever.
    */
   private static final int DELETED_LEARNT_FOR = DELETED_FOR / 6;
 
@@ -52,7 +53,9 @@ final class NetworkTables implements Attachments.Watcher {
   private record RowKey(String table, String key) {}
 
   /**
-   * @param goneAt when the deletion is forgotten; of a row that lives {@link #LIVES}
+   * An entry with its owner and Lamport time.
+   *
+   * @param goneAt when the tombstone expires; {@link #LIVES} if the entry is not deleted
    */
   private record Row(String owner, long time, TableRow row, long goneAt) {
     static final long LIVES = Long.MAX_VALUE;
@@ -71,16 +74,19 @@ final class NetworkTables implements Attachments.Watcher {
   private final SortedMap<String, Map<RowKey, Row>> mine = new TreeMap<>();
   private final Map<String, Rumours> rumours = new HashMap<>();
 
-  /** Rows of networks that this member has left. Others may not notice that before it is back. */
+  /**
+   * This member's tombstones on networks that it left. Peers may not notice the leave before it
+   * rejoins.
+   */
   private final Map<String, Map<RowKey, Row>> left = new HashMap<>();
 
-  /** Those who have come to a network of ours, and when they are given all of it. */
+  /** The members that are due a bulk sync after a network join, with the time of that sync. */
   private final Map<String, Long> toSync = new TreeMap<>();
 
-  /** Those of which somebody has told everything, or nobody else is on them. */
+  /** The networks that have been bulk-synced, or that have no other member. */
   private final Set<String> heardOf = new HashSet<>();
 
-  /** What {@link #news} gave last, and the networks on which that may be otherwise by now. */
+  /** The last result of {@link #news}. The next field lists the networks that changed since. */
   private final SortedMap<String, List<TableRow>> told = new TreeMap<>();
 
   private final Set<String> changed = new HashSet<>();
@@ -95,9 +101,9 @@ final class NetworkTables implements Attachments.Watcher {
     attachments = new Attachments(self, members, this);
   }
 
-  // What this member says itself.
+  // Local entries.
 
-  /** This member is on these networks from now on, with these rows. */
+  /** Sets the networks that this member joins, with the entries that it publishes on each. */
   void have(SortedMap<String, ? extends Collection<TableRow>> wanted, long now) {
     for (String gone : List.copyOf(mine.keySet())) {
       if (!wanted.containsKey(gone)) {
@@ -123,7 +129,8 @@ final class NetworkTables implements Attachments.Watcher {
             List<String> there = attachments.on(network);
             there.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
             if (!there.isEmpty()) {
-              // What all know one can tell, and somebody may wait for it.
+              // Sync with one member immediately: it has all entries, and a task may be waiting for
+              // them.
               syncWith(there.get(random.nextInt(there.size())), now);
             }
           }
@@ -163,8 +170,8 @@ final class NetworkTables implements Attachments.Watcher {
   }
 
   /**
-   * The others' rows on each network, the latest last; absent if they are what they were when this
-   * was asked last. A network of which nobody has told yet is left out.
+   * Returns the other members' entries on each network, oldest first, or empty if nothing changed
+   * since the last call. Omits networks that have not been synced yet.
    */
   Optional<SortedMap<String, List<TableRow>>> news() {
     if (metSomebody) {
@@ -198,12 +205,12 @@ final class NetworkTables implements Attachments.Watcher {
         .toList();
   }
 
-  /** Another member has told where everybody is. */
+  /** Records that a push/pull sync has delivered the network memberships. */
   void met() {
     metSomebody = true;
   }
 
-  /** What this member knows of a network that it is on. */
+  /** Returns the live entries of a joined network. */
   Set<TableRow> rowsOn(String network) {
     Set<TableRow> rows = new HashSet<>();
     mine.getOrDefault(network, Map.of()).values().stream()
@@ -212,15 +219,18 @@ final class NetworkTables implements Attachments.Watcher {
     return rows;
   }
 
-  /** Says goodbye: others forget its rows. */
+  /** Broadcasts that this member leaves, so that others drop its entries. */
   void leave() {
     attachments.leave();
   }
 
-  // What others say.
+  // Received messages.
 
   /**
-   * @param from where it came from: who asks for everything may not be known as a member yet
+   * Handles a NetworkDB message.
+   *
+   * @param from the sender's address, for replying to a bulk sync from a member that is not known
+   *     yet
    */
   void hear(ByteString message, MemberAddress from, long now) throws MalformedException {
     try {
@@ -233,7 +243,7 @@ final class NetworkTables implements Attachments.Watcher {
         case PUSH_PULL -> attachments.hear(NetworkPushPull.parseFrom(data), now);
         case BULK_SYNC -> sync(BulkSync.parseFrom(data), from, now);
         case COMPOUND -> rows(Compound.parseFrom(data), now);
-        case INVALID, UNRECOGNIZED -> {} // a newer engine says something that we need not know
+        case INVALID, UNRECOGNIZED -> {} // a newer Docker Engine may send other types
       }
     } catch (InvalidProtocolBufferException e) {
       throw new MalformedException("malformed NetworkDB message", e);
@@ -252,7 +262,7 @@ final class NetworkTables implements Attachments.Watcher {
   @Override
   public void came(String node, String network, long now) {
     if (!node.equals(self) && mine.containsKey(network)) {
-      // It asks everybody it knows to be there, which may not have been us yet.
+      // The new member syncs with the members it knows of, which may not include this one yet.
       toSync.putIfAbsent(node, now + SYNC_AWAITED);
     }
   }
@@ -267,7 +277,7 @@ final class NetworkTables implements Attachments.Watcher {
     }
   }
 
-  /** No more is heard of a member. */
+  /** Drops the memberships and entries of a dead or departed member. */
   void went(String node) {
     attachments.went(node);
   }
@@ -301,9 +311,9 @@ final class NetworkTables implements Attachments.Watcher {
         now);
   }
 
-  // Everything at once.
+  // Full-state sync.
 
-  /** As {@link Attachments#state}. */
+  /** Serializes all memberships; see {@link Attachments#state}. */
   ByteString state(boolean joins) {
     return attachments.state(joins);
   }
@@ -314,7 +324,7 @@ final class NetworkTables implements Attachments.Watcher {
       return;
     }
     if (sync.getUnsolicited()) {
-      // First of all: its sender's tasks wait for this.
+      // Reply first: the sender's tasks wait for the reply.
       MemberAddress asking = members.addressOf(sync.getNodeName()).orElse(from);
       sendAll(asking, sync.getNetworksList(), false, now);
       toSync.remove(sync.getNodeName());
@@ -360,7 +370,7 @@ final class NetworkTables implements Attachments.Watcher {
     }
   }
 
-  // What time brings.
+  // Periodic work.
 
   void tick(long now) {
     for (Map.Entry<String, Long> each : List.copyOf(toSync.entrySet())) {
@@ -397,7 +407,7 @@ final class NetworkTables implements Attachments.Watcher {
     }
     List<String> there = new ArrayList<>(attachments.on(network));
     if (there.isEmpty()) {
-      news.clear(); // whoever comes is given everything
+      news.clear(); // a member that joins later gets a bulk sync
       return;
     }
     Collections.shuffle(there, random);
@@ -419,7 +429,7 @@ final class NetworkTables implements Attachments.Watcher {
     }
   }
 
-  // How it is written.
+  // Encoding.
 
   private GossipMessage event(String network, Row row, long now) {
     TableEvent.Builder event =

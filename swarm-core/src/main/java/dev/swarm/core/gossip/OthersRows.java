@@ -30,13 +30,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The state of a network for a node whose managers say nothing of others: its own part, as
- * assigned, and everybody else as gossip has them. What the node itself knows of its own counts
- * more than what others say. Others of this project are like stock engines in it, for they say the
- * same.
+ * Builds a network's state by adding the gossiped endpoints of other nodes to this node's own. Used
+ * if the managers send no remote endpoints. Local state overrides gossip. All other nodes appear as
+ * Docker Engine nodes, because native nodes gossip the same entries.
  */
 public final class OthersRows {
-  // Ids become names in the packet filter, and anybody in the gossip may say anything.
+  // IDs become nftables names, and gossiped values are untrusted.
   private static final Pattern ID = Pattern.compile("[0-9A-Za-z]{1,64}");
   private static final Pattern NAME = Pattern.compile("[0-9A-Za-z_][0-9A-Za-z_.-]{0,254}");
   private static final int PORT_MAX = 65_535;
@@ -50,7 +49,8 @@ public final class OthersRows {
   private final Table.Builder<NodeId, NetworkNode> nodes;
 
   /**
-   * @param host whose address frames are sent to
+   * The location of a remote address: its host's data path address, and any non-default MAC
+   * address.
    */
   private record Place(IpAddress host, Optional<MacAddress> given) {}
 
@@ -65,9 +65,10 @@ public final class OthersRows {
   }
 
   /**
-   * @param own the network with those on it who are known for sure: {@code self} and its tasks at
-   *     least
-   * @param rows of the others, the latest last
+   * Returns {@code own} plus the endpoints, services and nodes in the gossip entries.
+   *
+   * @param own the trusted state: at least {@code self} and its tasks
+   * @param rows the other members' entries, oldest first
    */
   public static NetworkState in(NetworkState own, NodeId self, List<TableRow> rows) {
     Optional<NetworkNode> node = own.nodes().find(self);
@@ -75,10 +76,10 @@ public final class OthersRows {
   }
 
   /**
-   * Where nobody has said anything yet, for instance because this program was just started: the
-   * others as they were.
+   * Returns {@code own} plus the last known remote endpoints. Used until the first gossip sync,
+   * such as after a restart.
    *
-   * @param before the network as it was known last
+   * @param before the last known state of the network
    */
   public static NetworkState as(NetworkState own, NetworkState before) {
     Table.Builder<TaskId, NetworkEndpoint> endpoints = own.endpoints().edit();
@@ -112,7 +113,8 @@ public final class OthersRows {
         named(row).ifPresent(silent::remove);
       }
     }
-    // A load balancer's own address, or a container that is not ready: there, but not to be asked.
+    // An unnamed address is a load balancer or a container that is not ready: reachable, but no
+    // backend.
     for (Ipv4 address : silent) {
       add(new TaskId(address.toString()), address, ServiceId.NONE, List.of(), List.of(), false);
     }
@@ -123,7 +125,10 @@ public final class OthersRows {
     return new NetworkState(own.shape(), endpoints.build(), services.build(), nodes.build());
   }
 
-  /** Gossip has no nodes' ids, and members have new names after each start. */
+  /**
+   * Uses the host address as node ID: gossip has no node IDs, and member names change at each
+   * start.
+   */
   private static NodeId idOf(Place place) {
     return new NodeId(place.host().toString());
   }
@@ -135,7 +140,7 @@ public final class OthersRows {
           Ipv4Prefix.parse(peer.getEndpointIp()).map(Ipv4Prefix::address).filter(this::isFree);
       Optional<IpAddress> host =
           IpAddress.parse(peer.getTunnelEndpointIp())
-              .filter(at -> at.isHost() && !at.equals(here)); // an earlier life of this node
+              .filter(at -> at.isHost() && !at.equals(here)); // left by this node before a restart
       if (address.isPresent() && host.isPresent()) {
         MacAddress byRule = MacAddress.of(address.get());
         Optional<MacAddress> given =
@@ -144,7 +149,7 @@ public final class OthersRows {
         places.put(address.get(), new Place(host.get(), given));
       }
     } catch (InvalidProtocolBufferException e) {
-      return; // whoever says so is not to be had there
+      return; // ignore a malformed entry
     }
   }
 
@@ -153,7 +158,7 @@ public final class OthersRows {
         && own.shape().subnets().stream().anyMatch(subnet -> subnet.contains(address));
   }
 
-  /** The address of what the row is about, if it is somewhere. */
+  /** Adds the endpoint of a service entry and returns its address; empty if its host is unknown. */
   private Optional<Ipv4> named(TableRow row) {
     ServiceRow said;
     try {
@@ -211,8 +216,8 @@ public final class OthersRows {
   }
 
   /**
-   * While a service is updated its tasks have different ports: all of them are answered, each as
-   * this node's own tasks have it, or as it was said last.
+   * Adds a service with the union of its tasks' ports, which differ during an update. For each
+   * port, the local tasks' mapping wins, and otherwise the newest entry's.
    */
   private void service(ServiceRow said) {
     ServiceId id = new ServiceId(said.getServiceId());

@@ -25,10 +25,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What stock engines are to know of this node: where its own address and its containers' are, and
- * who is found by name. Engines do not take changes of a row, so whatever is about something else
- * has another key, in each life of this member, too. What is said of a task does not change while
- * it lives.
+ * Builds the NetworkDB entries that this node publishes by gossip: the locations of its own and its
+ * containers' addresses, and their DNS names. Docker Engine mishandles updates to an entry, so a
+ * key is never reused for another endpoint, or after a restart. A task's names and address never
+ * change.
  */
 public final class OwnRows {
   private static final String NO_ADDRESS = "<nil>";
@@ -45,10 +45,10 @@ public final class OwnRows {
   }
 
   /**
-   * By network.
+   * Returns this node's entries by network ID.
    *
-   * @param member the name of the one whose rows they are
-   * @param everywhere also where no stock engine is known to be
+   * @param member this node's name in the gossip
+   * @param everywhere whether to include networks without a known Docker Engine node
    */
   public static SortedMap<String, List<TableRow>> of(
       NetworkView view, NodeId node, String member, boolean everywhere) {
@@ -105,7 +105,7 @@ public final class OwnRows {
     Optional<NetworkService> service = state.services().find(endpoint.service());
     boolean alone = endpoint.service().equals(ServiceId.NONE);
     if (alone ? endpoint.draining() : service.isEmpty()) {
-      return; // only who has a service can be found by name and be left alone all the same
+      return; // only a known service's task can be published as disabled
     }
     ServiceRow.Builder row =
         ServiceRow.newBuilder()
@@ -120,10 +120,10 @@ public final class OwnRows {
   }
 
   /**
-   * Ports that this node answers for a service of tasks here. It passes them on itself, for its
-   * tasks do not listen to the published port.
+   * Publishes a service's ingress ports under this node's own address. The node forwards the
+   * traffic, because its tasks do not listen on the published port.
    *
-   * @param serves whether one of them takes new connections
+   * @param serves whether a local task accepts new connections
    */
   private void ports(ServiceId id, boolean serves) {
     if (self.address().isEmpty()) {
@@ -180,7 +180,7 @@ public final class OwnRows {
     return key(endpoint.task() + " " + endpoint.address());
   }
 
-  /** In the form that engines' own have. */
+  /** Returns an entry key in Docker Engine's format of 64 hex digits. */
   private String key(String about) {
     String whole = state.shape().id() + " " + member + " " + about;
     try {

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A message as the members' library packs it: MessagePack's first edition, in which text and bytes
- * are the same. It is a dozen forms. The library for it that is alive reads memory past the JVM's
- * checks, which newer JVMs warn of and will refuse.
+ * A decoded MessagePack map, in the original format that memberlist uses, with one type for text
+ * and bytes. Only a dozen types are needed. The maintained MessagePack library uses unsafe memory
+ * access, which newer JVMs warn about and will forbid.
  *
- * @param fields by their names, each a Long, a Boolean or a byte[]
+ * @param fields the values by name, each a Long, a Boolean or a byte[]
  */
 record Packed(Map<String, Object> fields) {
   private static final int FIELDS_MAX = 64;
@@ -24,7 +24,7 @@ record Packed(Map<String, Object> fields) {
   private static final int RAW_16 = 0xda;
   private static final int RAW_32 = 0xdb;
 
-  /** Reads one message and leaves the buffer behind it. */
+  /** Reads one map and advances the buffer past it. */
   static Packed read(ByteBuffer from) throws MalformedException {
     int first = Byte.toUnsignedInt(from.get());
     int size =
@@ -128,7 +128,7 @@ record Packed(Map<String, Object> fields) {
     return new String(bytes(name), StandardCharsets.UTF_8);
   }
 
-  /** Packs one message. Fields are to come in the order of their names. */
+  /** Encodes one MessagePack map. Fields must be added in alphabetical order. */
   static final class Writer {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

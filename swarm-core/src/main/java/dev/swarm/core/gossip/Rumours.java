@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * News that are told again and again until enough heard them. What is newer about the same thing
- * takes its place. The ones told least go first, and of those the latest.
+ * A queue of gossip broadcasts, each of which is sent a limited number of times. A broadcast
+ * replaces an older one with the same key. The least-sent broadcasts go first, and among those the
+ * newest.
  */
 final class Rumours {
   private static final int WAITING_MAX = 50_000;
@@ -53,10 +54,10 @@ final class Rumours {
   }
 
   /**
-   * What fits into one message.
+   * Returns the next broadcasts that fit into one message, and counts them as sent.
    *
-   * @param bytesMax all of it, with {@code overhead} for each
-   * @param timesMax how often each is told
+   * @param bytesMax the total size limit, including {@code overhead} bytes for each broadcast
+   * @param timesMax how often a broadcast is sent before it is dropped
    */
   List<byte[]> tell(int bytesMax, int overhead, int countMax, int timesMax) {
     List<Rumour> chosen = new ArrayList<>();
@@ -70,7 +71,7 @@ final class Rumours {
         left -= size;
         chosen.add(rumour);
       } else if (rumour.news().length + overhead > bytesMax) {
-        chosen.add(rumour); // too long to be told at all: it is heard by stream
+        chosen.add(rumour); // too large for a datagram: dropped below, and left to the TCP sync
       }
     }
     List<byte[]> news = new ArrayList<>();
@@ -87,7 +88,7 @@ final class Rumours {
     return news;
   }
 
-  /** How often something is told where so many are to hear it. */
+  /** Returns how often to send each broadcast in a group of this size. */
   static int timesFor(int members) {
     return 4 * (int) Math.ceil(Math.log10(members + 1.0));
   }

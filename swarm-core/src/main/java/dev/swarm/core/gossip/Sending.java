@@ -3,20 +3,20 @@ package dev.swarm.core.gossip;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something that a member wants sent, not yet encrypted. */
+/** An outgoing gossip message, not yet encrypted. */
 public sealed interface Sending {
   MemberAddress to();
 
-  /** By UDP. */
+  /** A UDP datagram. */
   record Datagram(MemberAddress to, byte[] plain) implements Sending {}
 
-  /** By a stream that nothing is answered on. */
+  /** A TCP message without a reply. */
   record Telling(MemberAddress to, Message message) implements Sending {}
 
-  /** By a stream, whose answer the member is to be given. */
+  /** A TCP request, whose reply must be passed to the member. */
   record Asking(MemberAddress to, Message message) implements Sending {}
 
-  /** What is to be sent, in order. */
+  /** The queue of outgoing messages. */
   final class Outbox {
     private List<Sending> waiting = new ArrayList<>();
 

@@ -5,21 +5,21 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import docker.libnetwork.v1.ServiceRow;
 
 /**
- * A row of one of a network's tables, without what gossip adds.
+ * A NetworkDB entry of one network, without its owner and Lamport time.
  *
- * @param table its name
- * @param key which row; the same for as long as it is about the same
+ * @param table the table's name
+ * @param key the entry's key, stable for the life of the endpoint
  */
 public record TableRow(String table, String key, ByteString value) {
-  /** Who is found by name. */
+  /** The table of DNS names and service backends. */
   public static final String SERVICES = "endpoint_table";
 
-  /** Which address is on which host. */
+  /** The table that maps overlay addresses to hosts. */
   public static final String PEERS = "overlay_peer_table";
 
   /**
-   * Whether no new connections are to go there. Engines up to 28 heed that in an update alone, and
-   * take every other update amiss.
+   * Whether the endpoint must get no new connections. Docker Engine up to version 28 honors this
+   * flag only in an update event, and mishandles all other updates.
    */
   boolean isDisabled() {
     if (!table.equals(SERVICES)) {
@@ -28,7 +28,7 @@ public record TableRow(String table, String key, ByteString value) {
     try {
       return ServiceRow.parseFrom(value).getServiceDisabled();
     } catch (InvalidProtocolBufferException e) {
-      return false; // somebody else's, and passed on as it came
+      return false; // another member's entry, which is relayed unchanged
     }
   }
 }

@@ -1,6 +1,7 @@
 /**
- * The engines' gossip: how stock engines learn of one another who is on a network, and where. A
- * member of it as values and steps; sockets are elsewhere.
+ * Docker Engine's gossip protocol (NetworkDB on top of memberlist, which implements SWIM) as a pure
+ * state machine. Nodes use it to exchange the endpoints of overlay networks. The sockets are in the
+ * worker.
  */
 @NullMarked
 package dev.swarm.core.gossip;

@@ -3,7 +3,7 @@ package dev.swarm.core.health;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Times and sizes as people say them, in the largest unit that leaves a number above one. */
+/** Formats durations and byte counts for people, such as "5 minutes" or "1.2 GB". */
 final class Amounts {
   private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
   private static final int STEP = 1000;

@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Everything that the health of a cluster is judged by.
+ * The inputs from which a cluster's health report is derived.
  *
- * @param at when they were gathered
- * @param managers all that vote, by name
- * @param setAside what the leader does not look after because of a fault in the program, in words
- * @param holdsStill whether it was restored from a backup, and does nothing of its own accord yet
- * @param tasksStayUntil until when tasks of nodes that vanished together are replaced nowhere;
- *     {@link Instant#MIN} if none did
- * @param leaderHeard whether the leader was asked for what only it knows, and answered
- * @param services all services, by name
+ * @param at when the facts were gathered
+ * @param managers the voting managers, sorted by name
+ * @param setAside descriptions of the objects that are quarantined after an internal error
+ * @param holdsStill whether orchestration is paused after a restore from a backup
+ * @param tasksStayUntil the end of the rescheduling hold after a mass failure; {@link Instant#MIN}
+ *     if there is none
+ * @param leaderHeard whether the leader answered the request for facts that only it has
+ * @param services all services, sorted by name
  * @param waits tasks that wait for their Down node
  */
 public record HealthFacts(
@@ -66,7 +66,7 @@ public record HealthFacts(
         List.of());
   }
 
-  /** With what {@code state} says of everything but nodes and managers. */
+  /** Combines the given facts with the task, network and service facts from {@code state}. */
   public static HealthFacts of(
       Instant at,
       Snapshot state,

@@ -3,25 +3,25 @@ package dev.swarm.core.health;
 import java.util.List;
 
 /**
- * How a cluster is.
+ * A cluster's health status and problems.
  *
- * @param problems a sentence each that says what is wrong and what to do, the gravest first
+ * @param problems one message for each problem, with its remedy, the most severe first
  */
 public record HealthReport(Status status, Quorum quorum, List<String> problems, HealthFacts facts) {
-  /** How bad it is; in this order. */
+  /** The overall status, from best to worst. */
   public enum Status {
     HEALTHY,
-    /** It works, but something wants to be looked after. */
+    /** The cluster works, but has problems that need attention. */
     DEGRADED,
-    /** Nothing can be changed, and what fails is not replaced. Running tasks go on. */
+    /** No changes are accepted and failed tasks are not replaced. Running tasks continue. */
     NO_QUORUM
   }
 
   /**
-   * How many managers there are and have to be.
+   * The number of managers, compared with the majority that Raft needs.
    *
-   * @param answering how many of them answered
-   * @param needed how many make a majority
+   * @param answering how many managers responded
+   * @param needed how many managers form a majority
    */
   public record Quorum(int managers, int answering, int needed) {
     static Quorum of(List<ManagerHealth> managers) {
@@ -29,7 +29,7 @@ public record HealthReport(Status status, Quorum quorum, List<String> problems, 
       return new Quorum(managers.size(), Math.toIntExact(answering), managers.size() / 2 + 1);
     }
 
-    /** How many of those that answer may still be lost. */
+    /** Returns how many more managers can fail without losing the quorum. */
     public int spare() {
       return Math.max(0, answering - needed);
     }

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One voting manager, as another found it.
+ * The result of checking the health of one voting manager.
  *
- * @param name its hostname, or its id where that is not known
- * @param answer what it said; empty if it did not answer
- * @param silence why it did not, for people
+ * @param name its hostname, or its ID if the hostname is unknown
+ * @param answer its response; empty if it did not respond
+ * @param silence a message that explains why it did not respond
  */
 public record ManagerHealth(
     String id,
@@ -19,17 +19,17 @@ public record ManagerHealth(
     String silence) {
 
   /**
-   * What a manager says of itself.
+   * A manager's response to a health check.
    *
-   * @param read a read through it that a majority confirmed
-   * @param commit an entry that changes nothing, committed through it
+   * @param read the result of a linearizable read through the manager
+   * @param commit the result of committing a no-op entry through the manager
    */
   public record Answer(Trial read, Trial commit, Disk disk) {}
 
   /**
-   * Something tried through a manager.
+   * The result of a test read or write through a manager.
    *
-   * @param failure why it came to nothing; empty if it worked
+   * @param failure the error message; empty on success
    */
   public record Trial(Duration took, String failure) {
     public boolean worked() {
@@ -38,15 +38,15 @@ public record ManagerHealth(
   }
 
   /**
-   * Where a manager keeps its log.
+   * The usage of the disk that holds a manager's Raft log.
    *
-   * @param sizeBytes 0 for one that keeps nothing on a disk
+   * @param sizeBytes 0 if the manager stores nothing on disk
    */
   public record Disk(long freeBytes, long sizeBytes, long logBytes) {
     public static final Disk NONE = new Disk(0, 0, 0);
   }
 
-  /** Whether changes can be made through it. */
+  /** Whether both the test read and the test write succeeded. */
   public boolean serves() {
     return answer.filter(said -> said.read().worked() && said.commit().worked()).isPresent();
   }

@@ -17,13 +17,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One network that spans nodes. Whatever else comes to be known of how networks do belongs here.
+ * The health facts of one overlay network.
  *
- * @param nodes how many have tasks on it
- * @param addressesTaken by tasks, services and nodes
- * @param addresses how many there are to give; as much as fits for a large one
- * @param removed whether it is no more, and only some nodes have not let go of it yet
- * @param overlap a network of a node's host that one of its subnets overlaps
+ * @param nodes the number of nodes with tasks on the network
+ * @param addressesTaken the addresses in use by tasks, services and nodes
+ * @param addresses the number of allocatable addresses, capped at {@code Long.MAX_VALUE}
+ * @param removed whether the network was removed, but is still in use on some nodes
+ * @param overlap a host network that overlaps one of the subnets
  */
 public record NetworkHealth(
     String name,
@@ -32,7 +32,7 @@ public record NetworkHealth(
     long addresses,
     boolean removed,
     Optional<Overlap> overlap) {
-  /** The address of the subnet, its gateway and its broadcast address are nobody's. */
+  /** The network, gateway and broadcast addresses cannot be allocated. */
   private static final BigInteger RESERVED = BigInteger.valueOf(3);
 
   /** A network without an overlap. */
@@ -51,7 +51,7 @@ public record NetworkHealth(
 
   private record HostNetwork(Subnet subnet, String node) {}
 
-  /** All of them, by name. */
+  /** Returns the facts of all overlay networks, sorted by name. */
   public static List<NetworkHealth> of(Snapshot state) {
     Collection<HostNetwork> hosts = hostNetworks(state);
     Stream<NetworkHealth> there =

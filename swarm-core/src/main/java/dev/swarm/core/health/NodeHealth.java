@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One node, as the managers know it.
+ * The health facts that the managers have about one node.
  *
- * @param name its hostname, or its id before it first registered
- * @param since when it came to its state
- * @param drained whether it is to have no tasks
- * @param engineAway whether it said that its container engine does not answer
- * @param beat the last sign of life that the leader heard; empty if it heard none
- * @param certificateUntil when its newest certificate ends; empty if none is known
- * @param certificateLife how long certificates last in this cluster
+ * @param name its hostname, or its ID before it first registered
+ * @param since when it entered its state
+ * @param drained whether its availability is Drain
+ * @param engineAway whether it reported that its container engine does not respond
+ * @param beat the last heartbeat that the leader received, if any
+ * @param certificateUntil when its newest certificate expires; empty if none is known
+ * @param certificateLife the lifetime of certificates in this cluster
  * @param conditions the problems that the node reported about itself
  */
 public record NodeHealth(
@@ -66,18 +66,18 @@ public record NodeHealth(
   }
 
   /**
-   * A sign of life.
+   * A node's last heartbeat.
    *
-   * @param ago how long ago the leader heard it
-   * @param clockAhead how far the node's clock is ahead of the leader's, behind if negative; empty
-   *     for stock engines, which do not say
+   * @param ago the time since the leader received it
+   * @param clockAhead how far the node's clock is ahead of the leader's, negative if behind; empty
+   *     for Docker Engine nodes
    */
   public record Beat(Duration ago, Optional<Duration> clockAhead) {}
 
   /**
-   * Every node of {@code state}, by name.
+   * Returns the facts of all nodes, sorted by name.
    *
-   * @param beats what the leader heard; empty while nobody leads
+   * @param beats the last heartbeats; empty while there is no leader
    */
   public static List<NodeHealth> of(Snapshot state, Map<NodeId, Beat> beats) {
     Duration life = certificateLife(state);

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tasks of one service that wait for a node, for one reason.
+ * The tasks of one service that are pending for the same reason.
  *
- * @param reason what the scheduler says; empty while it has not looked
- * @param since when the first of them was made
+ * @param reason the scheduler's explanation; empty until it has tried to place them
+ * @param since when the oldest task was created
  */
 public record PendingTasks(String service, String reason, long count, Instant since) {
 
-  /** All that wait, by service and reason. */
+  /** Returns all pending tasks, grouped and sorted by service and reason. */
   public static List<PendingTasks> of(Snapshot state) {
     return state.waiting().keys().stream()
         .flatMap(service -> of(state, service).stream())

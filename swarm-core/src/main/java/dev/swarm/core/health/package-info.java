@@ -1,4 +1,4 @@
-/** What is well with a cluster and what is not: facts in, a report that says what to do out. */
+/** Rules that turn facts about a cluster into a health report, with a remedy for each problem. */
 @NullMarked
 package dev.swarm.core.health;
 

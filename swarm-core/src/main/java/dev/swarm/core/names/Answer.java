@@ -6,40 +6,44 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a container is told about a name. */
+/** The result of a container's DNS query. */
 public sealed interface Answer {
-  /** How long our records may be kept: a task may be gone in a moment. */
+  /** The TTL of all records. It is short because a task can stop at any time. */
   Duration TIME_TO_LIVE = Duration.ofSeconds(1);
 
-  /** The name's addresses, the one to take first; at least one. */
+  /** A records: at least one address, the preferred one first. */
   record Addresses(List<Ipv4> addresses) implements Answer {
     public Addresses {
       addresses = List.copyOf(addresses);
     }
   }
 
-  /** The name of an address. */
+  /** A PTR record: the name of an address. */
   record Pointer(String name) implements Answer {}
 
-  /** The name is ours and has no such records, or nobody behind it serves now. */
+  /** An empty answer: the name exists, but has no records of this type or no serving task. */
   record NoRecords() implements Answer {}
 
-  /** Whoever asks is no container of this node. */
+  /** A refusal: the client is not a container of this node. */
   record Stranger() implements Answer {}
 
   /**
-   * The name is not ours: the container's own servers are to be asked.
+   * The name is unknown in the swarm, so the query must be forwarded to the container's DNS
+   * servers.
    *
-   * @param network on which the container asks, by its id
-   * @param asking the container's address on it
-   * @param networks that the container is on
+   * @param network the ID of the network on which the query arrived
+   * @param asking the container's address on that network
+   * @param networks all networks of the container
    */
   record Elsewhere(String network, Ipv4 asking, List<NetworkShape> networks) implements Answer {
     public Elsewhere {
       networks = List.copyOf(networks);
     }
 
-    /** The network that a server with this address is on, if it is on one of the container's. */
+    /**
+     * Returns the ID of the container's non-ingress network that contains the server's address, if
+     * any.
+     */
     public Optional<String> networkOf(Ipv4 server) {
       return networks.stream()
           .filter(shape -> !shape.ingress())
@@ -49,8 +53,8 @@ public sealed interface Answer {
     }
 
     /**
-     * Whether servers outside of its networks may be asked. If not, names would be a way out of
-     * networks that have none.
+     * Whether external DNS servers may be used. If all networks are internal, DNS must not leak
+     * data out of them.
      */
     public boolean hasWayOut() {
       return networks.stream().anyMatch(shape -> !shape.internal());

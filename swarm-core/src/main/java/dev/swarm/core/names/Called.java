@@ -15,22 +15,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What one service and its tasks are called on a network, or one container of no service.
+ * The DNS records of one service and its tasks, or of one standalone container, on one network.
  *
- * @param addresses by name, in small letters; a name that is known may have none
- * @param pointers names by address
+ * @param addresses the A records by lower-case name; a known name may have none
+ * @param pointers the PTR records by address
  */
 record Called(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> pointers) {
   private static final String TASKS = "tasks.";
 
-  /** Tasks of a service, which may not be known itself. */
+  /** Returns the records of a service and its tasks. The service itself may be unknown. */
   static Called service(Optional<NetworkService> service, List<NetworkEndpoint> tasks) {
     Called called = new Called(new TreeMap<>(), new TreeMap<>());
     tasks.forEach(called::container);
     Set<String> names = new HashSet<>();
     service.ifPresent(known -> names.add(known.name()));
     tasks.forEach(task -> names.addAll(task.aliases()));
-    // Many a service gives its tasks its own name as their host name: it stays the service's.
+    // Many services use their own name as their tasks' hostname; the name still resolves to the
+    // service.
     names.forEach(name -> called.addresses.remove(name.toLowerCase(Locale.ROOT)));
     Optional<Ipv4> virtualIp = service.flatMap(NetworkService::virtualIp);
     if (service.isPresent()) {
@@ -51,7 +52,7 @@ record Called(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> pointers
     return called;
   }
 
-  /** One that a node's user attached has its aliases to itself. */
+  /** Returns the records of a standalone container, whose aliases resolve to its own address. */
   static Called attached(NetworkEndpoint container) {
     Called called = new Called(new TreeMap<>(), new TreeMap<>());
     called.container(container);

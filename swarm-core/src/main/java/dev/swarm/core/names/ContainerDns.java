@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How an engine is told to have a container's names resolved by its node. The engine puts a
- * resolver of its own between, which passes on no name without a dot once {@code ndots} is given,
- * whatever its value: it would hide the names of services, so engines never see that option.
+ * The DNS settings that make the engine forward a container's queries to this node. They never
+ * include {@code ndots}: with that option, the engine's embedded resolver forwards no name without
+ * a dot, which would hide service names.
  *
  * @param servers the node's own addresses on the container's networks
- * @param options never none, or the engine would take the host's, {@code ndots} among them
+ * @param options never empty, or the engine would use the host's options, including {@code ndots}
  */
 public record ContainerDns(List<String> servers, List<String> options) {
-  private static final int SERVERS_MAX = 3; // resolvers ask no more
+  private static final int SERVERS_MAX = 3; // resolvers ignore further servers
   private static final String DOTS = "ndots";
   // A third attempt lets a lookup outlast a daemon restart. The timeout keeps its default of 5 s,
   // because musl applies it to all attempts together.
@@ -26,9 +26,9 @@ public record ContainerDns(List<String> servers, List<String> options) {
   }
 
   /**
-   * For a container with these options of its own.
+   * Returns the settings for a container with the given resolver options.
    *
-   * @param node its own addresses on the container's networks
+   * @param node the node's own addresses on the container's networks
    */
   public static ContainerDns of(List<Ipv4> node, List<String> options) {
     List<String> all = new ArrayList<>(options);

@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Names as the containers of one node know them. Who asks is told by its address, and learns the
- * names of all networks that it is on, whichever of them it asks on, and of no other.
+ * Resolves DNS queries from the containers of one node. A container is identified by its source
+ * address. It can resolve the names on all its networks, whichever network carries the query, and
+ * on no others.
  *
- * <p>The ingress network has no names: it only brings in clients.
+ * <p>The ingress network has no names: it carries only routing mesh traffic.
  */
 public final class Names {
-  /** That of stock engines: networks with a way out first, then by name. */
+  /** Docker Engine's search order: non-internal networks first, then by name. */
   private static final Comparator<NetworkNames> ORDER =
       Comparator.<NetworkNames, Boolean>comparing(names -> names.shape().internal())
           .thenComparing(names -> names.shape().name())
@@ -34,17 +35,17 @@ public final class Names {
     this.networks = networks;
   }
 
-  /** Knows nobody. */
+  /** Returns a resolver without any names. */
   public static Names none(NodeId self) {
     return new Names(self, Map.of());
   }
 
-  /** Whether they are what that node's containers know. */
+  /** Whether this resolver is for the given node. */
   public boolean isOf(NodeId node) {
     return self.equals(node);
   }
 
-  /** The names of a later view. Costs what has changed. */
+  /** Returns the resolver for a newer view, reusing the records of unchanged services. */
   public Names after(NetworkView view) {
     Map<String, NetworkNames> next = new HashMap<>();
     view.networks().forEach((id, state) -> next.put(id, names(id, state)));
@@ -60,11 +61,11 @@ public final class Names {
   }
 
   /**
-   * What is answered.
+   * Resolves a query.
    *
-   * @param network on which it is asked, by its id
-   * @param asking the address that asks
-   * @param turn by chance: which of several addresses comes first
+   * @param network the ID of the network on which the query arrived
+   * @param asking the query's source address
+   * @param turn a random offset by which the addresses are rotated
    */
   public Answer answer(String network, Ipv4 asking, Question question, int turn) {
     Optional<NetworkEndpoint> who =
@@ -99,7 +100,7 @@ public final class Names {
   private static Optional<Answer> named(List<NetworkNames> networks, Question question, int turn) {
     boolean known = false;
     String name = question.name();
-    // First the whole name on any network, then its beginning on the network that it ends with.
+    // Try the whole name on every network, then split it as name.network.
     for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
       String network = end == name.length() ? "" : name.substring(end + 1);
       for (NetworkNames names : networks) {

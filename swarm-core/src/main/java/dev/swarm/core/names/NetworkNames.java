@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names on one network, and who of this node may ask there. A name that is known may have no
- * address: its service has no task that serves.
+ * The DNS records of one network, and the local containers that may query them. A known name has no
+ * address if its service has no serving task.
  */
 final class NetworkNames {
   private final NetworkState state;
-  // By name, then by who is called so.
+  // By name, then by the ID of the service or container that owns the records.
   private final Table<String, Map<String, SortedSet<Ipv4>>> addresses;
   private final Table<Ipv4, String> pointers;
   private final Map<Ipv4, NetworkEndpoint> here = new HashMap<>();
@@ -55,7 +55,7 @@ final class NetworkNames {
     return new NetworkNames(empty, self, Table.empty(), Table.empty()).after(state, self);
   }
 
-  /** The names of a later state. Of services in which nothing changed they are kept. */
+  /** Returns the records for a newer state, reusing those of unchanged services. */
   NetworkNames after(NetworkState next, NodeId self) {
     NetworkChange change = NetworkChange.between(state, next);
     Set<ServiceId> services = services(state, next, change);
@@ -78,7 +78,7 @@ final class NetworkNames {
     return new NetworkNames(next, self, names.build(), owners.build());
   }
 
-  /** What those are called whom the change is about, by their ids. */
+  /** Returns the records of the changed services and standalone containers, by ID. */
   private static Map<String, Called> called(
       NetworkState state, NetworkChange change, Set<ServiceId> services) {
     Map<String, Called> called = new TreeMap<>();
@@ -105,7 +105,7 @@ final class NetworkNames {
     return called;
   }
 
-  /** Services of which something is not the same in both. */
+  /** Returns the services that changed, or whose endpoints changed. */
   private static Set<ServiceId> services(
       NetworkState before, NetworkState after, NetworkChange change) {
     Set<ServiceId> services = new HashSet<>(change.services().keySet());
@@ -142,14 +142,14 @@ final class NetworkNames {
     return state.shape();
   }
 
-  /** The container of this node that has the address. */
+  /** Returns the local endpoint with this address. */
   Optional<NetworkEndpoint> asking(Ipv4 address) {
     return Optional.ofNullable(here.get(address));
   }
 
   /**
-   * Whether the container of that endpoint is here, too. One that a node's user attached is a task
-   * of its own on each network, and has its name in common.
+   * Whether the endpoint's container is also on this network. A standalone container is a separate
+   * task on each network, so it is matched by name.
    */
   boolean has(NetworkEndpoint asking) {
     return state.endpoints().contains(asking.task())
@@ -157,14 +157,14 @@ final class NetworkNames {
             && asking.names().stream().anyMatch(attachedHere::contains));
   }
 
-  /** Absent if there is no such name here. */
+  /** Returns the name's addresses, or empty if the name is unknown on this network. */
   Optional<List<Ipv4>> find(String name) {
     return addresses
         .find(name)
         .map(of -> of.values().stream().flatMap(SortedSet::stream).sorted().distinct().toList());
   }
 
-  /** The full name of an address; absent if it is no one's. */
+  /** Returns {@code name.network} for an address, or empty if the address is unused. */
   Optional<String> nameOf(Ipv4 address) {
     return pointers.find(address).map(name -> name + "." + shape().name());
   }

@@ -8,18 +8,18 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is asked of a resolver.
+ * A DNS query's name and record type.
  *
- * @param name in lower case, without the dot that ends it
+ * @param name in lower case, without the trailing dot
  */
 public record Question(String name, Kind kind) {
   private static final String REVERSE = ".in-addr.arpa";
 
-  /** Which records are asked for, as far as it matters to us. */
+  /** The record type, grouped by how the resolver handles it. */
   public enum Kind {
     /** A: IPv4 addresses. */
     ADDRESS,
-    /** The name of an address. */
+    /** PTR: the name of an address. */
     POINTER,
     /** AAAA and MX: a name in the swarm has none, so that clients fall back to its A records. */
     EMPTY,
@@ -31,7 +31,7 @@ public record Question(String name, Kind kind) {
     name = name.toLowerCase(Locale.ROOT);
   }
 
-  /** The address whose name is asked for: {@code 5.1.0.10.in-addr.arpa} is 10.0.1.5. */
+  /** Returns the address of a PTR query: {@code 5.1.0.10.in-addr.arpa} is 10.0.1.5. */
   Optional<Ipv4> pointed() {
     if (kind != Kind.POINTER || !name.endsWith(REVERSE)) {
       return Optional.empty();

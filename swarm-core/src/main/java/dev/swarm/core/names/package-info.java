@@ -1,4 +1,7 @@
-/** What names mean to a container: services, tasks and containers on the networks that it is on. */
+/**
+ * DNS service discovery: resolves the names of services, tasks and containers on a container's
+ * networks.
+ */
 @NullMarked
 package dev.swarm.core.names;
 

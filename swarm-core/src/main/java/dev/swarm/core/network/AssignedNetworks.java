@@ -17,18 +17,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What every manager, a stock one too, says to a node of its networks: what they are, which address
- * the node itself has on each, and its own tasks with their services. Nothing of anybody else.
+ * Derives a node's local network state from its node object and assigned tasks, which every manager
+ * sends, including Docker Engine managers. The result has no remote endpoints.
  */
 public final class AssignedNetworks {
   private AssignedNetworks() {}
 
   /**
-   * By their ids. Until the node has an address of its own on a network it is not on it.
+   * Returns the state of each network on which the node has an address, by network ID.
    *
-   * @param node as its managers have it
-   * @param dataPath where others send frames for this node
-   * @param tasks all of this node, each with the status it has here
+   * @param node the node object from the managers
+   * @param dataPath the address at which this node receives VXLAN packets
+   * @param tasks all tasks of this node, each with its local status
    * @param canEncrypt if false, encrypted networks are left out
    */
   public static SortedMap<String, NetworkState> of(
@@ -55,7 +55,7 @@ public final class AssignedNetworks {
         Table.<ServiceId, NetworkService>empty().edit();
     for (Task task : tasks) {
       if (task.getStatus().getStateValue() > TaskState.RUNNING_VALUE) {
-        continue; // what is left of its container is on no network
+        continue; // a finished task's container is on no network
       }
       for (NetworkAttachment attachment : task.getNetworksList()) {
         Optional<Ipv4> address = address(attachment);

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * An IPv4 address.
  *
- * @param bits its four bytes, the first one highest
+ * @param bits the four bytes, big-endian
  */
 public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
   private static final int BYTES = 4;
@@ -27,13 +27,13 @@ public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
     return Optional.of(new Ipv4(bits));
   }
 
-  /** An address that is known to be one. */
+  /** Parses an address, and throws if it is invalid. */
   public static Ipv4 of(String text) {
     return parse(text)
         .orElseThrow(() -> new IllegalArgumentException("not an IPv4 address: " + text));
   }
 
-  /** The number from {@code from} to {@code to}, or -1 where that is none of 0 to 255. */
+  /** Parses the octet between two indexes. Returns -1 unless it is a decimal from 0 to 255. */
   private static int number(String text, int from, int to) {
     if (to <= from || to - from > 3 || (to - from > 1 && text.charAt(from) == '0')) {
       return -1;
@@ -49,7 +49,7 @@ public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
     return value < 256 ? value : -1;
   }
 
-  /** Whether other machines can send to it: to one machine, and not each to itself. */
+  /** Excludes 0.0.0.0/8, loopback, multicast and reserved addresses. */
   @Override
   public boolean isHost() {
     int first = part(0);

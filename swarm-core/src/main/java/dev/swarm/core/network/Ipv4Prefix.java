@@ -3,9 +3,9 @@ package dev.swarm.core.network;
 import java.util.Optional;
 
 /**
- * An address with the length of its subnet's prefix, or the subnet itself: {@code 10.0.1.5/24}.
+ * An IPv4 address or subnet in CIDR notation, such as {@code 10.0.1.5/24}.
  *
- * @param length how many bits all addresses of the subnet share
+ * @param length the prefix length in bits
  */
 public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Prefix> {
   public Ipv4Prefix {
@@ -14,7 +14,7 @@ public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Pre
     }
   }
 
-  /** Reads {@code 10.0.1.5/24}; without a length it is one address alone. */
+  /** Parses CIDR notation. An address without a length becomes a /32. */
   public static Optional<Ipv4Prefix> parse(String text) {
     int slash = text.indexOf('/');
     if (slash < 0) {
@@ -28,12 +28,12 @@ public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Pre
         .map(address -> new Ipv4Prefix(address, Integer.parseInt(length)));
   }
 
-  /** A prefix that is known to be one. */
+  /** Parses CIDR notation, and throws if it is invalid. */
   public static Ipv4Prefix of(String text) {
     return parse(text).orElseThrow(() -> new IllegalArgumentException("not a prefix: " + text));
   }
 
-  /** The prefix that has only this address. */
+  /** Returns the /32 prefix of an address. */
   public static Ipv4Prefix alone(Ipv4 address) {
     return new Ipv4Prefix(address, Integer.SIZE);
   }
@@ -51,7 +51,7 @@ public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Pre
     return (other.bits() & mask()) == (address.bits() & mask());
   }
 
-  /** Which address of the subnet {@code other} is, counted from its first. */
+  /** Returns the host bits of {@code other}: its offset in the subnet. */
   public int offset(Ipv4 other) {
     return other.bits() & ~mask();
   }

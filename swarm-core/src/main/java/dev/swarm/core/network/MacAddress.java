@@ -4,16 +4,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A hardware address.
+ * An Ethernet MAC address.
  *
- * @param bits its six bytes, the first one highest
+ * @param bits the six bytes, big-endian
  */
 public record MacAddress(long bits) implements Comparable<MacAddress> {
   private static final int BYTES = 6;
 
-  /**
-   * The one that belongs to an address by rule, as stock engines have it too: 02:42 and its bytes.
-   */
+  /** Derives the MAC address from an IP address as Docker Engine does: 02:42 and the four bytes. */
   public static MacAddress of(Ipv4 address) {
     return new MacAddress(0x0242L << Integer.SIZE | Integer.toUnsignedLong(address.bits()));
   }
@@ -34,7 +32,7 @@ public record MacAddress(long bits) implements Comparable<MacAddress> {
     return Optional.of(new MacAddress(bits));
   }
 
-  /** Whether it can be a device's: it is not nobody's, nor that of several. */
+  /** Whether this is a non-zero unicast address. */
   public boolean isOfOne() {
     long first = bits >>> ((BYTES - 1) * Byte.SIZE);
     return bits != 0 && (first & 1) == 0;

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Change of one network's state. Each object is given as it is now; an absent one is gone. */
+/**
+ * An incremental update to one network's state. Each entry holds an object's new value, or empty if
+ * it was removed.
+ */
 public record NetworkChange(
     Optional<NetworkShape> shape,
     SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints,
@@ -25,7 +28,7 @@ public record NetworkChange(
     nodes = Collections.unmodifiableSortedMap(nodes);
   }
 
-  /** What makes {@code later} of {@code earlier}, and nothing that is the same in both. */
+  /** Returns the minimal change that turns {@code earlier} into {@code later}. */
   public static NetworkChange between(NetworkState earlier, NetworkState later) {
     return new NetworkChange(
         earlier.shape().equals(later.shape()) ? Optional.empty() : Optional.of(later.shape()),
@@ -53,7 +56,7 @@ public record NetworkChange(
     return changed;
   }
 
-  /** One change that does what this one and then {@code later} do. */
+  /** Merges this change with a later one. */
   public NetworkChange then(NetworkChange later) {
     return new NetworkChange(
         later.shape.or(() -> shape),
@@ -72,7 +75,7 @@ public record NetworkChange(
     return shape.isEmpty() && size() == 0;
   }
 
-  /** How many objects it names. */
+  /** Returns the number of changed endpoints, services and nodes. */
   public int size() {
     return endpoints.size() + services.size() + nodes.size();
   }

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A task's place on a network.
+ * A task's endpoint on an overlay network: its address, location, DNS names and health.
  *
- * @param given its hardware address, where that does not follow from {@code address}
- * @param service {@link ServiceId#NONE} for a container that a node's user attached
- * @param names its own: the container's first, then those of its host
+ * @param given its MAC address, if that is not derived from {@code address}
+ * @param service {@link ServiceId#NONE} for a standalone container
+ * @param names the container's name, followed by its hostnames
  * @param aliases further names of its service on this network
- * @param draining it is being stopped: flows that exist live on, new ones are not sent to it
- * @param healthy it runs, and its health check, if it has one, passes
+ * @param draining the task is shutting down: it keeps its connections but gets no new ones
+ * @param healthy the task is running and passes its health check, if it has one
  */
 public record NetworkEndpoint(
     TaskId task,
@@ -31,7 +31,9 @@ public record NetworkEndpoint(
     aliases = List.copyOf(aliases);
   }
 
-  /** One whose hardware address follows from its own, as all do that managers of ours tell. */
+  /**
+   * Creates an endpoint whose MAC address is derived from its IP address, as with native managers.
+   */
   public NetworkEndpoint(
       TaskId task,
       Ipv4 address,
@@ -48,7 +50,7 @@ public record NetworkEndpoint(
     return given.orElseGet(() -> MacAddress.of(address));
   }
 
-  /** The same place, of a task that does not answer. */
+  /** Returns a copy that is marked unhealthy. */
   NetworkEndpoint silent() {
     return new NetworkEndpoint(
         task, address, given, node, service, names, aliases, draining, false);
@@ -65,7 +67,7 @@ public record NetworkEndpoint(
     return node.isNone();
   }
 
-  /** Whether new flows and lookups may be given it. */
+  /** Whether DNS and load balancing may use this endpoint. */
   public boolean serves() {
     return healthy && !draining;
   }

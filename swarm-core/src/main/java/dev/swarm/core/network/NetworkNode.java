@@ -4,12 +4,12 @@ import dev.swarm.core.model.NodeId;
 import java.util.Optional;
 
 /**
- * A node with a part in a network.
+ * A node that is attached to an overlay network.
  *
  * @param tunnelEndpoint the node's data path address, to which other nodes send VXLAN packets;
  *     {@link #NOWHERE} while it is not known
- * @param address its own on the network, from which it answers for virtual addresses and names
- * @param stock whether it is a stock engine, which hears by gossip who else is there
+ * @param address the node's own address on the network, used for load balancing and DNS
+ * @param stock whether it is a Docker Engine node, which learns endpoints by gossip
  */
 public record NetworkNode(
     NodeId id, IpAddress tunnelEndpoint, Optional<Ipv4> address, boolean stock) {
@@ -35,7 +35,7 @@ public record NetworkNode(
     return tunnelEndpoint instanceof Ipv4 ipv4 ? ipv4 : NOWHERE;
   }
 
-  /** Whether it is known where frames for it go. */
+  /** Whether the node's data path address is known. */
   public boolean isReachable() {
     return !tunnelEndpoint.equals(NOWHERE);
   }

@@ -24,11 +24,17 @@ import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Reads from the managers' records who is on a network. Of IPv6 nothing is said. */
+/**
+ * Derives a network's endpoints, services and nodes from the cluster state. IPv6 overlay addresses
+ * are ignored.
+ */
 final class NetworkRecords {
   private NetworkRecords() {}
 
-  /** Absent for a network that every node has for itself, or that has been given nothing yet. */
+  /**
+   * Returns the network's configuration; empty if it is node-local, or has no subnet or VXLAN ID
+   * yet.
+   */
   static Optional<NetworkShape> shape(Network network) {
     List<Ipv4Prefix> subnets = new ArrayList<>();
     for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
@@ -68,21 +74,23 @@ final class NetworkRecords {
   }
 
   /**
-   * Whether others reach the tasks of the node: it is not known to be down. A node that is not
-   * heard of may well be there.
+   * Whether the node's tasks count as reachable. A node in an unknown state may still be running.
    */
   private static boolean isThere(Node node) {
     return !node.isDown();
   }
 
-  /** Whether the endpoints of its tasks are the same with the node as it was and as it is. */
+  /** Whether a change to a node leaves the endpoints of its tasks unchanged. */
   static boolean isAlike(Node before, Node after) {
     return isThere(before) == isThere(after)
         && before.hostname().equals(after.hostname())
         && before.description().getPlatform().equals(after.description().getPlatform());
   }
 
-  /** Absent unless the task holds an address there, and a node to have it on that is there. */
+  /**
+   * Returns a task's endpoint; empty unless it is dispatched, holds an address on the network, and
+   * its node is not Down.
+   */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
         snapshot
@@ -108,7 +116,7 @@ final class NetworkRecords {
         names(task, snapshot.nodes().find(task.node()).orElseThrow()),
         aliases(snapshot, network, task),
         !task.isRunnable(),
-        // An agent says so of a container only once its health check, if it has one, has passed.
+        // An agent reports RUNNING only after the container's health check, if any, has passed.
         task.state() == TaskState.RUNNING);
   }
 
@@ -145,7 +153,7 @@ final class NetworkRecords {
     return aliases;
   }
 
-  /** Absent unless the service is on the network. */
+  /** Returns the service's VIP and ports on the network; empty if it is not on the network. */
   static Optional<NetworkService> service(Snapshot snapshot, NetworkShape shape, ServiceId id) {
     return snapshot
         .services()
@@ -196,7 +204,7 @@ final class NetworkRecords {
     };
   }
 
-  /** Where a service has a virtual address, and where it asked to be. */
+  /** Returns the IDs of the networks on which a service has a VIP, or that its spec names. */
   static SortedSet<String> networksOf(Snapshot snapshot, Service service) {
     SortedSet<String> ids = new TreeSet<>();
     service.endpoint().getVirtualIpsList().forEach(ip -> ids.add(ip.getNetworkId()));
@@ -214,8 +222,8 @@ final class NetworkRecords {
   }
 
   /**
-   * Absent unless the node has a part in the network, by an address of its own or by tasks. A node
-   * that is not heard of keeps its part: not to know is not to have gone.
+   * Returns the node's entry; empty unless it has an address or tasks on the network. An
+   * unresponsive node keeps its entry, because it may still be running.
    */
   static Optional<NetworkNode> node(Snapshot snapshot, String network, NodeId id) {
     Optional<Node> node = snapshot.nodes().find(id);

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service on a network.
+ * A service's VIP and published ports on one overlay network.
  *
- * @param virtualIp the address that stands for all its tasks; absent where its name does
- * @param ports those that every node answers for it; of interest on the ingress network only
+ * @param virtualIp the VIP; absent with DNS round-robin
+ * @param ports the routing mesh ports; only used on the ingress network
  */
 public record NetworkService(
     ServiceId id, String name, Optional<Ipv4> virtualIp, List<PublishedPort> ports) {

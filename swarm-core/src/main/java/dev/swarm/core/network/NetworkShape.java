@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Definition of a network, without those who are on it.
+ * The configuration of an overlay network, without its endpoints.
  *
- * @param id the cluster's id of it
+ * @param id the network's ID in the swarm
  * @param subnets at least one
- * @param vxlan the number of the VXLAN that carries it between nodes
- * @param mtu what its user asked for, in bytes
- * @param ingress whether published ports reach tasks through it
- * @param internal whether it has no way out
+ * @param vxlan the VXLAN ID
+ * @param mtu the MTU that the user requested, in bytes
+ * @param ingress whether it carries routing mesh traffic
+ * @param internal whether it has no external connectivity
  * @param encrypted whether traffic between nodes is encrypted with IPsec
  */
 public record NetworkShape(
@@ -39,7 +39,7 @@ public record NetworkShape(
     this(id, name, subnets, vxlan, mtu, ingress, internal, false);
   }
 
-  /** An address of the network with the length of its subnet; alone where it is in none of them. */
+  /** Returns the address with its subnet's prefix length, or as a /32 if no subnet contains it. */
   public Ipv4Prefix withLength(Ipv4 address) {
     for (Ipv4Prefix subnet : subnets) {
       if (subnet.contains(address)) {

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** State of one network, the same for every node on it. */
+/** The configuration, endpoints, services and nodes of one overlay network. */
 public record NetworkState(
     NetworkShape shape,
     Table<TaskId, NetworkEndpoint> endpoints,
     Table<ServiceId, NetworkService> services,
     Table<NodeId, NetworkNode> nodes) {
 
-  /** A network that nobody is on. */
+  /** Returns the state of an empty network. */
   public static NetworkState of(NetworkShape shape) {
     return new NetworkState(shape, Table.empty(), Table.empty(), Table.empty());
   }
@@ -45,7 +45,7 @@ public record NetworkState(
     }
   }
 
-  /** The same, but that new flows and lookups are not given these tasks. */
+  /** Returns a copy in which these tasks are excluded from DNS and load balancing. */
   public NetworkState withSilent(Collection<TaskId> tasks) {
     SortedMap<TaskId, Optional<NetworkEndpoint>> silent = new TreeMap<>();
     for (TaskId task : tasks) {
@@ -59,7 +59,7 @@ public record NetworkState(
         : new NetworkState(shape, edited(endpoints, silent), services, nodes);
   }
 
-  /** The same without stock engines, and so without a way to their tasks. */
+  /** Returns a copy without Docker Engine nodes, which makes their tasks unreachable. */
   public NetworkState withoutStock() {
     SortedMap<NodeId, Optional<NetworkNode>> stock = new TreeMap<>();
     nodes.stream()
@@ -70,7 +70,7 @@ public record NetworkState(
         : new NetworkState(shape, endpoints, services, edited(nodes, stock));
   }
 
-  /** Whether both say the same, however they came about. */
+  /** Whether both states have equal content. */
   public boolean saysTheSameAs(NetworkState other) {
     return NetworkChange.between(this, other).isEmpty();
   }

@@ -23,20 +23,20 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The state of every network that spans nodes, as the managers' records have it. The next one is
- * made of what a step changed: its cost follows the change, not the networks.
+ * The state of all overlay networks, derived from the cluster state. Updates are incremental: their
+ * cost is proportional to the change.
  *
- * @param index of the log, up to which everything is in it
- * @param networks by their ids
+ * @param index the last Raft log index that is included
+ * @param networks the states by network ID
  */
 public record NetworkStates(long index, Table<String, NetworkState> networks) {
   public static final NetworkStates EMPTY = new NetworkStates(0, Table.empty());
 
   /**
-   * What became of the networks in one step.
+   * The result of one incremental update.
    *
-   * @param changes of those that were there before and still are, where something differs
-   * @param replaced those that came or went
+   * @param changes the changes to networks that existed before and after the update
+   * @param replaced the IDs of the networks that were added or removed
    */
   public record Step(
       NetworkStates states, SortedMap<String, NetworkChange> changes, SortedSet<String> replaced) {
@@ -46,7 +46,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     }
   }
 
-  /** All of a snapshot. Looks at every object. */
+  /** Builds all states from a snapshot by scanning every object. */
   public static NetworkStates of(Snapshot snapshot) {
     Touched touched = new Touched();
     touched.networks.addAll(snapshot.networks().keys());
@@ -56,7 +56,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return EMPTY.after(snapshot, touched).states;
   }
 
-  /** These states after the steps that led to {@code snapshot}. */
+  /** Applies the deltas that produced {@code snapshot}. */
   public Step after(Snapshot snapshot, List<Delta> deltas) {
     Touched touched = new Touched();
     deltas.forEach(delta -> touch(snapshot, delta, touched));
@@ -77,8 +77,8 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           && NetworkRecords.isAlike(changed.before().get(), changed.after().get())) {
         continue;
       }
-      // Nobody reaches the tasks of a node that is gone, and all of them come back with it.
-      // Their host names may be made of its own.
+      // A node's tasks lose and regain their endpoints with the node, and their hostnames may
+      // depend on it.
       snapshot
           .tasksOn(changed.latest().id())
           .tasks()
@@ -155,7 +155,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return changes;
   }
 
-  /** What one node is to know: of the networks that it has a part in. */
+  /** Returns a node's view: the networks among {@code parts} to which it is attached. */
   public NetworkView view(NodeId node, Collection<String> parts) {
     SortedMap<String, NetworkState> seen = new TreeMap<>();
     for (String id : parts) {
@@ -167,7 +167,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return new NetworkView(index, seen);
   }
 
-  /** The networks that a node has a part in: by an address of its own, or by tasks. */
+  /** Returns the IDs of the networks on which a node or its tasks have an attachment. */
   public static SortedSet<String> partsOf(Snapshot snapshot, NodeId node) {
     SortedSet<String> ids = new TreeSet<>();
     snapshot
@@ -184,7 +184,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return ids;
   }
 
-  /** What is to be looked at again, by network. */
+  /** The IDs of the objects to recompute, by network. */
   private static final class Touched {
     final SortedSet<String> networks = new TreeSet<>();
     final Map<String, SortedSet<TaskId>> tasks = new TreeMap<>();
@@ -206,13 +206,13 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
     void node(Snapshot snapshot, Node node) {
       node.networks().forEach(place -> add(nodes, place.network(), node.id()));
-      // Its address may be another one, wherever it has tasks.
+      // Its data path address may have changed, which affects every network of its tasks.
       for (String network : partsOf(snapshot, node.id())) {
         add(nodes, network, node.id());
       }
     }
 
-    /** Of a network that is new here: mostly nobody is on it yet. */
+    /** Marks all objects of a new network, which is usually still empty. */
     void all(Snapshot snapshot, String network) {
       snapshot.services().values().forEach(service -> service(snapshot, service));
       for (Node node : snapshot.nodes().values()) {

@@ -6,10 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * State of all networks that one node is on.
+ * The state of all overlay networks to which one node is attached.
  *
- * @param index of the log, up to which everything is in it
- * @param networks by their ids
+ * @param index the last Raft log index that is included
+ * @param networks the states by network ID
  */
 public record NetworkView(long index, SortedMap<String, NetworkState> networks) {
   public static final NetworkView EMPTY = new NetworkView(0, new TreeMap<>());
@@ -18,10 +18,7 @@ public record NetworkView(long index, SortedMap<String, NetworkState> networks) 
     networks = Collections.unmodifiableSortedMap(networks);
   }
 
-  /**
-   * The view after {@code change}. A change of a network that is not known is passed over: only a
-   * whole one begins it.
-   */
+  /** Returns the view after {@code change}. Ignores an incremental change to an unknown network. */
   public NetworkView apply(ViewChange change) {
     SortedMap<String, NetworkState> next = new TreeMap<>(networks);
     change

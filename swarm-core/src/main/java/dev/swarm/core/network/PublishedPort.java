@@ -3,10 +3,10 @@ package dev.swarm.core.network;
 import java.util.Optional;
 
 /**
- * A port that every node answers for a service.
+ * A service's port in the routing mesh.
  *
- * @param published on the nodes
- * @param target in the tasks
+ * @param published the port on the nodes
+ * @param target the port in the tasks
  * @param hostAddress the only destination address on which the port is open; empty for all of a
  *     node's addresses. A node that does not have this address does not open the port.
  */
@@ -17,13 +17,13 @@ public record PublishedPort(
     this(transport, published, target, Optional.empty());
   }
 
-  /** What has ports. */
+  /** A transport protocol. */
   public enum Transport {
     TCP,
     UDP,
     SCTP;
 
-    /** As nftables and people write it. */
+    /** Returns the lower-case name, as nftables uses it. */
     public String word() {
       return switch (this) {
         case TCP -> "tcp";

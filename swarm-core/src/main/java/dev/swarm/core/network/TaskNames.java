@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The names by which others on its networks find a container, as among stock engines. */
+/** Computes a container's DNS names on its networks, as Docker Engine does. */
 final class TaskNames {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}");
   private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{64}");
@@ -17,10 +17,10 @@ final class TaskNames {
   private TaskNames() {}
 
   /**
-   * Its own name first; then its container's short id, which is the host name unless the service
-   * gives one, and that one. Members of a clustered program call each other by their host names.
+   * Returns the task's name, the short container ID (the default hostname), and any configured
+   * hostname. Clustered applications address their peers by hostname.
    *
-   * @param node on which it runs
+   * @param node the node on which the task runs
    */
   static List<String> of(Task task, NodeDescription node) {
     List<String> names = new ArrayList<>(List.of(TaskContext.nameOf(task)));
@@ -42,11 +42,11 @@ final class TaskNames {
           ? ""
           : TaskContext.of(task, node.getHostname(), node.getPlatform()).hostname(given);
     } catch (TemplateError e) {
-      return ""; // its node finds the same, and rejects the task
+      return ""; // the node gets the same error and rejects the task
     }
   }
 
-  /** That of a container without a service. One that its user gave no name has none here. */
+  /** Returns a standalone container's name, or no name if only its ID is known. */
   static List<String> ofAttached(String container) {
     return NAME.matcher(container).matches() && !CONTAINER_ID.matcher(container).matches()
         ? List.of(container)

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Puts together what an {@link UpdateWriter} took apart. Nothing is new before the message with the
- * end mark.
+ * Reassembles a change to a node's networks from the messages that {@link UpdateWriter} split it
+ * into.
  */
 public final class UpdateReader {
   private static final int PORT_MAX = 65_535;
@@ -37,9 +37,9 @@ public final class UpdateReader {
   }
 
   /**
-   * What is new, once all of it has come.
+   * Adds a message, and returns the complete change once the last message has arrived.
    *
-   * @throws IllegalArgumentException if it says what cannot be
+   * @throws IllegalArgumentException if the update is invalid
    */
   public Optional<ViewChange> take(NetworkUpdate message) {
     for (NetworkPiece piece : message.getPiecesList()) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /** Writes changes of a node's networks as messages of bounded size. */
 public final class UpdateWriter {
-  /** How many endpoints, services and nodes one message names at most. */
+  /** The maximum number of endpoints, services and nodes in one message. */
   static final int OBJECTS_MAX = 500;
 
   private final List<NetworkUpdate> messages = new ArrayList<>();

@@ -5,30 +5,30 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Change of a node's view.
+ * An incremental update to the state of all networks to which one node is attached.
  *
- * @param index of the log, up to which the view then has everything
- * @param networks those of which there is something new, by their ids
+ * @param index the last Raft log index that the updated view includes
+ * @param networks the updates by network ID
  */
 public record ViewChange(long index, SortedMap<String, News> networks) {
 
-  /** What is new of one network. */
+  /** The update for one network. */
   public sealed interface News {}
 
-  /** All of it: the node is on it from now on, or begins anew. */
+  /** The network's full state, sent when the node attaches or resynchronizes. */
   public record Whole(NetworkState state) implements News {}
 
-  /** What differs from before. */
+  /** An incremental change to a known network. */
   public record Changed(NetworkChange change) implements News {}
 
-  /** The node has no part in it any more. */
+  /** The node is no longer attached to the network. */
   public record Gone() implements News {}
 
   public ViewChange {
     networks = Collections.unmodifiableSortedMap(networks);
   }
 
-  /** What makes {@code later} of {@code earlier}. */
+  /** Returns the change that turns {@code earlier} into {@code later}. */
   public static ViewChange between(NetworkView earlier, NetworkView later) {
     SortedMap<String, News> news = new TreeMap<>();
     later
@@ -50,7 +50,7 @@ public record ViewChange(long index, SortedMap<String, News> networks) {
     return new ViewChange(later.index(), news);
   }
 
-  /** One change that does what this one and then {@code later} do. */
+  /** Merges this change with a later one. */
   public ViewChange then(ViewChange later) {
     SortedMap<String, News> both = new TreeMap<>(networks);
     later.networks.forEach(
@@ -66,7 +66,7 @@ public record ViewChange(long index, SortedMap<String, News> networks) {
           switch (first) {
             case Whole whole -> new Whole(whole.state().apply(changed.change()));
             case Changed before -> new Changed(before.change().then(changed.change()));
-            case Gone gone -> gone; // a change of what is not known is passed over
+            case Gone gone -> gone; // a change to an unknown network is ignored
           };
     };
   }

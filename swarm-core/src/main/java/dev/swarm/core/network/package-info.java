@@ -1,6 +1,6 @@
 /**
- * Networks as nodes know them, as values: which addresses there are, on which nodes, and how that
- * changes.
+ * Immutable models of overlay networks as nodes see them: endpoints, services and nodes, and
+ * incremental changes to them.
  */
 @NullMarked
 package dev.swarm.core.network;

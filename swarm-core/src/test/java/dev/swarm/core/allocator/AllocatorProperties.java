@@ -36,7 +36,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Laws of what is given out: nothing twice, nothing for ever, and the same by every leader. */
+/**
+ * Property tests of network allocation: nothing is allocated twice or leaked, even across leader
+ * changes.
+ */
 class AllocatorProperties {
 
   @Property(tries = 60)
@@ -51,8 +54,8 @@ class AllocatorProperties {
   }
 
   /**
-   * Who leads may change at any time. Which address is whose then depends on the order in which
-   * things are looked at; that each has one owner does not.
+   * After a failover, the assignment of addresses depends on the reconcile order, but each still
+   * has one owner.
    */
   @Property(tries = 30)
   void leadersThatChangeKeepNothingAndForgetNothing(@ForAll @Size(max = 25) List<Integer> numbers) {
@@ -140,7 +143,7 @@ class AllocatorProperties {
               .orElseThrow()
               .contains(Subnet.address(Addresses.bare(next.get())).orElseThrow()));
     }
-    // Without the gateway, and without the subnet's own two addresses where it has more.
+    // Excludes the gateway and, except in a /31, the network and broadcast addresses.
     assertEquals((1 << (32 - bits)) - (bits == 31 ? 1 : 3), drawn.size());
   }
 
@@ -169,15 +172,13 @@ class AllocatorProperties {
     }
   }
 
-  /** Things that happen to networks, from any numbers. */
+  /** Applies random network, service and node operations to the test cluster. */
   private static final class Play {
     private final Stage stage;
     private final List<NodeId> drained;
     private int names;
 
-    /**
-     * @param drained nodes that are drained and taken back now and then
-     */
+    /** Creates a generator that also drains and reactivates the nodes in {@code drained}. */
     Play(Stage stage, List<NodeId> drained) {
       this.stage = stage;
       this.drained = drained;
@@ -252,7 +253,7 @@ class AllocatorProperties {
     }
   }
 
-  /** The addresses that nodes, tasks and services say they have, of each network. */
+  /** Returns the addresses held by nodes, tasks and services, by network. */
   private static Map<String, List<String>> held(Snapshot snapshot) {
     Map<String, List<String>> held = new HashMap<>();
     snapshot.nodes().values().forEach(node -> collect(node.networks(), held));

@@ -34,7 +34,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Stories of networks: who is on which, by which address, and until when. */
+/**
+ * Scenario tests of task placement on networks, and of allocating and releasing addresses, subnets
+ * and keys.
+ */
 class AllocatorTest {
   private final Stage stage = new Stage();
 
@@ -52,7 +55,7 @@ class AllocatorTest {
     stage.settle();
     assertEquals(List.of("10.0.0.4/24", "10.0.0.5/24"), addresses(web));
     assertTrue(stage.wanted(web).stream().allMatch(task -> task.node().equals(stock)));
-    // The service has the first one, its node one before its tasks.
+    // The VIP is allocated first, then the node's address, then the tasks' addresses.
     assertEquals("10.0.0.2/24", stage.service(web).endpoint().getVirtualIps(0).getAddr());
     assertEquals(
         List.of(new Attachment(net.id(), List.of("10.0.0.3/24"))), stage.node(stock).networks());
@@ -111,7 +114,7 @@ class AllocatorTest {
     assertEquals(List.of(), waiting(web));
   }
 
-  /** So many nodes, on an ingress network of five addresses. */
+  /** Creates {@code count} nodes on an ingress network with five addresses. */
   private List<NodeId> onSmallIngress(int count) {
     NetworkSpec.Builder spec = NetworkPlan.ingress().toBuilder();
     spec.getIpamBuilder().clearConfigs().addConfigsBuilder().setSubnet("10.1.0.0/29");
@@ -452,7 +455,7 @@ class AllocatorTest {
     assertEquals("10.9.0.0/24", subnet(network("f", "10.9.0.0/24")));
   }
 
-  /** {@code stack deploy}, {@code stack rm}, {@code stack deploy} at once, with a stop grace. */
+  /** Models a stack that is removed and redeployed while its old tasks are still stopping. */
   @Test
   void whatANodeHasNotLetGoOfIsNotGivenAway() {
     stage.ours(stage.node("n"));
@@ -500,7 +503,9 @@ class AllocatorTest {
     assertEquals(TaskState.RUNNING, stage.only(stage.wanted(again)).state());
   }
 
-  /** Engines have one network of a name, and would put the new tasks on the old one. */
+  /**
+   * Docker Engine identifies networks by name, and would attach the new tasks to the old network.
+   */
   @Test
   void anEngineThatStillHasANetworkOfThatNameIsWaitedFor() {
     stage.stock(stage.node("n"));

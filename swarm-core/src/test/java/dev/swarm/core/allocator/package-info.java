@@ -1,4 +1,4 @@
-/** Laws and stories of what is given out. */
+/** Property and scenario tests of address, subnet and key allocation. */
 @NullMarked
 package dev.swarm.core.allocator;
 

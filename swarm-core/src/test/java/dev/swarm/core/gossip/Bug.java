@@ -23,36 +23,36 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mistakes planted on purpose, to see that the laws catch them. Each is made of what a member hears
- * otherwise than it was said, or of what surrounds the members.
+ * Bugs that are injected into the gossip simulation to prove that its checks detect them. Each
+ * alters received messages or the members' environment.
  */
 enum Bug {
-  /** Who begins anew keeps its name. */
+  /** A restarted member keeps its name. */
   OLD_NAME,
-  /** Messages are sealed with the newest key, which some do not have yet. */
+  /** Messages are encrypted with the newest key, which some members do not have yet. */
   NEWEST_KEY,
-  /** Whatever is said of a row is said at the same time. */
+  /** All entry updates carry the same Lamport time. */
   STANDING_CLOCK,
-  /** Of some rows the last word counts that is heard with all others, not the last one said. */
+  /** For some entries, a stale value from a bulk sync overrides newer updates. */
   STALE_ROW,
-  /** A deletion is forgotten once it was told. */
+  /** Bulk syncs omit tombstones. */
   HASTY_REAPING,
-  /** A deletion is remembered as long by whoever hears of it last as by its first. */
+  /** A tombstone's lifetime restarts at each member that receives it. */
   ENDLESS_TOMBSTONE,
-  /** Who is suspected does not say that it is there, nor answers who asks it about that. */
+  /** A suspected member neither refutes the suspicion nor answers pings that carry it. */
   NO_REFUTATION,
-  /** Who has left a network is on it, for whom the exchange of everything tells it. */
+  /** Push/pull syncs lose the flag that a member has left a network. */
   UNSEEN_LEAVING;
 
   private static final int TOMBSTONE_SECONDS = 1800;
 
-  /** What becomes of a word about a row, or nothing. */
+  /** Alters an entry update, or drops it by returning empty. */
   @FunctionalInterface
   private interface Mistake {
     Optional<TableEvent.Builder> in(TableEvent.Builder event, boolean bySync);
   }
 
-  /** What {@code self} hears of a message. */
+  /** Returns the messages that {@code self} receives in place of {@code said}. */
   List<Message> heard(Message said, String self, long now) {
     return switch (this) {
       case OLD_NAME, NEWEST_KEY -> List.of(said);
@@ -75,7 +75,7 @@ enum Bug {
     };
   }
 
-  /** Whether {@code self} takes no notice of a datagram at all. */
+  /** Whether {@code self} drops the whole datagram. */
   boolean ignores(List<Message> datagram, String self) {
     return this == NO_REFUTATION
         && datagram.stream()

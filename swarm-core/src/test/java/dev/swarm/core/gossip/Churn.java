@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** What happens to machines: containers come and go, and now and then something fails. */
+/**
+ * Drives the gossip simulation with random container changes, crashes, partitions and packet loss.
+ */
 final class Churn {
   private static final List<String> NETWORKS = List.of("back", "front");
   private static final int CONTAINERS = 4;
@@ -14,23 +16,21 @@ final class Churn {
   private static final int AWAY_MAX = 60_000;
   private static final double LOST_MAX = 0.4;
 
-  /** After so long whoever was away is back, if nothing else happens. */
+  /** The time after which every injected fault has ended, in milliseconds. */
   static final int BACK_BY_THEN = CUT_MAX;
 
   private final SimGossip sim;
   private final RandomGenerator random;
   private final int hosts;
 
-  /**
-   * @param hosts how many there are; the first few are who the others look for
-   */
+  /** Creates a driver for {@code hosts} hosts, of which the first three are the seed peers. */
   Churn(SimGossip sim, int hosts) {
     this.sim = sim;
     random = sim.random;
     this.hosts = hosts;
   }
 
-  /** All are on all networks, where they have nothing yet. */
+  /** Starts all hosts and joins them to all networks, without containers. */
   void begin() {
     for (int host = 0; host < hosts; host++) {
       start(host);
@@ -44,7 +44,7 @@ final class Churn {
     sim.start(host, 0, 1, 2);
   }
 
-  /** One thing happens. */
+  /** Performs one random event. */
   void step() {
     int host = random.nextInt(hosts);
     switch (random.nextInt(40)) {
@@ -55,7 +55,7 @@ final class Churn {
       }
       case 1 -> {
         sim.kill(host);
-        leaveNetwork(host, one(NETWORKS)); // the machine was started anew, and its containers ended
+        leaveNetwork(host, one(NETWORKS)); // the reboot ended its containers
         sim.later(random.nextInt(AWAY_MAX), () -> start(host));
       }
       case 2 -> {

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whatever is lost, doubled or late: in the end all members know the same, it is true, and they
- * remember nothing else. {@code -Dgossip.hours=24} lets so much time pass for {@code
- * -Dgossip.nodes}, {@code -Dgossip.seeds} tries more small clusters.
+ * Checks in simulation that gossip converges and leaks no state, despite lost, duplicated and
+ * delayed messages. {@code -Dgossip.hours} and {@code -Dgossip.nodes} size the long run; {@code
+ * -Dgossip.seeds} sets the number of small clusters.
  */
 class GossipClusterTest {
   private static final String NETWORK = "network";
@@ -24,13 +24,13 @@ class GossipClusterTest {
   private static final int HOUR = 60 * MINUTE;
   private static final int HEARD_BY_THEN = 5 * MINUTE;
 
-  /** Every few minutes each exchanges all it knows with each. */
+  /** Within this time, every pair of members has done a full sync. */
   private static final int MET_BY_THEN = 15 * MINUTE;
 
-  /** Deletions are remembered for half an hour. */
+  /** Tombstones expire after half an hour. */
   private static final int FORGOTTEN_BY_THEN = 35 * MINUTE;
 
-  /** Clocks are of 64 bits, and only what was said counts. */
+  /** The limit on Lamport clock growth per hour. The clocks have 64 bits and count only events. */
   private static final int TICKED_AN_HOUR = 1_000_000;
 
   private static final int SLACK = 2;
@@ -88,7 +88,7 @@ class GossipClusterTest {
     }
   }
 
-  /** But what those remember who have just begun. */
+  /** Asserts that the members hold no more state than freshly started ones. */
   private static void remembersNothingElse(SimGossip sim) {
     SimGossip others = sim.anew();
     others.run(MET_BY_THEN);

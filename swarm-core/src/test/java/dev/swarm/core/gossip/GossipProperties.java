@@ -24,12 +24,15 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Whatever comes is read or refused, and what was written is read. */
+/**
+ * Property tests of gossip encoding and encryption: messages round-trip, and malformed input is
+ * rejected cleanly.
+ */
 class GossipProperties {
   private static final Keyring KEYS =
       new Keyring(List.of(ByteString.copyFromUtf8("sixteen bytes...")));
 
-  /** Reads, or says why not; anything else would be a fault. */
+  /** Decodes the bytes; any exception other than {@link MalformedException} fails the test. */
   private static void read(byte[] bytes) {
     try {
       var _ = MessageCodec.datagram(bytes);
@@ -71,9 +74,7 @@ class GossipProperties {
     }
   }
 
-  /**
-   * Some kilobytes that stand for seven megabytes of noughts: each code for one more than the last.
-   */
+  /** Returns an LZW bomb: a few kilobytes that expand to 7 MB of zeros. */
   private static byte[] bomb() {
     BitSet bits = new BitSet();
     int at = 0;
@@ -86,7 +87,7 @@ class GossipProperties {
         width++;
       }
     }
-    bits.set(at); // of the code 257, which ends it
+    bits.set(at); // the end code, 257
     bits.set(at + 8);
     return bits.toByteArray();
   }

@@ -15,14 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What members remember: how much is in each of their collections, by field, and how far the
- * farthest of their clocks has come. Found by looking at all that can be reached, so that a new
- * collection needs no line here.
+ * Measures the state that gossip members retain: the size of each collection field, and the highest
+ * Lamport time. Uses reflection, so new collections are covered automatically.
  */
 final class Held {
   private static final String OURS = Held.class.getPackageName() + ".";
 
-  /** Whom a member asks next: as many as are there, and then fewer until all had their turn. */
+  /** The probe queue is excluded, because its size cycles between the member count and zero. */
   private static final String IN_TURN = "toProbe";
 
   final Map<String, Integer> sizes = new TreeMap<>();
@@ -37,7 +36,9 @@ final class Held {
     }
   }
 
-  /** What holds more than {@code before}, and more than a few things that may be under way. */
+  /**
+   * Describes the collections that exceed their size in {@code before} by more than {@code slack}.
+   */
   List<String> grownSince(Held before, int slack) {
     List<String> grown = new ArrayList<>();
     sizes.forEach(
@@ -73,7 +74,7 @@ final class Held {
     }
   }
 
-  /** Classes that the JVM makes are numbered. */
+  /** Returns the class name without the number that the JVM appends to lambda classes. */
   private static String withoutNumber(Class<?> type) {
     return type.getSimpleName().replaceFirst("\\$\\$.*", "");
   }

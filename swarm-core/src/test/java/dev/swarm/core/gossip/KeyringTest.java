@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Members understand one another while keys rotate, also where some have heard of it and some not.
- */
+/** Tests gossip encryption keys, especially between members that are one key rotation apart. */
 class KeyringTest {
   private static final byte[] WORDS = "words".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NONCE = new byte[Keyring.NONCE_BYTES];

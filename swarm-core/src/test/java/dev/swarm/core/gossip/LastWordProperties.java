@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Of each row the latest word counts, in whatever order and how often all are heard. */
+/**
+ * Checks that a NetworkDB entry takes its newest update, despite reordered and duplicated messages.
+ */
 class LastWordProperties {
   private static final String NETWORK = "network";
   private static final String OWNER = "owner";
@@ -59,7 +61,7 @@ class LastWordProperties {
     var _ = member.received(new Message.User(message.toByteString()), OTHER, 0);
   }
 
-  /** What its owner says at a time is always the same. */
+  /** Returns a random update whose type and value depend only on its Lamport time. */
   private static TableEvent event(Random random) {
     int time = 1 + random.nextInt(20);
     boolean deleted = time % 3 == 0;

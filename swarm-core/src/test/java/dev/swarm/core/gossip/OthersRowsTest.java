@@ -34,12 +34,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** What a node makes of a network when it hears of the others by gossip alone. */
+/** Tests how a node builds a network's state when it learns remote endpoints only from gossip. */
 class OthersRowsTest {
   private static final NodeId SELF = RandomViews.node(0);
   private static final Ipv4 HERE = RandomViews.dataPath(0);
 
-  /** The network as its managers say it to {@link #SELF}: with nobody else on it. */
+  /** Returns only the part of the network that is local to {@link #SELF}. */
   private static NetworkState assigned(NetworkState whole) {
     Table.Builder<NodeId, NetworkNode> self = Table.<NodeId, NetworkNode>empty().edit();
     self.put(SELF, new NetworkNode(SELF, HERE, Optional.of(own(whole))));
@@ -81,7 +81,7 @@ class OthersRowsTest {
     return rows;
   }
 
-  /** Who answers for a service, and where that is. */
+  /** Maps each serving endpoint to its service and host. */
   private static SortedMap<String, String> serving(NetworkState state) {
     SortedMap<String, String> serving = new TreeMap<>();
     for (NetworkEndpoint endpoint : state.endpoints().values()) {

@@ -28,7 +28,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a node of ours lets stock engines know. */
+/** Tests the NetworkDB entries that a native node publishes to Docker Engine nodes. */
 class OwnRowsTest {
   private static final NodeId HERE = new NodeId("here");
   private static final NodeId THERE = new NodeId("there");

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Machines whose containers are on networks, and the member of each, in a time of its own. What
- * carries their words loses, doubles and reorders datagrams. Streams get through or not.
+ * Simulates a cluster of gossip members in virtual time. Its network loses, duplicates and reorders
+ * datagrams, and TCP messages either arrive or fail.
  */
 final class SimGossip {
   private static final int DELAY_MILLIS_MAX = 20;
@@ -61,7 +61,7 @@ final class SimGossip {
     events.add(new Event(now + delay, numbers++, what));
   }
 
-  /** A member, anew if there was one, that looks for {@code partners}. */
+  /** Starts or restarts a host's member, with {@code partners} as seed peers. */
   void start(int host, int... partners) {
     SimMachine machine = machine(host);
     if (machine.name.isEmpty() || !plants(Bug.OLD_NAME)) {
@@ -119,7 +119,7 @@ final class SimGossip {
     lost = share;
   }
 
-  /** A new key for all, of which some hear late. */
+  /** Rotates the keys; each host gets them after a random delay. */
   void rotateKeys() {
     cluster = BootstrapKeys.rotate(cluster, Instant.ofEpochMilli(now), () -> "secret" + secrets++);
     Keyring next = keys();
@@ -133,7 +133,7 @@ final class SimGossip {
     return plants(Bug.NEWEST_KEY) ? new Keyring(sound.keys().reversed()) : sound;
   }
 
-  /** From now on the machine has so many containers on a network, or none and is not on it. */
+  /** Joins the host to a network, with {@code count} serving containers. */
   void have(int host, String network, int count) {
     SortedMap<Integer, SimMachine.Container> containers = new TreeMap<>();
     for (int i = 0; i < count; i++) {
@@ -143,7 +143,7 @@ final class SimGossip {
     tell(machine(host));
   }
 
-  /** A container comes, or what there is drains or goes. */
+  /** Sets a container's state, or removes the container if {@code next} is empty. */
   void change(int host, String network, int container, Optional<SimMachine.Container> next) {
     SimMachine machine = machine(host);
     SortedMap<Integer, SimMachine.Container> there =
@@ -189,7 +189,7 @@ final class SimGossip {
     }
   }
 
-  /** Whoever listens there. */
+  /** Returns the receiving member; empty if it is stopped or either host is partitioned. */
   private static Optional<GossipMember> reached(SimMachine from, SimMachine to, Keyring keys) {
     if (from.cut || to.cut) {
       return Optional.empty();
@@ -261,7 +261,7 @@ final class SimGossip {
     now = end;
   }
 
-  /** How long it took until all knew the truth. */
+  /** Runs until the members converge, and returns the elapsed milliseconds. */
   long untilAllKnow(long limit) {
     long from = now;
     while (!knowTheTruth()) {
@@ -274,8 +274,8 @@ final class SimGossip {
   }
 
   /**
-   * Whether all that are there know the rows of all on their networks, and no others, and have told
-   * of all that are not their own.
+   * Whether every running member holds exactly the current entries of its networks, and has
+   * reported the remote ones.
    */
   boolean knowTheTruth() {
     Map<String, Set<TableRow>> truth = new TreeMap<>();
@@ -292,7 +292,7 @@ final class SimGossip {
     return machines.values().stream().flatMap(machine -> machine.member().stream()).toList();
   }
 
-  /** Others, just begun, with the same containers: they have nothing to remember. */
+  /** Returns a freshly started simulation with the same hosts and containers. */
   SimGossip anew() {
     SimGossip others = new SimGossip(random.nextLong(), 0);
     for (SimMachine machine : machines.values()) {

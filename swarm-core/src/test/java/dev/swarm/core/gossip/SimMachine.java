@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of {@link SimGossip}, with its containers, and the member that speaks for them. */
+/** A simulated host in {@link SimGossip}, with its containers and its gossip member. */
 final class SimMachine {
-  /** How a container is. */
+  /** A container's state. */
   enum Container {
     SERVES,
     DRAINS
@@ -24,7 +24,7 @@ final class SimMachine {
   final MemberAddress at;
   final SortedMap<String, SortedMap<Integer, Container>> networks = new TreeMap<>();
 
-  /** The hosts at which its member looks for others. */
+  /** The hosts that its member uses as seed peers. */
   List<Integer> partners = List.of();
 
   Keyring keys;
@@ -58,7 +58,7 @@ final class SimMachine {
     return member == one;
   }
 
-  /** What the member says of the containers on each network; nothing once it said goodbye. */
+  /** Returns the entries that the member publishes on each network; none after it has left. */
   SortedMap<String, List<TableRow>> rows() {
     SortedMap<String, List<TableRow>> all = new TreeMap<>();
     if (member != null && !leaves) {
@@ -84,7 +84,7 @@ final class SimMachine {
     return rows;
   }
 
-  /** Whether the member holds this of its networks, and has told of all that is not its own. */
+  /** Whether the member holds exactly the expected entries, and has reported the remote ones. */
   boolean knows(Map<String, Set<TableRow>> truth) {
     if (member == null || leaves) {
       return true;

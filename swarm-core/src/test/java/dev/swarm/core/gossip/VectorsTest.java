@@ -42,7 +42,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What engines 20.10, 26.1 and 28.5 sent one another in a swarm that is gone. */
+/**
+ * Tests the gossip codec with packets captured from Docker Engine 20.10, 26.1 and 28.5, in a swarm
+ * that no longer exists.
+ */
 class VectorsTest {
   private static final Keyring KEYS =
       new Keyring(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is said of a cluster, fact by fact. */
+/** Tests the status and problem messages that the health rules derive from each kind of fact. */
 class HealthRulesTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final Duration LIFE = Duration.ofDays(90);
@@ -32,9 +32,7 @@ class HealthRulesTest {
   private static final Answer WELL = new Answer(QUICK, QUICK, ROOMY);
   private static final Answer LEADERLESS = new Answer(FAILED, FAILED, ROOMY);
 
-  /**
-   * @param words what its one problem says; nothing if there is none
-   */
+  /** A test case; {@code words} are phrases of its only problem, or empty if it has no problem. */
   record Row(String name, HealthFacts facts, Status status, String... words) {
     @Override
     public String toString() {
@@ -104,7 +102,7 @@ class HealthRulesTest {
         NOW, managers, nodes, tasks, networks, setAside, false, Instant.MIN, true);
   }
 
-  /** Three managers, and nothing else. */
+  /** Returns facts with three healthy managers and the given orchestration holds. */
   private static HealthFacts still(boolean holdsStill, Instant tasksStayUntil) {
     return new HealthFacts(
         NOW, three(), List.of(), List.of(), List.of(), List.of(), holdsStill, tasksStayUntil, true);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Overlay subnets and the networks of the nodes' hosts. */
+/** Tests that overlay subnets avoid the hosts' networks, and that overlaps are reported. */
 class HostSubnetsTest {
   private final Stage stage = new Stage();
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a cluster's state says of its health. */
+/** Tests the health facts about tasks, nodes and networks that are derived from a snapshot. */
 class StateHealthTest {
   private final Stage stage = new Stage();
 

@@ -1,4 +1,4 @@
-/** What is said of a cluster's health. */
+/** Tests of the cluster health report. */
 @NullMarked
 package dev.swarm.core.health;
 

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** What holds for every name that any container asks for. */
+/** Property tests of DNS resolution for containers on random networks. */
 class NamesProperties {
   private static final NodeId SELF = RandomViews.node(0);
 
-  /** Every name that there may be, and some that there are not. */
+  /** Returns a mix of names that may exist and names that do not. */
   private static List<String> names() {
     return Stream.of("s1", "s2", "s3", "alias0", "alias1", "alias2", "name1", "name4", "other")
         .flatMap(name -> Stream.of(name, "tasks." + name))
@@ -104,7 +104,7 @@ class NamesProperties {
         });
   }
 
-  /** Without where it was asked. */
+  /** Returns the answer without the network on which the query arrived. */
   private static Object said(Answer answer) {
     return answer instanceof Answer.Elsewhere elsewhere ? elsewhere.networks() : answer;
   }

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** What a container hears, name by name. */
+/** Tests the DNS answers that containers get for services, tasks and aliases. */
 class NamesTest {
   private static final NodeId HERE = new NodeId("here");
   private static final NodeId THERE = new NodeId("there");
@@ -108,7 +108,7 @@ class NamesTest {
     return new Answer.Addresses(List.of(addresses).stream().map(Ipv4::of).toList());
   }
 
-  /** Web with a virtual address, store without one, each with tasks here and there. */
+  /** Creates "web" with a VIP and "store" without one, each with a local and a remote task. */
   private void twoServices() {
     network(1, "back", false, false);
     service(1, WEB, "web", "10.0.1.100");

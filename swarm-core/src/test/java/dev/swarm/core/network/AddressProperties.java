@@ -10,7 +10,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
-/** Addresses are read as they are written, and nothing else is one. */
+/** Tests the parsing and formatting of IPv4 addresses, prefixes and MAC addresses. */
 class AddressProperties {
   @Property
   void ipv4ReadsWhatItWrites(@ForAll int bits) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Changes of networks: what they must make of a state, however they are put together. */
+/** Property tests of computing, merging and applying incremental changes to network state. */
 class NetworkStateProperties {
 
   private static void assertSameWord(NetworkView wanted, NetworkView got) {
@@ -36,7 +36,7 @@ class NetworkStateProperties {
     ViewChange second = ViewChange.between(middle, end);
 
     assertSameWord(end, start.apply(first.then(second)));
-    // Also where they do not fit: on a view that missed something before.
+    // This also holds for a view from which the changes were not computed.
     NetworkView other = views.view(0);
     assertSameWord(other.apply(first).apply(second), other.apply(first.then(second)));
   }

@@ -13,7 +13,9 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Views of a small swarm, all made by chance: nodes a to e, services, and tasks with addresses. */
+/**
+ * Generates random overlay network states for a small swarm, with nodes a to e, services and tasks.
+ */
 public final class RandomViews {
   private static final int NODES = 5;
   private static final int ADDRESSES = 20;
@@ -24,7 +26,7 @@ public final class RandomViews {
     random = new Random(seed);
   }
 
-  /** The ingress network and two others, each of them there or not. */
+  /** Returns a view with a random subset of three networks, one of which is the ingress network. */
   public NetworkView view(long index) {
     SortedMap<String, NetworkState> networks = new TreeMap<>();
     for (int number = 0; number < 3; number++) {
@@ -51,7 +53,7 @@ public final class RandomViews {
     return new NodeId("node" + (char) ('a' + number));
   }
 
-  /** Where a node sends and receives frames. */
+  /** Returns a node's data path address. */
   public static Ipv4 dataPath(int number) {
     return Ipv4.of("192.168.7." + (number + 1));
   }
@@ -64,7 +66,7 @@ public final class RandomViews {
             random.nextInt(6) == 0
                 ? Optional.empty()
                 : Optional.of(address(number, 200 + i + random.nextInt(2) * 10));
-        // The node whose kernel is looked at is ours.
+        // Node 0, the node under test, is always native.
         boolean stock = i > 0 && random.nextInt(3) == 0;
         nodes.put(node(i), new NetworkNode(node(i), dataPath(i), own, stock));
       }

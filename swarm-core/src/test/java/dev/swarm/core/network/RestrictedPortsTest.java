@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Ports with a host address in the network state that managers send. */
+/** Tests how managers encode a published port that is restricted to one host address. */
 class RestrictedPortsTest {
   @Test
   void aPortWithAHostAddressIsHiddenFromNodesThatDoNotKnowAddresses() {

@@ -21,7 +21,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** What is written for a node is what it reads, in pieces of bounded size. */
+/** Tests that network updates round-trip through messages of limited size. */
 class UpdateProperties {
 
   private static Optional<ViewChange> read(List<NetworkUpdate> messages) {
