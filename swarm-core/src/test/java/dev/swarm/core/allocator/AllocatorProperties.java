@@ -43,7 +43,7 @@ import net.jqwik.api.constraints.Size;
 class AllocatorProperties {
 
   @Property(tries = 60)
-  void nothingIsGivenOutTwice(@ForAll @Size(max = 40) List<Integer> numbers) {
+  void noAddressSubnetOrVxlanIdIsAllocatedTwice(@ForAll @Size(max = 40) List<Integer> numbers) {
     Stage stage = new Stage();
     Play play = new Play(stage);
     for (int number : numbers) {
@@ -58,7 +58,7 @@ class AllocatorProperties {
    * has one owner.
    */
   @Property(tries = 30)
-  void leadersThatChangeKeepNothingAndForgetNothing(@ForAll @Size(max = 25) List<Integer> numbers) {
+  void failoverNeitherLeaksNorLosesAddresses(@ForAll @Size(max = 25) List<Integer> numbers) {
     Stage stage = new Stage();
     Play play = new Play(stage);
     for (int number : numbers) {
@@ -77,7 +77,8 @@ class AllocatorProperties {
   }
 
   @Property(tries = 30)
-  void allIsGivenBackWhenItsHoldersAreGone(@ForAll @Size(max = 25) List<Integer> numbers) {
+  void addressesAreReleasedWhenTheirOwnersAreRemoved(
+      @ForAll @Size(max = 25) List<Integer> numbers) {
     Stage stage = new Stage();
     Play play = new Play(stage);
     for (int number : numbers) {
@@ -100,7 +101,8 @@ class AllocatorProperties {
   }
 
   @Property(tries = 40)
-  void aNetworkIsNeverOnNodesOfBothKinds(@ForAll @Size(max = 30) List<Integer> numbers) {
+  void dockerEngineAndNonGossipingNodesNeverShareANetwork(
+      @ForAll @Size(max = 30) List<Integer> numbers) {
     Stage stage = new Stage();
     List<NodeId> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
@@ -127,8 +129,7 @@ class AllocatorProperties {
   }
 
   @Property
-  void aSubnetIsGivenOutToItsLastAddressAndNoFurther(
-      @ForAll @IntRange(min = 24, max = 31) int bits) {
+  void everyUsableAddressOfASubnetIsAllocatedOnce(@ForAll @IntRange(min = 24, max = 31) int bits) {
     Stage stage = new Stage();
     NetworkSpec.Builder spec = NetworkSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("net");
@@ -148,7 +149,7 @@ class AllocatorProperties {
   }
 
   @Property(tries = 20)
-  void keysAreThreeEachWithTimesOfTheirOwn(
+  void eachSubsystemHasThreeKeysWithDistinctLamportTimes(
       @ForAll @Size(min = 1, max = 12) List<@IntRange(max = 30) Integer> hours) {
     Stage stage = new Stage();
     stage.historyLimit(5);

@@ -42,7 +42,7 @@ class AllocatorTest {
   private final Stage stage = new Stage();
 
   @Test
-  void aTaskOnAnOverlayGoesToAnEngineThatCarriesIt() {
+  void overlayTaskWaitsForANodeWithOverlaySupport() {
     stage.node("ours");
     Network net = network("back", "");
     ServiceId web = stage.service(on(net, 2));
@@ -62,7 +62,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNetworkIsSpreadOverOurNodesAndEachIsReachedThere() {
+  void nodesAttachToIngressAndToTheNetworksOfTheirTasks() {
     NodeId a = stage.ours(stage.node("a"));
     NodeId b = stage.ours(stage.node("b"));
     NodeId idle = stage.ours(stage.node("idle"));
@@ -80,7 +80,7 @@ class AllocatorTest {
   }
 
   @Test
-  void theLastAddressGoesToANodeThatNeedsNoneOfItsOwn() {
+  void lastFreeAddressGoesToATaskOnAnAttachedNode() {
     NodeId first = stage.ours(stage.node("a"));
     Network net = network("small", "10.1.0.0/29"); // five: a service, a node and three tasks
     ServiceId web = stage.service(on(net, 2));
@@ -93,7 +93,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNodeThatFoundTheIngressNetworkFullIsOnItOnceThereIsRoom() {
+  void nodeAttachesToFullIngressNetworkOnceAnAddressIsFree() {
     List<NodeId> nodes = onSmallIngress(5);
     NodeId late = stage.ours(stage.node("late"));
     stage.settle();
@@ -104,7 +104,7 @@ class AllocatorTest {
   }
 
   @Test
-  void theAddressOfARemovedNodeGoesToATaskThatWaits() {
+  void addressOfARemovedNodeGoesToAPendingTask() {
     List<NodeId> nodes = onSmallIngress(4);
     ServiceId web = stage.service(Specs.meshPort(Specs.replicated("web", 1), 80));
     stage.settle();
@@ -126,7 +126,7 @@ class AllocatorTest {
   }
 
   @Test
-  void tasksGoToStockEnginesAsSoonAsOurNodeOnTheirNetworkGossips() {
+  void dockerEngineNodeGetsTasksOnceTheNativeNodeGossips() {
     NodeId ours = stage.ours(stage.node("ours"));
     ServiceId web = stage.service(on(network("back", ""), 1));
     stage.run();
@@ -147,7 +147,7 @@ class AllocatorTest {
   }
 
   @Test
-  void thoseThatStockEnginesHearOfShareNetworksWithThem() {
+  void onlyGossipingNativeNodesShareNetworksWithDockerEngine() {
     NodeId stock = stage.stock(stage.node("a-stock"));
     NodeId ours = stage.withNetworkPlugin(stage.ours(stage.node("ours")), Node.GOSSIP);
     NodeId alone = stage.ours(stage.node("silent"));
@@ -164,7 +164,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNetworkIsOnOurNodesIfTheyCanAndNeverOnBothKinds() {
+  void withoutGossipNetworkPrefersNativeNodesAndNeverMixes() {
     NodeId stock = stage.stock(stage.node("a-stock"));
     NodeId ours = stage.ours(stage.node("ours"));
     Network net = network("back", "");
@@ -274,7 +274,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aGlobalServiceIsOnOneKindOfNodes() {
+  void withoutGossipGlobalServiceSkipsDockerEngineNodes() {
     stage.stock(stage.node("a-stock"));
     NodeId one = stage.ours(stage.node("one"));
     NodeId two = stage.ours(stage.node("two"));
@@ -291,7 +291,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNetworkMovesAsAWholeWhenItsNodesAreDrained() {
+  void drainMovesAllTasksOfANetworkToTheDockerEngineNode() {
     NodeId ours = stage.ours(stage.node("ours"));
     NodeId stock = stage.stock(stage.node("stock"));
     Network net = network("back", "");
@@ -314,7 +314,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aTaskOnNoNetworkHasNoPlace() {
+  void taskWithoutNetworksGetsNoAttachments() {
     NodeId stock = stage.stock(stage.node("stock"));
     ServiceId web = stage.service(Specs.replicated("web", 2));
     stage.settle();
@@ -324,7 +324,7 @@ class AllocatorTest {
   }
 
   @Test
-  void portsAreSharedWhereTheIngressNetworkIsAndBoundElsewhere() {
+  void nodeWithoutOverlaysRunsOneTaskPerPublishedPort() {
     Network ingress = stage.network(NetworkPlan.ingress()).orElseThrow();
     NodeId stock = stage.stock(stage.node("stock"));
     NodeId ours = stage.node("ours");
@@ -343,7 +343,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aServiceKeepsItsAddressUntilItLeavesTheNetwork() {
+  void serviceKeepsItsVipUntilItSwitchesToDnsRoundRobin() {
     stage.stock(stage.node("stock"));
     Network one = network("one", "");
     Network two = network("two", "");
@@ -363,7 +363,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aFullNetworkKeepsTasksWaitingUntilOneEnds() {
+  void tasksThatExceedAFullNetworkStayPending() {
     stage.stock(stage.node("stock"));
     // Six addresses: the gateway, the service, three tasks and the node.
     Network net = network("small", "10.1.0.0/29");
@@ -381,7 +381,7 @@ class AllocatorTest {
   }
 
   @Test
-  void anAddressRestsBeforeAnotherGetsIt() {
+  void releasedAddressIsNotReusedImmediately() {
     stage.stock(stage.node("stock"));
     ServiceId web = stage.service(on(network("net", ""), 1));
     stage.run();
@@ -394,7 +394,7 @@ class AllocatorTest {
   }
 
   @Test
-  void anEnginesOwnNetworkIsOnEveryNode() {
+  void hostNetworkNeedsNoAddressOrOverlaySupport() {
     NodeId ours = stage.node("ours");
     stage.apply(
         new Change.PutNetwork(new Network("host-id", Meta.NONE, NetworkPlan.predefined("host"))));
@@ -407,7 +407,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNetworkThatEveryNodeMakesForItselfNeedsItsDriverThere() {
+  void nodeLocalNetworkNeedsItsDriverOnTheNode() {
     stage.node("without");
     NetworkSpec.Builder spec = named("near", "").toBuilder();
     spec.getDriverConfigBuilder().setName("macvlan");
@@ -457,7 +457,7 @@ class AllocatorTest {
 
   /** Models a stack that is removed and redeployed while its old tasks are still stopping. */
   @Test
-  void whatANodeHasNotLetGoOfIsNotGivenAway() {
+  void subnetAndVxlanIdOfARemovedNetworkAreNotReusedAutomatically() {
     stage.ours(stage.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = stage.service(on(first, 2));
@@ -482,7 +482,7 @@ class AllocatorTest {
   }
 
   @Test
-  void whoAsksForASubnetThatANodeHasNotLetGoOfWaitsForThat() {
+  void taskOnAReusedSubnetWaitsUntilOldTasksStop() {
     stage.ours(stage.node("n"));
     Network first = network("net", "10.7.0.0/24");
     ServiceId web = stage.service(on(first, 1));
@@ -507,7 +507,7 @@ class AllocatorTest {
    * Docker Engine identifies networks by name, and would attach the new tasks to the old network.
    */
   @Test
-  void anEngineThatStillHasANetworkOfThatNameIsWaitedFor() {
+  void taskAvoidsDockerEngineWithARemovedNetworkOfTheSameName() {
     stage.stock(stage.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = stage.service(on(first, 1));
@@ -528,7 +528,7 @@ class AllocatorTest {
   }
 
   @Test
-  void itGetsTheNewNetworkWhenItHasLetGoOfTheOldOne() {
+  void dockerEngineRunsTaskOnRecreatedNetworkAfterOldTasksStop() {
     stage.stock(stage.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = stage.service(on(first, 1));
@@ -542,7 +542,7 @@ class AllocatorTest {
   }
 
   @Test
-  void ourOwnWorkersCallTheNewNetworkSomethingElse() {
+  void nativeNodeGetsTaskOnRecreatedNetworkImmediately() {
     stage.ours(stage.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = stage.service(on(first, 1));
@@ -555,7 +555,7 @@ class AllocatorTest {
   }
 
   @Test
-  void whatIsLeftIsGivenOnceAroundAndOnlyHeldSubnetsAreLeftOut() {
+  void subnetAllocationWrapsAroundAndSkipsSubnetsInUse() {
     stage.apply(
         new Change.PutCluster(
             new Cluster(
@@ -582,7 +582,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aRotationTakesTheOldestKeyAndMovesTheOthersOn() {
+  void keyRotationReplacesOnlyTheOldestKeys() {
     stage.historyLimit(5);
     stage.carryOut(stage.look(new ClusterKey()));
     List<EncryptionKey> before = keys();

@@ -38,7 +38,7 @@ class GossipClusterTest {
   private static final int SEEDS_A_BUG = 40;
 
   @Test
-  void allAreEqualInTheEndAndNothingElseIsRemembered() {
+  void membersConvergeAfterFaultsAndLeakNoState() {
     long first = Long.getLong("gossip.first", 1);
     List<String> failures =
         LongStream.range(first, first + Integer.getInteger("gossip.seeds", SEEDS))
@@ -98,7 +98,7 @@ class GossipClusterTest {
 
   @ParameterizedTest
   @EnumSource
-  void aPlantedBugIsFound(Bug bug) {
+  void simulationDetectsEachInjectedBug(Bug bug) {
     String failure =
         LongStream.rangeClosed(1, SEEDS_A_BUG)
             .mapToObj(seed -> failureOf(seed, bug))
@@ -110,7 +110,7 @@ class GossipClusterTest {
 
   @ParameterizedTest
   @CsvSource({"10, 400, 30000", "100, 1000, 60000"})
-  void newsGetAroundWithinASecond(int hosts, long median, long killed) {
+  void updatesAndDeparturesSpreadWithinTimeLimits(int hosts, long median, long killed) {
     SimGossip sim = cluster(hosts);
     List<Long> took = new ArrayList<>();
     for (int round = 0; round < 20; round++) {
@@ -150,7 +150,7 @@ class GossipClusterTest {
   }
 
   @Test
-  void manyNodesAgreeAgainAndAgain() {
+  void largeClusterConvergesAfterEachRoundOfFaults() {
     int hours = Integer.getInteger("gossip.hours", 0);
     SimGossip sim = new SimGossip(Long.getLong("gossip.first", 1), 0);
     Churn churn = new Churn(sim, Integer.getInteger("gossip.nodes", 100));

@@ -47,7 +47,7 @@ class GossipProperties {
   }
 
   @Property
-  void anyBytesAreReadOrRefused(
+  void arbitraryBytesAreDecodedOrRejectedAsMalformed(
       @ForAll @IntRange(max = 13) int type, @ForAll @Size(max = 200) byte[] body) {
     byte[] message = new byte[body.length + 1];
     message[0] = (byte) type;
@@ -56,7 +56,7 @@ class GossipProperties {
   }
 
   @Property
-  void aDamagedMessageIsReadOrRefused(@ForAll long seed) {
+  void corruptedMessageIsDecodedOrRejectedAsMalformed(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] message = MessageCodec.writeStream(exchange(random));
     for (int i = random.nextInt(4); i >= 0; i--) {
@@ -66,7 +66,7 @@ class GossipProperties {
   }
 
   @Property
-  void anythingPackedEndsOrIsRefused(@ForAll @Size(max = 300) byte[] packed) {
+  void arbitraryLzwInputStaysWithinLimitOrIsRejected(@ForAll @Size(max = 300) byte[] packed) {
     try {
       assertEquals(true, Lzw.unpack(packed, 1 << 20).length <= 1 << 20);
     } catch (MalformedException e) {
@@ -93,7 +93,7 @@ class GossipProperties {
   }
 
   @Example
-  void whatIsSmallOnTheWireMayNotComeToMoreThanMemory() throws MalformedException {
+  void decompressionBombIsRejected() throws MalformedException {
     byte[] bomb = bomb();
     assertEquals(7_365_000, Lzw.unpack(bomb, MessageCodec.BYTES_MAX).length, 10_000);
     byte[] packed = new Packed.Writer().message(2).with("Algo", 0).with("Buf", bomb).done();
@@ -121,7 +121,7 @@ class GossipProperties {
   }
 
   @Property(tries = 200)
-  void whatIsWrittenIsRead(@ForAll long seed) throws MalformedException {
+  void messagesRoundTripThroughTheCodec(@ForAll long seed) throws MalformedException {
     Exchange exchange = exchange(new Random(seed));
     assertEquals(Optional.of(exchange), MessageCodec.stream(MessageCodec.writeStream(exchange)));
     User user = new User(exchange.state());
@@ -137,7 +137,7 @@ class GossipProperties {
   }
 
   @Property(tries = 200)
-  void whatIsSealedOpensAndNothingElseDoes(
+  void encryptedMessageDecryptsUnlessTamperedWith(
       @ForAll @Size(max = 100) byte[] plain,
       @ForAll @Size(12) byte[] nonce,
       @ForAll @IntRange(max = 1000) int where)

@@ -35,7 +35,7 @@ class KeyringTest {
   }
 
   @Test
-  void whoHasNotHeardOfTheLastRotationIsUnderstoodAndUnderstands() throws MalformedException {
+  void keyringsOneRotationApartDecryptEachOther() throws MalformedException {
     List<Keyring> rings = rotations();
     for (int i = 1; i < rings.size(); i++) {
       Keyring before = rings.get(i - 1);
@@ -48,12 +48,12 @@ class KeyringTest {
   }
 
   @Test
-  void withoutKeysThereIsNoRing() {
+  void emptyKeyListYieldsNoKeyring() {
     assertEquals(Optional.empty(), Keyring.of(List.of()));
   }
 
   @Test
-  void nothingOfTheKeysIsShown() {
+  void toStringRevealsNoKeyMaterial() {
     assertEquals("3 keys", rotations().getFirst().toString());
   }
 }

@@ -27,7 +27,7 @@ class LastWordProperties {
   private static final MemberAddress OTHER = SimGossip.address(2);
 
   @Property(tries = 300)
-  void whatIsOlderNeverWins(@ForAll long seed) throws MalformedException {
+  void olderUpdateNeverOverridesNewerOne(@ForAll long seed) throws MalformedException {
     Random random = new Random(seed);
     GossipMember member = new GossipMember("self", SimGossip.address(1), random, 0);
     var _ = member.have(new TreeMap<>(Map.of(NETWORK, List.of())), 0);

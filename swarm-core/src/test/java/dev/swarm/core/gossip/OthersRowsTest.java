@@ -96,7 +96,7 @@ class OthersRowsTest {
   }
 
   @Property
-  void whatNodesOfOursSayIsWhatTheirManagersWouldHaveSaid(@ForAll long seed) {
+  void gossipFromNativeNodesMatchesTheManagersState(@ForAll long seed) {
     NetworkState whole = new RandomViews(seed).network(1);
     if (whole.nodes().find(SELF).isEmpty()) {
       return;
@@ -121,7 +121,7 @@ class OthersRowsTest {
   }
 
   @Property
-  void whateverIsSaidThisNodeKnowsItsOwn(
+  void gossipNeverOverridesLocalEndpoints(
       @ForAll long seed, @ForAll @Size(max = 20) List<byte[]> values) {
     NetworkState own = assigned(new RandomViews(seed).network((int) (seed & 1)));
     List<TableRow> rows = new ArrayList<>();
@@ -161,7 +161,7 @@ class OthersRowsTest {
   }
 
   @Example
-  void aStockTaskHasAllItsNamesAndItsOwnHardwareAddress() {
+  void dockerEngineTaskKeepsItsNamesAndMacAddress() {
     ServiceRow.Builder web =
         ServiceRow.newBuilder()
             .setServiceId("webid")
@@ -186,7 +186,7 @@ class OthersRowsTest {
   }
 
   @Example
-  void whoIsAboutToStopIsThereAndNotAsked() {
+  void disabledEndpointIsReachableButNotLoadBalanced() {
     ServiceRow.Builder web = ServiceRow.newBuilder().setServiceId("webid").setServiceName("web");
     NetworkState state =
         heard(
@@ -198,7 +198,7 @@ class OthersRowsTest {
   }
 
   @Example
-  void whatIsNowhereIsNotNamedNorWhatAnEarlierLifeOfThisNodeLeft() {
+  void entriesWithoutAHostOrWithThisNodesHostAreIgnored() {
     ServiceRow.Builder web = ServiceRow.newBuilder().setServiceId("webid").setServiceName("web");
     NetworkState state =
         heard(
@@ -211,7 +211,7 @@ class OthersRowsTest {
   }
 
   @Example
-  void allPortsOfAnUpdatedServiceAreAnswered() {
+  void portsOfOldAndNewTasksAreMergedDuringAnUpdate() {
     NetworkState state =
         heard(
             0,

@@ -108,14 +108,14 @@ class OwnRowsTest {
   }
 
   @Test
-  void nobodyIsToldWhereThereIsNoStockEngine() {
+  void nothingIsPublishedWithoutADockerEngineNode() {
     task("one", 5, false, true);
     stock = false;
     assertEquals(List.of(), rows("a"));
   }
 
   @Test
-  void aTaskIsReachedBeforeItIsFoundAndForAsLongAsItIsThere()
+  void taskAddressIsAlwaysPublishedButItsNameOnlyOnceHealthy()
       throws InvalidProtocolBufferException {
     task("begins", 5, false, false);
     assertEquals(
@@ -147,7 +147,7 @@ class OwnRowsTest {
   }
 
   @Test
-  void publishedPortsAreTheNodesOnceForAllItsTasks() throws InvalidProtocolBufferException {
+  void ingressPortsArePublishedOnceUnderTheNodeAddress() throws InvalidProtocolBufferException {
     ingress = true;
     task("one", 5, false, true);
     task("two", 6, true, true);
@@ -170,7 +170,7 @@ class OwnRowsTest {
   }
 
   @Test
-  void keysAreNeverUsedAgainByAnotherMember() {
+  void entryKeysAreStableButDifferBetweenMembers() {
     task("one", 5, false, true);
     assertEquals(rows("a"), rows("a"));
     assertNotEquals(rows("a").getFirst().key(), rows("b").getFirst().key());

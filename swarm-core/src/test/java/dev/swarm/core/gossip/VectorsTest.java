@@ -101,7 +101,7 @@ class VectorsTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void allOfThemOpenAndRead(String name) throws IOException, MalformedException {
+  void everyCapturedPacketDecryptsAndDecodes(String name) throws IOException, MalformedException {
     List<Message> messages = read(name);
     assertFalse(messages.isEmpty());
     for (Message message : messages) {
@@ -114,14 +114,15 @@ class VectorsTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void whatWeWriteReadsTheSame(String name) throws IOException, MalformedException {
+  void capturedMessagesRoundTripThroughTheCodec(String name)
+      throws IOException, MalformedException {
     for (Message message : read(name)) {
       assertEquals(Optional.of(message), MessageCodec.stream(MessageCodec.writeStream(message)));
     }
   }
 
   @Test
-  void aSingleMessageIsWrittenAsEnginesDo() throws IOException, MalformedException {
+  void singleMessageIsEncodedExactlyLikeDockerEngine() throws IOException, MalformedException {
     for (String name :
         List.of(
             "udp-ping-28.5.2.hex",
@@ -134,7 +135,7 @@ class VectorsTest {
   }
 
   @Test
-  void membersTalkOfMembers() throws IOException, MalformedException {
+  void membershipMessagesDecodeToExpectedValues() throws IOException, MalformedException {
     MemberAddress first = MemberAddress.at(Ipv4.of("10.73.0.2"));
     MemberAddress third = MemberAddress.at(Ipv4.of("10.73.0.4"));
     assertEquals(
@@ -159,7 +160,7 @@ class VectorsTest {
   }
 
   @Test
-  void rowsTellWhoIsWhere() throws IOException, MalformedException {
+  void tableEventsDecodeToEndpointAddresses() throws IOException, MalformedException {
     List<TableEvent> events =
         rows(
             ((User) read("udp-row-peer-create_with_row-ep-create-20.10.24-z.hex").getFirst())
@@ -186,14 +187,14 @@ class VectorsTest {
   }
 
   @Test
-  void anotherSwarmIsNotUnderstood() throws IOException {
+  void packetEncryptedWithAnotherKeyIsRejected() throws IOException {
     Keyring others = new Keyring(List.of(ByteString.copyFromUtf8("another swarm's!")));
     byte[] wire = vector("udp-ping-28.5.2.hex").wire();
     assertThrows(MalformedException.class, () -> others.open(wire));
   }
 
   @Test
-  void tenTimesTheSameLetterUnpacks() throws MalformedException {
+  void lzwDecompressesRepeatedBytesUpToTheLimit() throws MalformedException {
     byte[] packed = HexFormat.of().parseHex("00c3081c483020");
     assertArrayEquals("aaaaaaaaaa".getBytes(StandardCharsets.US_ASCII), Lzw.unpack(packed, 10));
     assertThrows(MalformedException.class, () -> Lzw.unpack(packed, 9));

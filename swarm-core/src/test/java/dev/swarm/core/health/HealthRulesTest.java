@@ -273,7 +273,7 @@ class HealthRulesTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void saysWhatIsWrongAndWhatToDo(Row row) {
+  void reportHasExpectedStatusProblemAndRemedy(Row row) {
     HealthReport report = HealthRules.judge(row.facts());
     assertEquals(row.status(), report.status(), report.problems().toString());
     assertEquals(
@@ -284,7 +284,7 @@ class HealthRulesTest {
   }
 
   @Test
-  void asManyMayBeLostAsAMajorityCanSpare() {
+  void spareManagerCountIsTheExcessOverAMajority() {
     List<Integer> spare = new ArrayList<>();
     for (int managers = 1; managers <= 7; managers++) {
       List<ManagerHealth> all = new ArrayList<>();

@@ -19,7 +19,7 @@ class StateHealthTest {
   private final Stage stage = new Stage();
 
   @Test
-  void tasksThatWaitAreCountedByReason() {
+  void pendingTasksAreCountedByReason() {
     stage.node("a");
     var _ = stage.service(Specs.constraint(Specs.replicated("web", 3), "node.labels.disk==ssd"));
     var _ = stage.service(Specs.replicated("runs", 2));
@@ -34,7 +34,7 @@ class StateHealthTest {
   }
 
   @Test
-  void nodesComeByNameWithTheirLastBeat() {
+  void nodesAreSortedByNameAndHaveTheirLastHeartbeat() {
     NodeId b = stage.node("b");
     NodeId a = stage.node("a");
     stage.state(b, Node.State.DOWN);
@@ -48,7 +48,7 @@ class StateHealthTest {
   }
 
   @Test
-  void aNetworkSaysHowManyAddressesAreLeft() {
+  void networkReportsItsAddressCapacityAndNodeCount() {
     NodeId node = stage.stock(stage.node("a"));
     var _ =
         stage.network(

@@ -47,7 +47,7 @@ class NamesProperties {
   }
 
   @Property
-  void onlyWhoServesOnTheAskersNetworksIsNamed(@ForAll long seed, @ForAll int turn) {
+  void answersHoldOnlyVipsAndServingTasksOfTheClientsNetworks(@ForAll long seed, @ForAll int turn) {
     NetworkView view = new RandomViews(seed).view(1);
     Names names = Names.none(SELF).after(view);
 
@@ -76,7 +76,7 @@ class NamesProperties {
   }
 
   @Property
-  void itDoesNotMatterOnWhichNetworkOrInWhichLettersOneAsks(@ForAll long seed) {
+  void answerIsIndependentOfQueryNetworkAndLetterCase(@ForAll long seed) {
     NetworkView view = new RandomViews(seed).view(1);
     Names names = Names.none(SELF).after(view);
 
@@ -110,7 +110,7 @@ class NamesProperties {
   }
 
   @Property
-  void anotherTurnChangesTheOrderAlone(@ForAll long seed, @ForAll int turn) {
+  void rotationOffsetChangesOnlyTheAddressOrder(@ForAll long seed, @ForAll int turn) {
     NetworkView view = new RandomViews(seed).view(1);
     Names names = Names.none(SELF).after(view);
 
@@ -130,7 +130,7 @@ class NamesProperties {
   }
 
   @Property
-  void whatWasKnownBeforeDoesNotMatter(@ForAll long seed) {
+  void incrementalUpdateGivesSameAnswersAsFullRebuild(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
     NetworkView view = views.view(2);

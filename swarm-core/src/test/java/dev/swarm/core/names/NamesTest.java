@@ -120,7 +120,7 @@ class NamesTest {
   }
 
   @Test
-  void aServiceIsItsVirtualAddressAndSoAreItsAliases() {
+  void serviceNameAndAliasesResolveToTheVip() {
     twoServices();
 
     for (String name : List.of("web", "WEB", "www", "web.back", "www.Back")) {
@@ -132,14 +132,14 @@ class NamesTest {
   }
 
   @Test
-  void aTaskThatIsCalledAsItsServiceDoesNotShareTheName() {
+  void serviceAliasWinsOverATaskWithTheSameName() {
     twoServices();
     task(1, "WWW", 9, THERE, WEB, "www");
     assertEquals(addresses("10.0.1.100"), ask(1, 7, "www"));
   }
 
   @Test
-  void aServiceWithoutOneIsItsTasks() {
+  void serviceWithoutVipResolvesToItsTasks() {
     twoServices();
 
     for (String name : List.of("shop_store", "store", "tasks.store", "store.back")) {
@@ -168,7 +168,7 @@ class NamesTest {
   }
 
   @Test
-  void addressesHaveTheNamesOfTheirContainers() {
+  void reverseLookupReturnsTheTaskOrServiceName() {
     twoServices();
 
     assertEquals(
@@ -181,7 +181,7 @@ class NamesTest {
   }
 
   @Test
-  void strangersHearNothing() {
+  void queriesFromNonLocalAddressesAreRefused() {
     twoServices();
 
     assertEquals(new Answer.Stranger(), ask(1, 6, "web")); // a container of another node
@@ -190,7 +190,7 @@ class NamesTest {
   }
 
   @Test
-  void aNameOnSeveralNetworksIsThatOfTheFirstWithAWayOut() {
+  void ambiguousNameResolvesOnTheFirstNonInternalNetwork() {
     network(1, "a-quiet", true, false);
     network(2, "c", false, false);
     network(3, "b", false, false);
@@ -204,7 +204,7 @@ class NamesTest {
   }
 
   @Test
-  void theIngressNetworkHasNoNamesButItsTasksMayAskThere() {
+  void ingressNetworkAcceptsQueriesButHasNoNames() {
     twoServices();
     network(0, "ingress", false, true);
     service(0, WEB, "only", "10.0.0.100");
@@ -215,7 +215,7 @@ class NamesTest {
   }
 
   @Test
-  void anAttachedContainerIsOneOnAllItsNetworks() {
+  void standaloneContainerResolvesNamesOnAllItsNetworks() {
     twoServices();
     network(2, "other", false, false);
     task(1, "mine", 20, HERE, ServiceId.NONE, "alias");
@@ -228,7 +228,7 @@ class NamesTest {
   }
 
   @Test
-  void fromNetworksWithoutAWayOutOnlyServersOnThemAreAsked() {
+  void internalNetworkAllowsOnlyDnsServersInsideIt() {
     network(1, "quiet", true, false);
     task(1, "asking", 5, HERE, WEB);
     Answer.Elsewhere quiet = assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "example.org"));

@@ -13,18 +13,19 @@ import org.junit.jupiter.api.Test;
 /** Tests the parsing and formatting of IPv4 addresses, prefixes and MAC addresses. */
 class AddressProperties {
   @Property
-  void ipv4ReadsWhatItWrites(@ForAll int bits) {
+  void ipv4RoundTripsThroughText(@ForAll int bits) {
     assertEquals(Optional.of(new Ipv4(bits)), Ipv4.parse(new Ipv4(bits).toString()));
   }
 
   @Property
-  void macReadsWhatItWrites(@ForAll @LongRange(max = 0xffff_ffff_ffffL) long bits) {
+  void macAddressRoundTripsThroughText(@ForAll @LongRange(max = 0xffff_ffff_ffffL) long bits) {
     assertEquals(
         Optional.of(new MacAddress(bits)), MacAddress.parse(new MacAddress(bits).toString()));
   }
 
   @Property
-  void aSubnetHasItsAddresses(@ForAll int bits, @ForAll @IntRange(max = 32) int length) {
+  void prefixContainsItsAddressAndRoundTrips(
+      @ForAll int bits, @ForAll @IntRange(max = 32) int length) {
     Ipv4Prefix prefix = new Ipv4Prefix(new Ipv4(bits), length);
 
     assertTrue(prefix.contains(prefix.address()));
@@ -36,7 +37,7 @@ class AddressProperties {
   }
 
   @Test
-  void otherTextsAreNoAddresses() {
+  void malformedAddressesAreRejected() {
     for (String text :
         new String[] {"", "1.2.3", "1.2.3.4.5", "1.2.3.256", "01.2.3.4", "1.2.3.-4", "a.b.c.d"}) {
       assertEquals(Optional.empty(), Ipv4.parse(text), text);
@@ -48,7 +49,7 @@ class AddressProperties {
   }
 
   @Test
-  void theHardwareAddressIsAStockEnginesRule() {
+  void macAddressIsDerivedFromIpLikeDockerEngine() {
     assertEquals("02:42:0a:00:01:05", MacAddress.of(Ipv4.of("10.0.1.5")).toString());
     assertEquals("02:42:ff:00:01:05", MacAddress.of(Ipv4.of("255.0.1.5")).toString());
   }

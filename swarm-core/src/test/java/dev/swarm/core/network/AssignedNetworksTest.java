@@ -70,7 +70,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void aTaskIsThereWithItsService() {
+  void assignedTaskYieldsEndpointServiceAndNode() {
     NetworkState back = back();
     NetworkEndpoint endpoint = back.endpoints().stream().findFirst().orElseThrow();
     assertEquals(Ipv4.of("10.0.1.5"), endpoint.address());
@@ -87,7 +87,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void publishedPortsAreOfTheNetworkThatTheyComeInBy() {
+  void publishedPortsAppearOnTheIngressNetwork() {
     NetworkState mesh =
         Objects.requireNonNull(assigned(on(network("mesh"), "10.0.1.3")).get("mesh"));
     assertEquals(
@@ -96,7 +96,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void aTaskIsFoundWhileItRunsAndGoneWhenItHasEnded() {
+  void endpointServesOnlyWhileRunningAndIsRemovedAfterShutdown() {
     task.getStatusBuilder().setState(TaskState.STARTING);
     assertEquals(0, back().endpoints().stream().filter(NetworkEndpoint::serves).count());
     task.getStatusBuilder().setState(TaskState.RUNNING);
@@ -124,14 +124,14 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void aTaskIsFoundByItsHostNames() {
+  void taskNamesIncludeShortContainerIdAndHostname() {
     task.getStatusBuilder().getContainerBuilder().setContainerId("0123456789abcdef".repeat(4));
     task.getSpecBuilder().getContainerBuilder().setHostname("{{.Service.Name}}-{{.Task.Slot}}");
     assertEquals(List.of("web.3.t1", "0123456789ab", "web-3"), names());
   }
 
   @Test
-  void aNodeCannotReportItsWayToANameAndABrokenTemplateGivesNone() {
+  void invalidContainerIdOrHostnameTemplateAddsNoName() {
     task.getStatusBuilder().getContainerBuilder().setContainerId("the-database");
     task.getSpecBuilder().getContainerBuilder().setHostname("{{.Nothing}}");
     assertEquals(List.of("web.3.t1"), names());

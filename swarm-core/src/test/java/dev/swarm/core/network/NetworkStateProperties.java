@@ -18,7 +18,7 @@ class NetworkStateProperties {
   }
 
   @Property
-  void aDifferenceMakesOneViewOfAnother(@ForAll long seed) {
+  void applyingTheDifferenceYieldsTheLaterView(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);
@@ -27,7 +27,7 @@ class NetworkStateProperties {
   }
 
   @Property
-  void mergedChangesDoWhatTheyDoOneAfterTheOther(@ForAll long seed) {
+  void mergedChangeEqualsApplyingBothInOrder(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView start = views.view(1);
     NetworkView middle = views.view(2);
@@ -54,7 +54,7 @@ class NetworkStateProperties {
   }
 
   @Property
-  void whatStaysTheSameIsNotTouched(@ForAll long seed) {
+  void emptyChangeKeepsTheSameTableInstances(@ForAll long seed) {
     NetworkState state = new RandomViews(seed).network(1);
 
     NetworkState same = state.apply(NetworkChange.between(state, state));

@@ -35,7 +35,7 @@ class UpdateProperties {
   }
 
   @Property(tries = 300)
-  void aNodeReadsWhatWasWritten(@ForAll long seed) {
+  void viewChangeRoundTripsThroughMessages(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);
@@ -65,7 +65,7 @@ class UpdateProperties {
   }
 
   @Test
-  void aLargeNetworkComesInPiecesAndCountsOnlyWhole() {
+  void largeNetworkIsSplitAndAppliedOnlyWhenComplete() {
     int tasks = 3 * UpdateWriter.OBJECTS_MAX;
     SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints = new TreeMap<>();
     for (int i = 0; i < tasks; i++) {
@@ -105,7 +105,7 @@ class UpdateProperties {
   }
 
   @Test
-  void whatCannotBeIsRefused() {
+  void invalidUpdateIsRejected() {
     NetworkPiece.Builder piece = NetworkPiece.newBuilder().setNetworkId("network1").setAnew(true);
     NetworkUpdate nameless = NetworkUpdate.newBuilder().setEnd(true).addPieces(piece).build();
     NetworkUpdate wide =
