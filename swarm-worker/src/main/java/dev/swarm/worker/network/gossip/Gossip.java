@@ -40,9 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells stock engines of this node's containers, in their own way, while there are any on this
- * node's networks or its managers are some. Nothing listens before, nor after. What the others say
- * is passed on. Safe for use by many threads.
+ * Runs this node's member of Docker Engine's gossip: publishes the local endpoints and reports the
+ * remote ones. Its port is open only while a Docker Engine node shares a network with this node or
+ * is its manager. Thread-safe.
  */
 public final class Gossip implements Hearsay, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -52,7 +52,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private static final int ANSWERED_WITHIN_SECONDS = 5;
   private static final int NAME_BYTES = 6;
 
-  /** What comes faster than it is read is dropped, as on the wire: it is told more than once. */
+  /** The limit of queued messages. Dropping the excess is safe, because gossip is retransmitted. */
   private static final int WAITING_MAX = 1_024;
 
   private final EventLoop loop;
@@ -74,10 +74,10 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * To the others.
+   * The current subscription to gossip.
    *
-   * @param partners by whom they are found
-   * @param everywhere also on networks where no stock engine is known to be
+   * @param partners the seed peers
+   * @param everywhere whether to join networks without a known Docker Engine node
    */
   private record Listening(
       Set<MemberAddress> partners,
@@ -91,9 +91,11 @@ public final class Gossip implements Hearsay, AutoCloseable {
   }
 
   /**
-   * @param loop its own, on which nothing waits
-   * @param reader a thread of its own, which is held up for as long as this listens
-   * @param workers each of whose threads may be held up
+   * Creates an idle instance.
+   *
+   * @param loop a dedicated loop that never blocks
+   * @param reader a dedicated thread, which is occupied while the port is open
+   * @param workers runs blocking tasks
    */
   public Gossip(
       EventLoop loop, Executor reader, Executor workers, Clock clock, SecureRandom random) {
@@ -105,7 +107,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     began = clock.nanoTime();
   }
 
-  /** Where others reach this node. */
+  /** Sets the address that this node advertises to other members. */
   public void at(String host) {
     loop.execute(
         () -> {
@@ -114,7 +116,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
         });
   }
 
-  /** The keys that all members have now. Those that were handed out before go on for a while. */
+  /** Sets the gossip encryption keys from a manager's bootstrap keys. */
   public void keys(List<EncryptionKey> handed) {
     loop.execute(
         () -> {
@@ -123,7 +125,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
         });
   }
 
-  /** What this node's networks are now. */
+  /** Sets the network state from which this node's endpoints are published. */
   public void networks(NetworkView next, NodeId own) {
     loop.execute(
         () -> {
@@ -171,7 +173,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
         });
   }
 
-  /** What keeps stock engines from hearing of this node, for people; empty if nothing does. */
+  /** Returns why this node cannot publish its endpoints, or an empty string. */
   public String problem() {
     return problem;
   }
@@ -252,7 +254,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     }
   }
 
-  /** Says goodbye, and goes when that was heard. */
+  /** Announces the leave, and closes the port a second later. */
   private void end(Running last) {
     next.cancel();
     last.member().leave();
@@ -335,7 +337,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
   }
 
   /**
-   * Stops without a goodbye: the next daemon says where the containers are, which run on meanwhile.
+   * Stops without announcing a leave: the containers keep running, and the next daemon publishes
+   * them again.
    */
   @Override
   public void close() {

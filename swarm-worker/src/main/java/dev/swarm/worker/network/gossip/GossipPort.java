@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sockets of one member, open as long as this. A ping is answered by whoever reads it, and
- * waits for nothing. Safe for use by many threads.
+ * The UDP and TCP sockets of one gossip member. The reader thread answers UDP pings itself, so they
+ * are never queued. Thread-safe.
  */
 final class GossipPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipPort.class);
@@ -42,7 +42,9 @@ final class GossipPort implements AutoCloseable {
   private static final int BUFFER_BYTES = 2 << 20;
   private static final int STREAMS_MAX = 128;
 
-  /** Of one host: strangers are to leave room for members. */
+  /**
+   * The connection limit per host, so that one unauthenticated client cannot use all connections.
+   */
   private static final int STREAMS_OF_ONE_MAX = 16;
 
   private static final long LEFT_WITHIN_MILLIS = 500;
@@ -62,21 +64,23 @@ final class GossipPort implements AutoCloseable {
   private final ServerSocket server;
   private final CountDownLatch listening = new CountDownLatch(2);
 
-  /** Who is given what comes. From any thread. */
+  /** The receiver of incoming messages. Called from any thread. */
   interface Inbox {
     void received(Message message, MemberAddress from);
 
-    /** Waits until it is known what to answer. */
+    /** Handles a TCP request, and blocks until the reply is ready. */
     Optional<Message> asked(Message message, MemberAddress from);
 
     void answered(Message message, MemberAddress from);
   }
 
   /**
-   * @param reader does nothing but read datagrams, until this is closed
-   * @param deadlines to end streams that take too long
-   * @param workers for streams, each of which holds one up
-   * @throws IOException if another program of this machine has the port
+   * Binds the sockets and starts receiving.
+   *
+   * @param reader reads datagrams until this port is closed
+   * @param deadlines closes connections that take too long
+   * @param workers provides a thread for each connection
+   * @throws IOException if the port is in use
    */
   GossipPort(
       String name,
@@ -212,7 +216,7 @@ final class GossipPort implements AutoCloseable {
     }
   }
 
-  /** Sends it soon, or never: whoever needs an answer notices that there is none. */
+  /** Sends a message on a best-effort basis. I/O failures are only logged. */
   void send(Sending sending) {
     switch (sending) {
       case Sending.Datagram datagram -> {
@@ -256,7 +260,7 @@ final class GossipPort implements AutoCloseable {
   }
 
   /**
-   * Returns when another can have the port, which is once the threads have left that read there.
+   * Closes the sockets, and waits briefly for the reading threads to exit, which frees the port.
    */
   @Override
   public void close() {

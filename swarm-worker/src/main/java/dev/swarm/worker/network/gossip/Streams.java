@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Messages on streams: encrypted, and one after the other no more at once than memory allows. */
+/**
+ * Reads and writes encrypted gossip messages on TCP, and limits the memory that concurrent reads
+ * use.
+ */
 final class Streams {
   private static final int BYTES_AT_ONCE = 2 * MessageCodec.BYTES_MAX;
 
@@ -23,7 +26,7 @@ final class Streams {
     this.nonces = nonces;
   }
 
-  /** Absent if the message is of a kind that is not known. */
+  /** Reads one message; empty if its type is unknown. */
   Optional<Message> read(InputStream in, Keyring keys) throws IOException, MalformedException {
     byte[] head = in.readNBytes(Keyring.STREAM_HEAD_BYTES);
     if (head.length < Keyring.STREAM_HEAD_BYTES) {

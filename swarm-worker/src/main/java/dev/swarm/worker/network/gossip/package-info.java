@@ -1,4 +1,4 @@
-/** This node's part in the gossip of stock engines: sockets and time around {@code core.gossip}. */
+/** The sockets and timers that connect {@code core.gossip} to Docker Engine's gossip network. */
 @NullMarked
 package dev.swarm.worker.network.gossip;
 

@@ -16,7 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Rcode;
 
-/** Turns messages from containers into answers. Safe for use by many threads. */
+/**
+ * Handles DNS queries from containers: answers swarm names, and forwards the rest to upstream
+ * servers. Thread-safe.
+ */
 final class Answering {
   private static final Logger LOG = LoggerFactory.getLogger(Answering.class);
   private static final int STREAM_BYTES_MAX = 65_535;
@@ -26,24 +29,26 @@ final class Answering {
   private final Forwarder forwarder;
   private final RandomGenerator random;
 
-  /** As {@link Names#answer}. */
+  /** Resolves a query locally; see {@link Names#answer}. */
   interface Lookup {
     Answer answer(String network, Ipv4 asking, Question question, int turn);
   }
 
-  /** What becomes of a message. */
+  /** The action for a received message: reply, ignore or forward. */
   sealed interface Outcome {
     record Reply(byte[] bytes) implements Outcome {}
 
     record Silence() implements Outcome {}
 
-    /** Others are to be asked, which takes a while. */
+    /** The query must be forwarded to upstream servers, which blocks. */
     record Ask(Query query, Answer.Elsewhere elsewhere, Transport transport) implements Outcome {}
   }
 
   /**
-   * @param names those of now
-   * @param random gives the addresses of a name their turn
+   * Creates a handler.
+   *
+   * @param names supplies the current DNS records
+   * @param random rotates the addresses in each answer
    */
   Answering(Supplier<Names> names, Servers servers, Forwarder forwarder, RandomGenerator random) {
     this(
@@ -64,7 +69,7 @@ final class Answering {
     this.random = random;
   }
 
-  /** Does not block. */
+  /** Parses a message and decides how to handle it. Does not block. */
   Outcome hear(String network, Ipv4 asking, byte[] message, Transport transport) {
     return switch (Query.read(message)) {
       case Received.Nothing _ -> new Outcome.Silence();
@@ -96,12 +101,12 @@ final class Answering {
     return new Outcome.Reply(Replies.of(query, answer, bytesMax));
   }
 
-  /** Asks the container's servers; blocks. */
+  /** Forwards a query to the container's upstream servers and returns the response. Blocks. */
   byte[] ask(Outcome.Ask ask) {
     return forwarder.ask(ask.query(), servers.apply(ask.elsewhere()), ask.transport());
   }
 
-  /** The answer where there are too many questions for others. */
+  /** Returns SERVFAIL, for use when too many queries are being forwarded. */
   static byte[] busy(Outcome.Ask ask) {
     return failure(ask.query(), Rcode.SERVFAIL);
   }

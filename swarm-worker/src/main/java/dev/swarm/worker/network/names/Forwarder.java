@@ -50,22 +50,24 @@ final class Forwarder {
   private final Executor workers;
   private final Clock clock;
 
-  /** Makes sockets where a server is reached from. */
+  /** Opens sockets in the network namespace from which a server is reachable. */
   interface Door {
     DatagramChannel datagrams(Server server) throws IOException;
 
     SocketChannel stream(Server server) throws IOException;
   }
 
-  /** How a question came, and goes on. */
+  /** The protocol over which a query arrived and is forwarded. */
   enum Transport {
     UDP,
     TCP
   }
 
   /**
-   * @param random unforeseeable: ids of queries come from it
-   * @param patience with all servers together
+   * Creates a forwarder.
+   *
+   * @param random must be unpredictable, because it generates query IDs
+   * @param patience the timeout for all servers together
    * @param workers runs each query on its own virtual thread
    */
   Forwarder(Door door, RandomGenerator random, Duration patience, Executor workers, Clock clock) {
@@ -209,7 +211,7 @@ final class Forwarder {
     }
   }
 
-  /** Whether it is an answer with our id to our question, whose letters may differ in case. */
+  /** Whether the reply matches the query's ID and question, ignoring letter case. */
   private static boolean answers(byte[] reply, byte[] question, Query query) {
     // A server that cannot parse a query, such as one with EDNS, may return only a header.
     boolean unparsed =

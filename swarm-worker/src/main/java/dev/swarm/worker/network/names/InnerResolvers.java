@@ -34,10 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers {@link Latecomers} inside their own namespaces. What such a container asks its engine's
- * resolver is turned to a socket of ours there; names that the swarm does not know go on to the
- * engine, which knows the container's other networks and its servers. The turn is renewed as long
- * as we answer, so without a daemon the container soon asks its engine again.
+ * Serves swarm DNS inside containers that joined an overlay network after their creation. An
+ * nftables rule redirects queries for the engine's embedded resolver to the daemon's socket in the
+ * container's namespace. Unknown names are forwarded to the engine's resolver. The redirect expires
+ * unless renewed, so it ends soon after the daemon stops.
  */
 public final class InnerResolvers implements Latecomers {
   private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
@@ -73,11 +73,12 @@ public final class InnerResolvers implements Latecomers {
   private final Map<Long, Inner> byProcess = new HashMap<>();
 
   /**
-   * @param loop on a platform thread: it enters containers, and waits for programs. They are
-   *     answered for as long as it runs
-   * @param workers runs what waits, each on a virtual thread of its own
-   * @param names those of now
-   * @param random unforeseeable, and safe for use by many threads
+   * Creates the resolvers, which serve for as long as {@code loop} runs.
+   *
+   * @param loop must use a platform thread: it enters namespaces and waits for commands
+   * @param workers runs each blocking task on its own virtual thread
+   * @param names supplies the current DNS records
+   * @param random must be unpredictable and thread-safe
    */
   public InnerResolvers(
       EventLoop loop,
@@ -135,7 +136,7 @@ public final class InnerResolvers implements Latecomers {
     }
   }
 
-  /** Our resolver in one container. */
+  /** The DNS listener and redirect rule in one container. */
   private final class Inner implements Forwarder.Door {
     private final long pid;
     private final Path namespace;
@@ -157,7 +158,8 @@ public final class InnerResolvers implements Latecomers {
           NamespaceSockets.in(
               namespace,
               () -> {
-                // Only that container has the address: the number may be another process's by now.
+                // The PID may have been reused. Binding succeeds only in the container that has
+                // this address.
                 bound(DatagramChannel.open(INET), first.address().toString()).close();
                 return Listener.open(first.network(), Ipv4.of(OURS), answering, workers);
               });

@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * The resolver's two sockets on one network. Whoever floods it harms only those on the same
- * network: each has bounds of its own.
+ * The DNS server's UDP and TCP sockets on one network. Each listener has its own limits, so a flood
+ * affects only that network.
  */
 final class Listener implements AutoCloseable {
   static final int PORT = 53;
@@ -53,9 +53,9 @@ final class Listener implements AutoCloseable {
   }
 
   /**
-   * Binds the sockets in the namespace that the calling thread is in.
+   * Binds the sockets in the calling thread's network namespace.
    *
-   * @param workers runs what waits, each on a virtual thread of its own
+   * @param workers runs each blocking task on its own virtual thread
    */
   static Listener open(String network, Ipv4 own, Answering answering, Executor workers)
       throws IOException {
@@ -124,7 +124,7 @@ final class Listener implements AutoCloseable {
     try {
       datagrams.send(ByteBuffer.wrap(reply), to);
     } catch (IOException unreachable) {
-      return; // It asks again.
+      return; // The client will retry.
     }
   }
 
@@ -140,7 +140,10 @@ final class Listener implements AutoCloseable {
     }
   }
 
-  /** The newest is served: one that holds many open cannot keep others out. */
+  /**
+   * Adds a connection, closing the oldest if over the limit, so that one client cannot lock others
+   * out.
+   */
   private void admit(SocketChannel connection) {
     SocketChannel oldest = null;
     synchronized (connections) {
@@ -187,7 +190,7 @@ final class Listener implements AutoCloseable {
     try {
       channel.close();
     } catch (Exception e) {
-      return; // It is gone either way.
+      return; // The channel is unusable either way.
     }
   }
 

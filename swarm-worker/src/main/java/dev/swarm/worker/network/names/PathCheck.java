@@ -25,15 +25,15 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Finds out whether what this node sends to the others on a network gets there. It asks their
- * resolvers, which answer everybody, if only by a refusal: with a small packet, and with the
- * longest that the network takes. Each node looks at the ways that begin at it.
+ * Detects blocked overlay traffic and MTU problems on the paths from this node to other native
+ * nodes. It sends a small and a full-size DNS query to each node's resolver; any response, even a
+ * refusal, proves that the path works.
  */
 final class PathCheck {
-  /** How many nodes are asked in one look; in a large cluster they take turns. */
+  /** The maximum number of nodes probed per round; larger clusters are probed in turn. */
   static final int NODES_AT_ONCE = 16;
 
-  /** So often in a row an answer is missing before it is said: a packet may get lost. */
+  /** The number of consecutive lost probes after which a path is reported. */
   static final int MISSES = 3;
 
   private static final int IP_AND_UDP_BYTES = 28;
@@ -45,16 +45,16 @@ final class PathCheck {
   private final Map<NodeId, Way> ways = new HashMap<>();
   private long looks;
 
-  /** How many answers in a row did not come. */
+  /** The path to one node, with the counts of consecutive lost small and large probes. */
   private record Way(IpAddress to, long lookedAt, int small, int large) {}
 
-  /** What is looked at: a network as this node has it. */
+  /** The network to check, with this node's local configuration. */
   record Around(NetworkState network, NodeFacts facts) {
     private List<NetworkNode> others() {
       return network.nodes().values().stream()
           .filter(node -> !node.id().equals(facts.node()))
           .filter(node -> node.isReachable() && node.address().isPresent())
-          .filter(node -> !node.stock()) // nobody would answer there
+          .filter(node -> !node.stock()) // Docker Engine has no resolver at that address
           .toList();
     }
 
@@ -63,18 +63,16 @@ final class PathCheck {
     }
   }
 
-  /**
-   * @param port at which resolvers listen
-   */
+  /** Creates a check that probes the resolvers at {@code port}. */
   PathCheck(Forwarder forwarder, int port) {
     this.forwarder = forwarder;
     this.port = port;
   }
 
   /**
-   * Asks some of the nodes, those that did not answer before others. Blocks.
+   * Probes one round of nodes, starting with those that missed a probe. Blocks.
    *
-   * @return a sentence for each way that is blocked, for who runs this node
+   * @return a message for the operator about each blocked path
    */
   synchronized List<String> look(Around around) {
     looks++;
@@ -145,11 +143,11 @@ final class PathCheck {
         instanceof Query.Received.Asked(Query query))) {
       throw new IllegalStateException("cannot build a DNS query of " + bytes + " bytes");
     }
-    // A failure is the forwarder's own word for silence.
+    // The forwarder reports a timeout as SERVFAIL.
     return (forwarder.ask(query, List.of(server), Transport.UDP)[3] & 0xf) != Rcode.SERVFAIL;
   }
 
-  /** For no name at all, with so much padding that it has {@code bytes}, or as it is. */
+  /** Builds a query for the root zone, padded to {@code bytes} if it is shorter. */
   private static byte[] question(int bytes) {
     Message message = Message.newQuery(Record.newRecord(Name.root, Type.NS, DClass.IN));
     OPTRecord plain = new OPTRecord(Query.BYTES_MAX, 0, 0);

@@ -17,28 +17,28 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * A message that asks one question.
+ * A parsed DNS query with exactly one question.
  *
- * @param bytes as it came
- * @param asked the question's record
- * @param bytesMax how long an answer by UDP may be
- * @param extended whether the asker knows EDNS
+ * @param bytes the message as received
+ * @param asked the question record
+ * @param bytesMax the maximum size of a UDP response
+ * @param extended whether the client supports EDNS
  */
 record Query(byte[] bytes, Record asked, int bytesMax, boolean extended) {
-  /** No question is longer: a name has 255 bytes, and there is little else in it. */
+  /** The maximum query size. A name has at most 255 bytes, and a query holds little else. */
   static final int BYTES_MAX = 4096;
 
   private static final int PLAIN_BYTES = 512;
-  // What passes everywhere without fragments.
+  // The largest size that avoids IP fragmentation on all common paths.
   private static final int EXTENDED_BYTES = 1232;
 
-  /** What comes in: a query, or what it is answered with at once. */
+  /** The result of parsing a message: a valid query, an error reply, or nothing to do. */
   sealed interface Received {
     record Asked(Query query) implements Received {}
 
     record Refused(byte[] reply) implements Received {}
 
-    /** No message, or an answer to one: silence, so that nobody is made to talk with itself. */
+    /** Not a DNS message, or a response. It gets no reply, which prevents reflection loops. */
     record Nothing() implements Received {}
   }
 
@@ -101,7 +101,7 @@ record Query(byte[] bytes, Record asked, int bytesMax, boolean extended) {
         asked.getName().toString(/* omitFinalDot= */ true), internet ? kind : Kind.OTHER);
   }
 
-  /** Whether the answer would be many messages. */
+  /** Whether this requests a zone transfer. */
   boolean isTransfer() {
     return asked.getType() == Type.AXFR || asked.getType() == Type.IXFR;
   }

@@ -18,7 +18,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
-/** Answers as messages. */
+/** Encodes DNS responses. */
 final class Replies {
   private static final int PAYLOAD = 1232;
   // A pointer to the name, type, class, time to live, length and address.
@@ -27,10 +27,9 @@ final class Replies {
   private Replies() {}
 
   /**
-   * The answer to a query.
+   * Encodes the response to a query.
    *
-   * @param bytesMax how long it may be; of more addresses as many are told as fit, and that there
-   *     are more
+   * @param bytesMax the size limit; addresses that do not fit are omitted, and the TC flag is set
    */
   static byte[] of(Query query, Answer answer, int bytesMax) {
     Message reply = empty(query.header(), Optional.of(query.asked()));
@@ -46,7 +45,7 @@ final class Replies {
     return reply.toWire();
   }
 
-  /** Says why there is no answer. */
+  /** Encodes an error response with the given response code. */
   static byte[] failure(Header query, Optional<Record> asked, int code) {
     Message reply = empty(query, asked);
     reply.getHeader().setRcode(code);
@@ -84,7 +83,7 @@ final class Replies {
       reply.addRecord(
           new PTRRecord(query.asked().getName(), DClass.IN, seconds(), target), Section.ANSWER);
     } catch (TextParseException e) {
-      // A name that DNS cannot say: the address has none there.
+      // The name is not valid in DNS, so the address has no PTR record.
       reply.getHeader().setRcode(Rcode.NXDOMAIN);
     }
   }

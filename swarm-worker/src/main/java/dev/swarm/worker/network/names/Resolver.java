@@ -30,15 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the DNS questions of this node's containers, on port 53 of the node's own address of each
- * network, over UDP and TCP. Names of the swarm it knows by itself; for others it asks the servers
- * that {@link Servers} selects.
+ * The DNS server for this node's containers, on UDP and TCP port 53 of the node's address on each
+ * overlay network. It resolves swarm names itself, and forwards others to the servers that {@link
+ * Servers} selects.
  *
- * <p>Its sockets live in the networks' namespaces. Once a second it looks whether those are still
- * the same, and opens the sockets again where one was made anew.
+ * <p>Its sockets are in the networks' namespaces. Once a second, it reopens those whose namespace
+ * was recreated.
  *
- * <p>Resolvers ask one another, too, now and then, and so find out whether their networks' traffic
- * passes.
+ * <p>It also probes other nodes' resolvers periodically, to detect blocked overlay traffic.
  */
 public final class Resolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
@@ -46,10 +45,10 @@ public final class Resolver implements AutoCloseable {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofSeconds(1);
 
-  /** Where there is to be a listener. */
+  /** The namespace path and address at which a listener is needed. */
   private record Wanted(Path namespace, Ipv4 address) {}
 
-  /** Where one is: in that very namespace, by what the system knows it by. */
+  /** The namespace identity and address to which a listener is bound. */
   private record Place(Object namespace, Ipv4 address) {}
 
   private record Open(Place place, Listener listener) {}
@@ -71,18 +70,20 @@ public final class Resolver implements AutoCloseable {
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
-  /** The latest view, while the kernel does not have it. */
+  /** The latest view, until it has been applied to the kernel. */
   private Optional<NetworkView> ahead = Optional.empty();
 
   private boolean closed;
 
   /**
-   * @param loop its own, on a platform thread: it enters other networks to open sockets there
-   * @param workers runs what waits, each on a virtual thread of its own
+   * Creates the DNS server.
+   *
+   * @param loop a dedicated loop on a platform thread, which enters namespaces to open sockets
+   * @param workers runs each blocking task on its own virtual thread
    * @param namespaces the directory of named namespaces, {@code /run/netns}
-   * @param resolvConf the file that says which servers the node asks
-   * @param configured asked by the threads of {@code workers}
-   * @param random unforeseeable, and safe for use by many threads
+   * @param resolvConf the host's resolv.conf
+   * @param configured called from the threads of {@code workers}
+   * @param random must be unpredictable and thread-safe
    */
   public Resolver(
       EventLoop loop,
@@ -141,19 +142,19 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  /** The names of now. */
+  /** Returns the current DNS records. */
   public Names names() {
     return names;
   }
 
-  /** Ways to other nodes that are blocked, each in a sentence that says what to do. */
+  /** Returns a message, with a remedy, for each blocked path to another node. */
   public List<String> blocked() {
     return blocked;
   }
 
   /**
-   * What is answered from now on: this call returns when it is so. To be called once the kernel has
-   * the view.
+   * Updates the DNS records before it returns, and opens listeners asynchronously. Call after the
+   * view has been applied to the kernel.
    */
   public synchronized void update(NetworkView view, NodeFacts facts) {
     Names before = names;
@@ -190,10 +191,10 @@ public final class Resolver implements AutoCloseable {
   }
 
   /**
-   * Lets go of networks that are not in {@code next}. To be called before the kernel gets that
-   * view: a namespace lives on, and its VXLAN with it, as long as a socket in it is open. Its names
-   * do not wait for the kernel either: a task's way is laid long before it serves, and one that
-   * died is to be named no more.
+   * Closes the listeners of networks that are not in {@code next}. Call before that view is applied
+   * to the kernel, because an open socket keeps a namespace and its VXLAN device alive. The records
+   * are also updated early: a task is routable long before it serves, and a dead task must leave
+   * DNS quickly.
    */
   public synchronized void expect(NetworkView next) {
     Map<String, Wanted> kept = new HashMap<>(wanted);
@@ -243,7 +244,7 @@ public final class Resolver implements AutoCloseable {
       listener.start();
       complained.remove(network);
     } catch (IOException e) {
-      // A socket would keep a namespace alive that is to be gone, and its VXLAN with it.
+      // An open socket would keep a deleted namespace and its VXLAN device alive.
       shut(network);
       if (complained.add(network)) {
         LOG.warn("cannot serve DNS on network {}, retrying: {}", network, e.toString());
@@ -251,7 +252,7 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  /** Answers nobody any more. */
+  /** Closes all listeners and stops the path checks. */
   @Override
   public synchronized void close() {
     closed = true;
@@ -260,7 +261,10 @@ public final class Resolver implements AutoCloseable {
     shutAllBut(Set.of());
   }
 
-  /** Sockets to other servers, made in the node's own network or in one of the containers'. */
+  /**
+   * Opens sockets to upstream servers in the namespace of the host, a container or an overlay
+   * network.
+   */
   private final class Doors implements Forwarder.Door {
     @Override
     public DatagramChannel datagrams(Server server) throws IOException {

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Messages on TCP, each behind its length. */
+/** Reads and writes length-prefixed DNS messages on TCP. */
 final class Streams {
   private Streams() {}
 
-  /** The message with its length, to be sent as one. */
+  /** Returns the message with its length prefix, for a single write. */
   static byte[] framed(byte[] message) {
     return ByteBuffer.allocate(Short.BYTES + message.length)
         .putShort((short) message.length)
@@ -17,7 +17,7 @@ final class Streams {
         .array();
   }
 
-  /** The next message. */
+  /** Reads the next message. */
   static byte[] read(InputStream stream, int bytesMax) throws IOException {
     DataInputStream data = new DataInputStream(stream);
     int length = data.readUnsignedShort();

@@ -1,6 +1,6 @@
 /**
- * The resolver of a node's containers: answers on the node's own address of each network, and asks
- * others for what is not a name of the swarm.
+ * The DNS server for a node's containers. It listens on the node's address on each overlay network,
+ * resolves swarm names and forwards all other queries.
  */
 @NullMarked
 package dev.swarm.worker.network.names;

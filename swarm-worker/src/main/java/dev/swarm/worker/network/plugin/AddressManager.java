@@ -5,15 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.network.Ipv4Prefix;
 
 /**
- * The engine's address manager for networks of ours. The managers of the swarm gave every address,
- * so it says yes to those that come with a request, and has none of its own.
+ * The IPAM driver for overlay networks. The swarm's managers allocate all addresses, so it only
+ * confirms requested ones and allocates none.
  */
 final class AddressManager {
   private static final String SPACE = "swarm";
   private static final String PURPOSE = "RequestAddressType";
   private static final String GATEWAY = "com.docker.network.gateway";
 
-  /** Where users are to go instead, if the daemon was not told otherwise. */
+  /** The command that error messages suggest, with the daemon's default socket. */
   private static final String CLIENT = "docker -H unix:///var/run/swarm.sock";
 
   static final String NETWORKS_COME_FROM_THE_SWARM =
@@ -32,7 +32,7 @@ final class AddressManager {
     return answer().put("LocalDefaultAddressSpace", SPACE).put("GlobalDefaultAddressSpace", SPACE);
   }
 
-  /** The pool is its own id: nothing is to be remembered. */
+  /** Confirms a subnet. The subnet serves as the pool ID, so no state is needed. */
   ObjectNode requestPool(EngineCall call) {
     if (call.fields().path("V6").asBoolean()) {
       throw new Refusal("swarm networks do not support IPv6 yet");

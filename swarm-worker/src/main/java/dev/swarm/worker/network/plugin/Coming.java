@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What the daemon has only once it is up, while the engine is answered before: it is coming, there,
- * or not to be had. Whoever needs it waits, though not for long, as an engine that starts waits for
- * its containers.
+ * Holds a value that becomes available only after the daemon has started: it is pending, present or
+ * unavailable. Callers wait at most 5 s, because a starting engine waits for its containers.
  */
 final class Coming<T> {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -23,14 +22,12 @@ final class Coming<T> {
     become(CompletableFuture.completedFuture(there));
   }
 
-  /**
-   * @param why a sentence for who needs it
-   */
+  /** Marks the value as unavailable, with {@code why} as the error message for callers. */
   void isNot(String why) {
     become(CompletableFuture.failedFuture(new KernelException(why)));
   }
 
-  /** Those who wait are told, too. */
+  /** Replaces the state and wakes the waiting callers. */
   private synchronized void become(CompletableFuture<T> next) {
     CompletableFuture<T> before = value;
     value = next;
@@ -45,7 +42,7 @@ final class Coming<T> {
             });
   }
 
-  /** Without waiting. */
+  /** Returns the value if it is present, without waiting. */
   Optional<T> now() {
     CompletableFuture<T> now = value;
     return now.isDone() && !now.isCompletedExceptionally()

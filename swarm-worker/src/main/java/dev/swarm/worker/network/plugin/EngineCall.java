@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What the engine says in a call. Each field is checked where it is read.
+ * A request from the container engine to the network plugin. Each field is validated when it is
+ * read.
  *
  * @param fields the request's JSON object
  */
 record EngineCall(JsonNode fields) {
-  /** Of what users give a driver of their network by {@code --opt}. */
+  /** The key of the driver options that users set with {@code --opt}. */
   private static final String GENERIC = "com.docker.network.generic";
 
   private static final String PORT_MAP = "com.docker.network.portmap";
@@ -27,7 +28,7 @@ record EngineCall(JsonNode fields) {
   private static final int PORTS_MAX = 4096;
   private static final int PORT_MAX = 65535;
 
-  /** An id that the engine gave. */
+  /** Returns a field that must be a valid engine ID. */
   String id(String name) {
     String id = text(fields, name);
     if (!ID.matcher(id).matches()) {
@@ -36,17 +37,17 @@ record EngineCall(JsonNode fields) {
     return id;
   }
 
-  /** Empty where it is absent. */
+  /** Returns a string field, or an empty string if it is absent. */
   String text(String name) {
     return text(fields, name);
   }
 
-  /** One of a network's {@code --opt}; empty where it is absent. */
+  /** Returns a network's {@code --opt} value, or an empty string if it is absent. */
   String option(String name) {
     return text(fields.path("Options").path(GENERIC), name);
   }
 
-  /** A member of an object in the request; empty where it is absent. */
+  /** Returns a string field of {@code in}, or an empty string if it is absent. */
   static String text(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (value.isMissingNode() || value.isNull()) {
@@ -58,7 +59,7 @@ record EngineCall(JsonNode fields) {
     return value.textValue();
   }
 
-  /** An address with its subnet's length, or a subnet. */
+  /** Parses CIDR notation, and rejects the request if it is invalid. */
   static Ipv4Prefix prefix(String name, String text) {
     return Ipv4Prefix.parse(text)
         .orElseThrow(
@@ -69,7 +70,7 @@ record EngineCall(JsonNode fields) {
                         + text));
   }
 
-  /** The ports that are to lead to the container. */
+  /** Returns the container's port mappings. */
   List<PublishedPort> ports() {
     JsonNode map = fields.path("Options").path(PORT_MAP);
     if (map.size() > PORTS_MAX) {

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A container's place on a network, from before it starts until the engine lets it go.
+ * A container's endpoint as the network plugin stores it, from CreateEndpoint until DeleteEndpoint.
  *
- * @param network its id in the cluster
- * @param address the container's on it
- * @param suffix what the names of its cable's ends have that no others have
- * @param ports of this node that lead to it by us; none where the engine has them
- * @param nameservers that its user wants asked for names of no network of ours, as addresses
+ * @param network the network's ID in the swarm
+ * @param address the container's address on the network
+ * @param suffix the unique suffix of its veth pair's names
+ * @param ports the host ports that the daemon publishes for it; empty if the engine publishes them
+ * @param nameservers the IP addresses of the container's configured DNS servers
  * @param interfaceName the name requested for the container's interface; empty for the default
  */
 public record EngineEndpoint(
@@ -33,7 +33,7 @@ public record EngineEndpoint(
     String interfaceName,
     Sandbox sandbox) {
   private static final String NAMESERVERS = "dev.swarm.nameservers";
-  private static final int NAMESERVERS_MAX = 3; // resolvers ask no more
+  private static final int NAMESERVERS_MAX = 3; // resolvers ignore further servers
   private static final int SUFFIX_LENGTH = 9;
 
   public EngineEndpoint {
@@ -51,18 +51,16 @@ public record EngineEndpoint(
     this(network, address, suffix, ports, nameservers, "", Sandbox.NONE);
   }
 
-  /**
-   * @param id the engine's
-   */
+  /** Creates an endpoint whose veth suffix comes from the engine's endpoint {@code id}. */
   static EngineEndpoint of(String id, String network, Ipv4 address, List<String> nameservers) {
     return new EngineEndpoint(
         network, address, id.substring(0, SUFFIX_LENGTH), List.of(), nameservers);
   }
 
   /**
-   * Has an engine tell us of a container's own name servers.
+   * Adds a container's DNS servers as a driver option, which the engine passes to this plugin.
    *
-   * @param settings the engine's of a container on a network of ours
+   * @param settings the engine's endpoint settings for an overlay network
    */
   public static void putNameservers(ObjectNode settings, List<String> nameservers) {
     if (!nameservers.isEmpty()) {
@@ -72,7 +70,7 @@ public record EngineEndpoint(
     }
   }
 
-  /** What {@link #putNameservers} put, in the engine's call. */
+  /** Reads the option that {@link #putNameservers} added. */
   static List<String> nameservers(JsonNode options) {
     String list = EngineCall.text(options, NAMESERVERS);
     return list.isEmpty()

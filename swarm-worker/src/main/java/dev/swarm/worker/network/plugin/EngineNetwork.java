@@ -6,16 +6,16 @@ import dev.swarm.core.network.Ipv4;
 import java.util.Optional;
 
 /**
- * A network of the engine that stands for one of the cluster's.
+ * The engine's local network that represents one of the swarm's overlay networks.
  *
- * @param network its id in the cluster
- * @param gateway the default gateway of its containers, where that is this node
+ * @param network the network's ID in the swarm
+ * @param gateway the containers' default gateway, if that is this node
  */
 public record EngineNetwork(String network, Optional<Ipv4> gateway) {
-  /** The option that says which of the cluster's networks it is, by id. */
+  /** The driver option that holds the network's ID in the swarm. */
   public static final String NETWORK = "dev.swarm.network";
 
-  /** The option with this node's own address, if its containers are to go out by it. */
+  /** The driver option that holds this node's address, if it is the containers' default gateway. */
   public static final String GATEWAY = "dev.swarm.gateway";
 
   JsonNode write() {

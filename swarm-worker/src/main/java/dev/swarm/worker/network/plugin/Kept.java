@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the engine told us once and counts on for ever, by the engine's ids: in memory, and on disk
- * for the next start. Safe for use by many threads; who reads never waits for the disk.
+ * A persistent map of the plugin's networks or endpoints by engine ID. The engine sends each only
+ * once, so they must survive a daemon restart. Thread-safe; reads never wait for the disk.
  */
 final class Kept<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Kept.class);
@@ -27,7 +27,7 @@ final class Kept<V> {
   private final Function<V, JsonNode> write;
   private final Map<String, V> values = new ConcurrentHashMap<>();
 
-  /** Reads what is there. What cannot be read is left out: the engine must not wait for it. */
+  /** Loads the stored records. Skips unreadable ones, so that they cannot block the engine. */
   Kept(Disk disk, Function<V, JsonNode> write, Function<JsonNode, V> read) throws IOException {
     this.disk = disk;
     this.write = write;
@@ -50,7 +50,7 @@ final class Kept<V> {
     return List.copyOf(values.values());
   }
 
-  /** Returns what was there before. */
+  /** Stores a value and returns the previous one. */
   synchronized Optional<V> put(String id, V value) {
     if (value.equals(values.get(id))) {
       return Optional.of(value);
@@ -59,7 +59,7 @@ final class Kept<V> {
     return Optional.ofNullable(values.put(id, value));
   }
 
-  /** Changes what is there; returns what it is now, if it is there. */
+  /** Updates an existing value and returns the result; empty if the ID is unknown. */
   synchronized Optional<V> change(String id, UnaryOperator<V> next) {
     @Nullable V before = values.get(id);
     if (before == null) {
@@ -70,7 +70,7 @@ final class Kept<V> {
     return Optional.of(after);
   }
 
-  /** Returns what was there. It is gone for this daemon even where the disk refuses. */
+  /** Removes and returns a value. It is removed from memory even if the deletion on disk fails. */
   synchronized Optional<V> remove(String id) {
     Optional<V> before = Optional.ofNullable(values.remove(id));
     if (before.isPresent()) {

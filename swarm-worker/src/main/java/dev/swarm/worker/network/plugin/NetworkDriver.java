@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The engine's driver for networks of ours. Whatever is to be taken away may be gone or unknown:
- * the engine would only ask again.
+ * The remote network driver that attaches the engine's containers to overlay networks. Deleting an
+ * unknown object succeeds, because the engine would only retry.
  */
 final class NetworkDriver {
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
@@ -55,7 +55,7 @@ final class NetworkDriver {
     return EngineCall.prefix(EngineNetwork.GATEWAY, text).address();
   }
 
-  /** Where networks are not to be had, it stays on disk, and nobody asks for it again. */
+  /** Removes a network's record. If the store is not open, the record stays on disk unused. */
   void deleteNetwork(EngineCall call) {
     String id = call.id("NetworkID");
     networks.now().ifPresent(known -> known.remove(id));
@@ -86,7 +86,7 @@ final class NetworkDriver {
         .ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
-    // What the engine gave, it does not want to hear again.
+    // The engine rejects a reply that repeats a value from its request.
     if (given.isEmpty()) {
       device.put("MacAddress", mac);
     }
@@ -117,7 +117,7 @@ final class NetworkDriver {
     EngineNetwork network = networkOf(call);
     EngineEndpoint endpoint = endpointOf(call);
     panel.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
-    // An engine that was killed while it waited has been back and taken it away.
+    // The engine may have restarted and deleted the endpoint during the wait.
     if (endpoints.change(id, now -> now.withSandbox(now.sandbox().joined(call))).isEmpty()) {
       panel.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
@@ -131,7 +131,10 @@ final class NetworkDriver {
     return answer;
   }
 
-  /** Asked only where containers go out by us: the engine publishes none of their ports then. */
+  /**
+   * Publishes a container's ports. Called only if this node is its gateway; the engine then
+   * publishes none itself.
+   */
   void publish(EngineCall call) throws KernelException {
     String id = call.id("EndpointID");
     List<PublishedPort> ports = call.ports();

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the engine's calls to its network driver and address manager {@value #DRIVER}. It asks no
- * manager and remembers over restarts what the engine says only once, so that an engine is never
- * held up. Safe for use by many threads.
+ * Handles the engine's calls to the network and IPAM plugin {@value #DRIVER}. It never contacts a
+ * manager and persists its state across restarts, so that it does not block the engine.
+ * Thread-safe.
  */
 public final class NetworkPlugin {
-  /** What the engine calls us. */
+  /** The plugin's name in the engine. */
   public static final String DRIVER = "swarm";
 
   /** An IPAM option by which a daemon checks that the engine's calls arrive at its own plugin. */
@@ -38,11 +38,11 @@ public final class NetworkPlugin {
   private volatile String lastProbe = "";
 
   /**
-   * Answers from the first moment on. Only what brings containers onto networks waits for {@link
-   * #keepNetworks} and {@link #connect}, and is refused after a few seconds without them.
+   * Creates a plugin that answers calls immediately. Only calls that create networks or attach
+   * containers wait for {@link #keepNetworks} and {@link #connect}, and fail after a few seconds.
    *
-   * @param endpoints keeps them as long as the kernel keeps devices: until the machine restarts
-   * @throws IOException if it cannot be read
+   * @param endpoints the endpoint storage, which must last until the host reboots
+   * @throws IOException if the storage cannot be read
    */
   public NetworkPlugin(Disk endpoints) throws IOException {
     this.endpoints = new Kept<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
@@ -50,27 +50,27 @@ public final class NetworkPlugin {
   }
 
   /**
-   * The engine's networks are these, and more that it makes.
+   * Loads the engine's networks from {@code disk}, and stores new ones there.
    *
-   * @param disk keeps them as the engine does: over restarts of the machine
-   * @throws IOException if it cannot be read
+   * @param disk must survive reboots, like the engine's networks
+   * @throws IOException if the storage cannot be read
    */
   public void keepNetworks(Disk disk) throws IOException {
     networks.is(new Kept<>(disk, EngineNetwork::write, EngineNetwork::read));
   }
 
   /**
-   * Containers are plugged in here from now on. Those that are already come from {@link #outlets},
-   * to be asked for afterwards.
+   * Starts attaching containers through the given data plane. Call {@link #outlets} afterwards for
+   * the existing attachments.
    */
   public void connect(Cables cables, HostPorts ports) {
     panel.connect(cables, ports);
   }
 
   /**
-   * Refuses to plug in containers, without letting them wait.
+   * Makes calls that attach containers fail immediately.
    *
-   * @param why a sentence for who starts one
+   * @param why the error message for the user
    */
   public void disconnect(String why) {
     panel.disconnect(why);
@@ -79,12 +79,12 @@ public final class NetworkPlugin {
     }
   }
 
-  /** All containers that the engine has on networks of ours, or is about to put there. */
+  /** Returns the attachments of all containers that the engine has created endpoints for. */
   public List<Outlet> outlets() {
     return endpoints.all().stream().map(EngineEndpoint::outlet).toList();
   }
 
-  /** The name servers that the container was configured with, by address; none if the node's. */
+  /** Returns the container's configured DNS servers; empty if it uses the defaults. */
   public List<String> nameservers(String network, Ipv4 container) {
     return endpoint(network, container).map(EngineEndpoint::nameservers).orElse(List.of());
   }
@@ -110,11 +110,11 @@ public final class NetworkPlugin {
   }
 
   /**
-   * Answers one call.
+   * Handles one plugin call.
    *
-   * @param name as {@code NetworkDriver.Join}
-   * @param request the JSON that came with it
-   * @return what the engine is to be told; a refusal is an object with {@code Err}
+   * @param name the method, such as {@code NetworkDriver.Join}
+   * @param request the JSON request body
+   * @return the response body, with an {@code Err} field on failure
    */
   public JsonNode answer(String name, JsonNode request) {
     try {
@@ -133,7 +133,10 @@ public final class NetworkPlugin {
     }
   }
 
-  /** What says no to the engine, which reads one word from drivers and another from managers. */
+  /**
+   * Builds an error response. The engine reads {@code Err} from network drivers and {@code Error}
+   * from IPAM drivers.
+   */
   public static JsonNode refusal(String sentence) {
     return empty().put("Err", sentence).put("Error", sentence);
   }
@@ -165,7 +168,7 @@ public final class NetworkPlugin {
         yield empty();
       }
       case "NetworkDriver.RevokeExternalConnectivity" -> done(() -> driver.revoke(call));
-      // The engine takes the device back after it has left, and then lets the endpoint go.
+      // Leave needs no action: the engine then moves the device out and calls DeleteEndpoint.
       case "NetworkDriver.Leave",
           "NetworkDriver.DiscoverNew",
           "NetworkDriver.DiscoverDelete",

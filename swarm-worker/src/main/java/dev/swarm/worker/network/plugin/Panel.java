@@ -8,8 +8,8 @@ import dev.swarm.worker.network.KernelException;
 import java.util.List;
 
 /**
- * Where containers are plugged in, once this node has networks. What is taken away before needs no
- * word: networks that come later are told what is plugged in.
+ * Forwards the plugin's veth and port operations to the data plane, once that is connected. Earlier
+ * removals are dropped, because the data plane reads the current endpoints when it connects.
  */
 final class Panel implements Cables, HostPorts {
   private final Coming<Networks> networks = new Coming<>();

@@ -1,6 +1,6 @@
 package dev.swarm.worker.network.plugin;
 
-/** What the engine asks cannot be; the message goes to whoever asked the engine. */
+/** Rejects a plugin call. The engine passes the message on to its client. */
 final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
 

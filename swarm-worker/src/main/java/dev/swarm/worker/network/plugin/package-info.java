@@ -1,6 +1,6 @@
 /**
- * The engine's network driver and address manager: by its plugin protocol it asks us to plug
- * containers into the networks of this node.
+ * The daemon's remote network driver and IPAM driver, which the container engine calls to attach
+ * containers to overlay networks.
  */
 @NullMarked
 package dev.swarm.worker.network.plugin;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** What a member's port answers by itself, and what it does not. */
+/** Tests the gossip member's UDP and TCP sockets on loopback. */
 class GossipPortTest {
   private static final int PATIENCE_MILLIS = 10_000;
   private static final Keyring KEYS =
@@ -62,7 +62,7 @@ class GossipPortTest {
         workers);
   }
 
-  /** Answers an exchange with the same. */
+  /** Echoes each TCP request. */
   private static final class Inbox implements GossipPort.Inbox {
     @Override
     public void received(Message message, MemberAddress from) {}

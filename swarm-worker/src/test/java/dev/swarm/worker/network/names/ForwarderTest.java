@@ -28,7 +28,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Questions that others answer, over real sockets. */
+/** Tests the forwarding of DNS queries to upstream servers, over loopback sockets. */
 class ForwarderTest {
   static final Forwarder.Door DOOR =
       new Forwarder.Door() {
@@ -139,7 +139,7 @@ class ForwarderTest {
         new Upstream(
             query -> {
               byte[] reply = Messages.answer(query, "192.0.2.3");
-              reply[0]++; // somebody who guesses the id
+              reply[0]++; // a spoofed response with a wrong ID
               return Optional.of(reply);
             })) {
       assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, server).getRcode());

@@ -35,7 +35,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.xbill.DNS.Type;
 
-/** Whatever a container sends: an answer, or silence; never a fault, and never more than it may. */
+/** Fuzzes the DNS server: any input gets a valid response within the size limit, or is ignored. */
 class HostileQueriesProperties {
   private static final NodeId SELF = new NodeId("self");
   private static final ServiceId WEB = new ServiceId("web1");
@@ -50,7 +50,7 @@ class HostileQueriesProperties {
     return Ipv4.of("10.0.1." + (10 + task));
   }
 
-  /** A service of many tasks on one network; the asker is the first. */
+  /** Returns a network with one service of many tasks; the first task is the client. */
   private static NetworkView view() {
     NetworkShape shape =
         new NetworkShape(

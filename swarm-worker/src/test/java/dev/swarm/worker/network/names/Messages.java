@@ -13,7 +13,7 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
-/** Messages that containers and other servers send. */
+/** Builds and parses DNS messages for tests. */
 final class Messages {
   private Messages() {}
 
@@ -21,7 +21,7 @@ final class Messages {
     return message(name, type).toWire();
   }
 
-  /** One that offers EDNS with that many bytes. */
+  /** Builds an EDNS query that advertises a UDP payload size of {@code bytes}. */
   static byte[] extended(String name, int type, int bytes) {
     Message message = message(name, type);
     message.addRecord(new OPTRecord(bytes, 0, 0), Section.ADDITIONAL);
@@ -48,7 +48,7 @@ final class Messages {
     }
   }
 
-  /** What a server answers that knows one address for everything. */
+  /** Builds a response to {@code query} with one A record. */
   static byte[] answer(byte[] query, String address) {
     try {
       Message asked = new Message(query);

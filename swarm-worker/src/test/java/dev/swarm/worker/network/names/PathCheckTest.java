@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Rcode;
 
-/** Ways to another node that let pass everything, small packets or nothing. */
+/** Tests the detection of overlay paths that drop all packets, or only large ones. */
 class PathCheckTest {
   private static final NodeId SELF = new NodeId("self");
   private static final int MTU = 1500;
   private static final int LONGEST = MTU - 50 - 28;
 
-  /** This node, and one whose resolver is on loopback. */
+  /** Returns a network with this node and a peer whose resolver is on loopback. */
   private static PathCheck.Around around() {
     return around(false);
   }

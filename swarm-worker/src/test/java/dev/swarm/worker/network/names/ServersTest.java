@@ -17,6 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Tests which upstream DNS servers are selected for a container, and from which namespace they are
+ * queried.
+ */
 class ServersTest {
   private static final Ipv4 RESOLVER = Ipv4.of("10.0.1.2");
 

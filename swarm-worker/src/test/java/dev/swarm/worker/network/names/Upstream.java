@@ -13,7 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
-/** A name server on loopback that does with each question what a test says, on UDP and TCP. */
+/** A scriptable DNS server on loopback, for UDP and TCP. */
 final class Upstream implements AutoCloseable {
   private static final int BYTES = 4096;
 
@@ -22,9 +22,7 @@ final class Upstream implements AutoCloseable {
   private final Function<byte[], Optional<byte[]>> replies;
   private final Queue<byte[]> heard = new ConcurrentLinkedQueue<>();
 
-  /**
-   * @param replies to a message; empty for silence
-   */
+  /** Starts a server; {@code replies} maps each query to a response, or to empty for none. */
   Upstream(Function<byte[], Optional<byte[]>> replies) throws IOException {
     this.replies = replies;
     streams = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
@@ -37,7 +35,7 @@ final class Upstream implements AutoCloseable {
     return (InetSocketAddress) datagrams.getLocalSocketAddress();
   }
 
-  /** The messages that came, in order. */
+  /** Returns the received queries in order. */
   Queue<byte[]> heard() {
     return heard;
   }

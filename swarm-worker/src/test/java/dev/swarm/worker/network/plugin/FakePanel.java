@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Remembers what is plugged in and published. */
+/** A fake data plane that records the plugin's veth pairs and published ports. */
 final class FakePanel implements Cables, HostPorts {
   final Set<String> cables = new TreeSet<>();
   final Map<String, List<PublishedPort>> ports = new TreeMap<>();

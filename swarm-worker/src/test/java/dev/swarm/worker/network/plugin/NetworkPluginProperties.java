@@ -22,14 +22,17 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Whatever an engine calls, and in whatever order: what it takes back is gone. */
+/**
+ * Checks that no sequence of engine calls makes the network plugin leak endpoints, veth pairs or
+ * ports.
+ */
 class NetworkPluginProperties {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> NETWORKS = List.of("network000a", "network000b");
   private static final List<String> ENDPOINTS =
       List.of("endpoint1xx", "endpoint2xx", "endpoint3xx");
 
-  /** Takes something away; must not be refused. */
+  /** The teardown calls, which must never fail. */
   private static final List<String> BACK =
       List.of(
           "NetworkDriver.RevokeExternalConnectivity",
@@ -98,7 +101,7 @@ class NetworkPluginProperties {
     assertNothingIsLeft(plugin, panel, endpoints);
   }
 
-  /** Of an engine that was killed, calls may still be under way when the next one takes back. */
+  /** Calls from a killed engine may still be running while its successor deletes the endpoints. */
   @Property(tries = 200)
   void norOfWhatHappenedAtTheSameTime(@ForAll("calls") List<Call> calls) throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
@@ -114,7 +117,7 @@ class NetworkPluginProperties {
     }
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Call call : calls) {
-        // Endpoints are made once: their ids are never used again.
+        // Endpoint IDs are never reused, so each endpoint is created only once.
         if (!call.name().equals("NetworkDriver.CreateEndpoint")) {
           threads.execute(() -> plugin.answer(call.name(), call.request()));
         }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the plugin says no to, and what it does while its daemon is not up. */
+/**
+ * Tests how the network plugin handles invalid requests, restarts and a daemon that is not ready.
+ */
 class NetworkPluginTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String NETWORK =
@@ -97,7 +99,7 @@ class NetworkPluginTest {
     comeUp();
     granted("NetworkDriver.CreateNetwork", NETWORK);
     JsonNode answer = call(name, request.replace('\'', '"'));
-    // Drivers are heard by the one, address managers by the other.
+    // The engine reads "Err" from network drivers and "Error" from IPAM drivers.
     assertTrue(answer.path("Err").asText().contains(words), answer::toString);
     assertEquals(answer.path("Err"), answer.path("Error"));
     assertEquals(List.of(), plugin.outlets());

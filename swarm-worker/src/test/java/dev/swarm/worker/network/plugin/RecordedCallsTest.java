@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What engines called while containers came and went on four networks, one of them internal and one
- * with ports of ours, and while an engine was killed and started again.
+ * Replays network plugin calls recorded from Docker Engine. They cover containers on four networks,
+ * one internal and one with published ports, and an engine that is killed and restarted.
  */
 class RecordedCallsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -76,7 +76,7 @@ class RecordedCallsTest {
     assertNothingIsLeft(plugin);
   }
 
-  /** An engine repeats what it heard no answer to, and the daemon may be another one by then. */
+  /** The engine retries unanswered calls, and the daemon may have restarted by then. */
   @ParameterizedTest
   @ValueSource(strings = {"20.10", "28.5"})
   void repeatsAndRestartsChangeNoAnswer(String engine) throws IOException {
