@@ -88,7 +88,7 @@ class GossipPortTest {
   }
 
   @Test
-  void aPingOfItsNameIsAnsweredAndOfAnotherIsNot() throws IOException, MalformedException {
+  void onlyAPingForThisMemberIsAcknowledged() throws IOException, MalformedException {
     try (DatagramSocket socket = new DatagramSocket(0, host)) {
       socket.setSoTimeout(PATIENCE_MILLIS);
       for (byte[] words :
@@ -106,7 +106,7 @@ class GossipPortTest {
   }
 
   @Test
-  void aStreamIsAnsweredAndNoiseEndsIt() throws IOException, MalformedException {
+  void tcpRequestIsAnsweredAndGarbageClosesTheConnection() throws IOException, MalformedException {
     Streams streams = new Streams(() -> new byte[Keyring.NONCE_BYTES]);
     try (Socket socket = new Socket(host, address.port())) {
       socket.setSoTimeout(PATIENCE_MILLIS);
@@ -121,12 +121,12 @@ class GossipPortTest {
   }
 
   @Test
-  void onlyOneCanHaveIt() {
+  void bindingAPortInUseFails() {
     assertThrows(IOException.class, this::open);
   }
 
   @RepeatedTest(100)
-  void itIsFreeOnceItWasClosed() throws IOException {
+  void portCanBeReboundImmediatelyAfterClose() throws IOException {
     port.close();
     open().close();
   }

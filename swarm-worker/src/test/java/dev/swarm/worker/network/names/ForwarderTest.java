@@ -80,7 +80,7 @@ class ForwarderTest {
 
   @ParameterizedTest
   @EnumSource(Transport.class)
-  void aQuestionGoesOnAsItCameWithAnIdOfOurs(Transport transport) throws Exception {
+  void queryIsForwardedUnchangedExceptForItsId(Transport transport) throws Exception {
     try (Upstream server =
         new Upstream(query -> Optional.of(Messages.answer(query, "192.0.2.1")))) {
       Message answer = ask(transport, server);
@@ -96,7 +96,7 @@ class ForwarderTest {
 
   @ParameterizedTest
   @EnumSource(Transport.class)
-  void theNextIsAskedWhereOneFailsOrIsNotThereOrSaysNothing(Transport transport) throws Exception {
+  void nextServerIsTriedAfterAnErrorOrTimeout(Transport transport) throws Exception {
     InetSocketAddress nobody;
     try (Upstream gone = new Upstream(_ -> Optional.empty())) {
       nobody = gone.address();
@@ -114,7 +114,7 @@ class ForwarderTest {
   }
 
   @Test
-  void whenAllFailThatIsSaid() throws Exception {
+  void servfailIsReturnedIfAllServersFail() throws Exception {
     assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, List.of()).getRcode());
     try (Upstream failing = new Upstream(ForwarderTest::failing)) {
       assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, failing, failing).getRcode());
@@ -123,7 +123,7 @@ class ForwarderTest {
   }
 
   @Test
-  void onlyAnAnswerToTheVeryQuestionCounts() throws Exception {
+  void responseThatDoesNotMatchTheQueryIsIgnored() throws Exception {
     List<byte[]> wrong =
         List.of(
             new byte[0],

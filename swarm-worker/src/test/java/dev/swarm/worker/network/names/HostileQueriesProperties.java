@@ -122,12 +122,12 @@ class HostileQueriesProperties {
   }
 
   @Property(tries = 5_000)
-  void anyBytes(@ForAll @Size(max = 600) byte[] message) {
+  void arbitraryBytesGetAValidResponseOrNone(@ForAll @Size(max = 600) byte[] message) {
     send(message);
   }
 
   @Property(tries = 20_000)
-  void questionsWithSomeBytesChanged(@ForAll long seed) {
+  void corruptedQueryGetsAValidResponseOrNone(@ForAll long seed) {
     Random random = new Random(seed);
     String name =
         List.of("web", "tasks.store.net1", "5.1.0.10.in-addr.arpa").get(random.nextInt(3));
@@ -139,7 +139,7 @@ class HostileQueriesProperties {
   }
 
   @Property
-  void aPlainAskerGetsNoMoreThanItCanTake(@ForAll @Size(max = 200) byte[] hosts) {
+  void responseWithoutEdnsIsTruncatedTo512Bytes(@ForAll @Size(max = 200) byte[] hosts) {
     List<Ipv4> addresses = new ArrayList<>();
     for (byte host : hosts) {
       addresses.add(new Ipv4(host));

@@ -75,7 +75,7 @@ class PathCheckTest {
   }
 
   @Test
-  void whereEverythingPassesThereIsNothingToSay() throws Exception {
+  void workingPathYieldsNoWarning() throws Exception {
     try (Upstream resolver = new Upstream(PathCheckTest::refusal)) {
       assertEquals(List.of(), check(resolver).look(around()));
 
@@ -86,7 +86,7 @@ class PathCheckTest {
   }
 
   @Test
-  void whatOnlyLongPacketsDoNotPassIsSaidAfterAWhile() throws Exception {
+  void repeatedLossOfLargePacketsYieldsAnMtuWarning() throws Exception {
     try (Upstream resolver =
         new Upstream(question -> question.length < 600 ? refusal(question) : Optional.empty())) {
       PathCheck check = check(resolver);
@@ -112,7 +112,7 @@ class PathCheckTest {
   }
 
   @Test
-  void whatNothingPassesIsSaidUntilItDoes() throws Exception {
+  void blockedPathIsReportedUntilItRecovers() throws Exception {
     boolean[] open = new boolean[1];
     try (Upstream resolver =
         new Upstream(question -> open[0] ? refusal(question) : Optional.empty())) {

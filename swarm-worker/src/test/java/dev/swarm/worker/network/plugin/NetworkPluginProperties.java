@@ -86,7 +86,7 @@ class NetworkPluginProperties {
   }
 
   @Property
-  void nothingIsLeftOfWhatWasTakenBack(@ForAll("calls") List<Call> calls) throws IOException {
+  void deletedEndpointsLeaveNothingBehind(@ForAll("calls") List<Call> calls) throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
     FakePanel panel = new FakePanel();
     NetworkPlugin plugin = new NetworkPlugin(endpoints);
@@ -103,7 +103,8 @@ class NetworkPluginProperties {
 
   /** Calls from a killed engine may still be running while its successor deletes the endpoints. */
   @Property(tries = 200)
-  void norOfWhatHappenedAtTheSameTime(@ForAll("calls") List<Call> calls) throws IOException {
+  void endpointsDeletedDuringConcurrentCallsLeaveNothingBehind(@ForAll("calls") List<Call> calls)
+      throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
     FakePanel panel = new FakePanel();
     NetworkPlugin plugin = new NetworkPlugin(endpoints);

@@ -94,7 +94,7 @@ class NetworkPluginTest {
             + " 1",
         "NetworkDriver.Fly | {} | Fly",
       })
-  void whatCannotBeIsRefusedInASentence(String name, String request, String words)
+  void invalidRequestIsRejectedWithAnErrorMessage(String name, String request, String words)
       throws IOException {
     comeUp();
     granted("NetworkDriver.CreateNetwork", NETWORK);
@@ -106,7 +106,7 @@ class NetworkPluginTest {
   }
 
   @Test
-  void aContainerWaitsForADaemonThatIsComingUp() throws Exception {
+  void callsWaitForStartupAndFailWhileDisconnected() throws Exception {
     CompletableFuture<JsonNode> made =
         CompletableFuture.supplyAsync(() -> call("NetworkDriver.CreateNetwork", NETWORK));
     comeUp();
@@ -151,7 +151,7 @@ class NetworkPluginTest {
   }
 
   @Test
-  void nobodyWaitsForADaemonThatCannotRun() throws IOException {
+  void disconnectedPluginRejectsEndpointsUntilItConnects() throws IOException {
     plugin.disconnect("the daemon cannot run");
     assertEquals(
         "the daemon cannot run",
@@ -163,7 +163,7 @@ class NetworkPluginTest {
 
   /** The engine's start must not wait for a daemon that cannot run. */
   @Test
-  void whatIsTakenBackNeedsNoDaemon() {
+  void handshakeAndTeardownCallsSucceedBeforeStartup() {
     granted("Plugin.Activate", "{}");
     granted("NetworkDriver.GetCapabilities", "{}");
     granted("IpamDriver.GetCapabilities", "{}");

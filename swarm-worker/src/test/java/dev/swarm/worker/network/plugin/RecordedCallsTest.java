@@ -64,7 +64,7 @@ class RecordedCallsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"20.10", "28.5"})
-  void everythingIsGrantedAndTakenBack(String engine) throws IOException {
+  void allRecordedCallsSucceedAndLeaveNothingBehind(String engine) throws IOException {
     NetworkPlugin plugin = start();
     Set<String> seen = new TreeSet<>();
     for (Call call : calls(engine)) {
