@@ -3,23 +3,23 @@ package dev.swarm.core.kernel;
 import java.util.List;
 
 /**
- * The input of one run of a program that changes the kernel.
+ * The commands for one invocation of a networking tool, such as {@code ip} or {@code nft}.
  *
- * @param namespace where it is run; {@link KernelState#HOST} for the node's own
+ * @param namespace the network namespace; {@link KernelState#HOST} for the host's
  * @param lines one command each
- * @param rowsOnly whether it may run at the same time as others of which that is true, if there is
- *     nothing between them: no row needs another
+ * @param rowsOnly whether it changes only neighbour, FDB or conntrack entries; adjacent batches of
+ *     that kind may run concurrently
  */
 public record Batch(Tool tool, String namespace, List<String> lines, boolean rowsOnly) {
-  /** The programs. */
+  /** The external commands that change the kernel. */
   public enum Tool {
-    /** {@code ip -batch}: goes on after a line that fails, and says so. */
+    /** {@code ip -batch}: reports a failed line and continues. */
     IP,
     /** {@code bridge -batch}: likewise. */
     BRIDGE,
     /** {@code sysctl -p}: likewise. */
     SYSCTL,
-    /** {@code nft -f}: all lines take effect at once, or none. */
+    /** {@code nft -f}: applies all lines atomically. */
     NFT,
     /** {@code conntrack -R}. */
     CONNTRACK
@@ -29,7 +29,7 @@ public record Batch(Tool tool, String namespace, List<String> lines, boolean row
     lines = List.copyOf(lines);
   }
 
-  /** The input as a program reads it. */
+  /** Returns the text for the tool's standard input. */
   public String text() {
     return String.join("\n", lines) + "\n";
   }

@@ -4,9 +4,9 @@ import dev.swarm.core.kernel.Batch.Tool;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Groups commands into the input of programs: as few runs as the commands' order allows. */
+/** Groups kernel commands into as few tool invocations as their order allows. */
 public final class Batches {
-  /** What one run is given at most, so that each ends soon. */
+  /** The line limit that keeps each invocation short. Atomic nftables batches are exempt. */
   private static final int LINES_MAX = 20_000;
 
   private record Place(Tool tool, String namespace) {}
@@ -68,7 +68,10 @@ public final class Batches {
     };
   }
 
-  /** Devices are made from the node's own namespace, for most of them have an end there. */
+  /**
+   * Returns a command's tool and namespace. Devices are created from the host, where most have one
+   * end.
+   */
   private static Place place(KernelCommand command) {
     return switch (command) {
       case KernelCommand.AddNamespace _, KernelCommand.DeleteNamespace _, KernelCommand.AddLink _ ->

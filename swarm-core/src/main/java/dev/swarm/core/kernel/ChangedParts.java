@@ -13,17 +13,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The parts of two views that the difference between their kernels rests on: what is not the same
- * in both, and whoever has a service, an address or a port in common with that. The steps from part
- * to part are those from whole to whole, so a task that comes or goes costs little among thousands.
+ * Two network views reduced to the objects that changed, and those that share a service, address or
+ * port with them. The reduced views yield the same kernel commands as the full ones, so one task
+ * change among thousands is cheap.
  */
 public record ChangedParts(NetworkView before, NetworkView after) {
 
   /**
-   * All of both where the node itself is not what it was.
+   * Reduces both views, or keeps them whole if the node's own configuration changed.
    *
-   * @param had facts about the node that were true with {@code before}
-   * @param has those that are true with {@code after}
+   * @param had the node's facts at the time of {@code before}
+   * @param has the node's facts at the time of {@code after}
    */
   public static ChangedParts of(
       NetworkView before, NodeFacts had, NetworkView after, NodeFacts has) {
@@ -48,7 +48,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
     changes.forEach(
         (id, change) -> {
           if (change.shape().isPresent() || change.nodes().containsKey(has.node())) {
-            return; // everything rests on these
+            return; // these changes affect the whole network
           }
           NetworkState old = before.networks().get(id);
           NetworkState state = after.networks().get(id);
@@ -65,7 +65,10 @@ public record ChangedParts(NetworkView before, NetworkView after) {
         new NetworkView(before.index(), earlier), new NetworkView(after.index(), later));
   }
 
-  /** Of nodes that came, went or changed: whose frames are let in is decided for all networks. */
+  /**
+   * Collects the data path addresses of added, removed or changed nodes. One VXLAN filter covers
+   * all networks.
+   */
   private static void dataPaths(
       NetworkView view, SortedMap<String, NetworkChange> changes, Set<IpAddress> into) {
     view.networks()

@@ -6,7 +6,10 @@ import dev.swarm.core.kernel.NftTable.Hook;
 import dev.swarm.core.kernel.NftTable.NftSet;
 import java.util.List;
 
-/** Spells each command as the program that runs it reads it. */
+/**
+ * Formats kernel commands in the syntax of {@code ip}, {@code bridge}, {@code nft}, {@code sysctl}
+ * and {@code conntrack}.
+ */
 final class CommandText {
   private CommandText() {}
 

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Whom a change of a network can matter to on a node: those that changed, and whoever has a
- * service, an address or a port in common with them. Rather one too many than one too few.
+ * The addresses, ports and services that a network change can affect: the changed objects, and
+ * those that share a service, address or port with them. It may include too many, but never too
+ * few.
  */
 final class Concerned {
   private final Set<Ipv4> addresses;
@@ -25,9 +26,11 @@ final class Concerned {
   private final Set<ServiceId> services = new HashSet<>();
 
   /**
-   * @param both the network before and after
-   * @param addresses of containers that were plugged in or out
-   * @param ports that other things than services took or gave back
+   * Computes the affected objects.
+   *
+   * @param both the network before and after the change
+   * @param addresses the addresses of local containers that were attached or detached
+   * @param ports the ports that local containers or other programs took or released
    */
   Concerned(
       List<NetworkState> both, NetworkChange change, Set<Ipv4> addresses, Set<Integer> ports) {
@@ -87,9 +90,9 @@ final class Concerned {
   }
 
   /**
-   * The network as if there were only these.
+   * Returns the network reduced to the affected objects.
    *
-   * @param dataPaths of nodes that matter on all networks
+   * @param dataPaths the addresses of nodes that must be kept on all networks
    */
   NetworkState in(NetworkState state, Set<IpAddress> dataPaths) {
     if (isNobody()) {

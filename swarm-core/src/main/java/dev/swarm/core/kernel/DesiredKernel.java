@@ -17,18 +17,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Computes what a kernel should hold for the networks that its node is on. Remembers what it made
- * of each network, so that a change of one costs nothing for the others; the results depend on the
- * arguments alone. Not for several threads.
+ * Computes the desired kernel state for a node's overlay networks. It caches the result for each
+ * network, so unchanged networks cost nothing; results depend only on the arguments. Not
+ * thread-safe.
  */
 public final class DesiredKernel {
-  /** What was made of a network, and of what of the node. */
+  /** A cached namespace, with the inputs from which it was computed. */
   private record Made(
       NetworkState from, NodeFacts facts, SortedMap<Ipv4, String> ports, Namespace namespace) {}
 
   private Map<String, Made> remembered = new HashMap<>();
 
-  /** What is wanted for this view on this node. */
+  /** Returns the desired kernel state for this view and node. */
   public KernelState of(NetworkView view, NodeFacts facts) {
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
     Map<String, Made> made = new HashMap<>();
@@ -62,12 +62,12 @@ public final class DesiredKernel {
     return commands;
   }
 
-  /** The network that published ports come in by, if the node is on it. */
+  /** Returns the ingress network, if the node is attached to it. */
   static Optional<NetworkState> ingress(NetworkView view) {
     return view.networks().values().stream().filter(state -> state.shape().ingress()).findFirst();
   }
 
-  /** Addresses of all nodes of the networks, in order. */
+  /** Returns the sorted data path addresses of all nodes in the view. */
   static SortedSet<IpAddress> dataPaths(NetworkView view) {
     TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress::compare);
     view.networks()

@@ -6,9 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * A short name for the text of a rule. Every rule carries its own as a comment, so that kernel and
- * desired state can be compared without reading rules back as text, which each version of nft
- * formats differently.
+ * Computes a short hash of an nftables rule. Each rule carries its hash as a comment, so rules can
+ * be compared without their text, which each nft version formats differently.
  */
 final class Fingerprint {
   private static final int BYTES = 8;

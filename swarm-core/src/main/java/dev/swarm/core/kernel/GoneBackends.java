@@ -10,17 +10,16 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Finds backends that no longer exist, whose flows must be forgotten. A socket that sends datagrams
- * to a virtual address keeps the backend that it was given, and gets another one only when that is
- * forgotten. So does a connection that was never answered, and for two minutes every later one from
- * the same port. Established TCP connections are forgotten only when the task becomes a tombstone,
- * so that they survive a short partition. Their next packet then reaches another backend or the
- * node itself, which resets the connection.
+ * Computes the conntrack deletions for backends that are gone. Without them, a UDP flow to a VIP
+ * keeps its dead backend. So does an unanswered TCP connection, and for two minutes every later one
+ * from the same port. Established TCP connections are deleted only when the task becomes a
+ * tombstone, so that they survive a short partition. Their next packet then reaches another backend
+ * or the node itself, which resets the connection.
  */
 public final class GoneBackends {
   private GoneBackends() {}
 
-  /** The commands to forget those that were in {@code before} and are not in {@code after}. */
+  /** Returns the conntrack commands for backends that were lost between the two views. */
   public static List<KernelCommand> between(
       NetworkView before, NetworkView after, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();
@@ -63,7 +62,7 @@ public final class GoneBackends {
         .toList();
   }
 
-  /** One that drains lives, one that is not healthy does not. */
+  /** Whether a backend keeps its flows. A draining one does; one that became unhealthy does not. */
   private static boolean lives(NetworkState state, NetworkEndpoint before) {
     NetworkEndpoint now = state.endpoints().get(before.task());
     return now != null

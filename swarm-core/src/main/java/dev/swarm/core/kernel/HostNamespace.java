@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The desired state of the node's own namespace: the route of published ports into the ingress
- * network, and the {@link VxlanFilter}.
+ * Builds the desired state of the host's network namespace: the NAT of published ports into the
+ * ingress network, and the {@link VxlanFilter}.
  */
 final class HostNamespace {
   /**
@@ -34,7 +34,7 @@ final class HostNamespace {
 
   private HostNamespace() {}
 
-  /** Absent while the node is on no network. */
+  /** Returns the desired state; empty if the node has no overlay network. */
   static Optional<Namespace> of(NetworkView view, NodeFacts facts) {
     if (view.networks().isEmpty()) {
       return Optional.empty();

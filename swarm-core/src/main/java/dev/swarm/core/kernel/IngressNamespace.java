@@ -21,15 +21,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The part of the desired state that only the ingress network's namespace has: the way in from the
- * node, and the way back. A packet keeps its client's address. It is routed to the task's node,
- * which marks the flow by the node that it came through, so that replies go back there, where the
- * address was changed.
+ * Adds the routing mesh to the desired state of the ingress namespace. A packet keeps its client's
+ * address and is routed to the task's node. That node marks the flow with the entry node, which
+ * received the packet, so replies return there to have their NAT reversed.
  */
 final class IngressNamespace {
   private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
   private static final int FIRST_TABLE = 1000;
-  private static final int MARKS = 1 << 16; // zones of conntrack have 16 bits
+  private static final int MARKS = 1 << 16; // conntrack zones have 16 bits
 
   private final NetworkMembers members;
   private final NodeFacts facts;
@@ -62,8 +61,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Packets for tasks elsewhere go to their nodes' bridges, not past them. A stock engine has no
-   * such way in: its tasks are sent to directly, in this node's name.
+   * Sends packets for a remote task to its node's bridge. Docker Engine nodes cannot route them, so
+   * their tasks are addressed directly, with source NAT.
    */
   private void waysToTasks() {
     if (members.own().isEmpty()) {
@@ -93,7 +92,7 @@ final class IngressNamespace {
 
   private void waysBack() {
     if (members.own().isEmpty()) {
-      return; // without an address of ours there is no reaching the others' from here
+      return; // without its own address, this node cannot route to other nodes
     }
     for (NetworkNode node : waysIn()) {
       node.address()
@@ -108,13 +107,14 @@ final class IngressNamespace {
     }
   }
 
-  /** Nodes that pass clients on in the clients' own names. */
+  /** Returns the other native nodes, which forward packets with the client's address unchanged. */
   private List<NetworkNode> waysIn() {
     return members.others().stream().filter(node -> !node.stock()).toList();
   }
 
   /**
-   * A number for a node that stays the same while flows live: where its address is in the subnet.
+   * Returns a node's firewall mark: its address's offset in the subnet, which is stable while flows
+   * last.
    */
   private int mark(Ipv4 address) {
     int offset = members.state().shape().withLength(address).offset(address);
@@ -132,7 +132,8 @@ final class IngressNamespace {
     }
     table.map("marks", "type ether_addr : mark", marks);
     table.map("zones", "typeof ether saddr : ct zone", marks);
-    // A client may use one port of its own towards two nodes: two flows for whoever has the task.
+    // A client may use one source port towards two entry nodes, so each entry node gets its own
+    // zone.
     table.chain(
         "zone",
         NftTableBuilder.RAW,
@@ -195,7 +196,9 @@ final class IngressNamespace {
     return ports;
   }
 
-  /** Tasks that would answer a client past us. */
+  /**
+   * Returns the addresses of tasks on Docker Engine nodes, whose replies would bypass this node.
+   */
   private SortedMap<String, String> stock() {
     SortedMap<String, String> addresses = new TreeMap<>();
     members.endpoints().stream()
@@ -219,7 +222,7 @@ final class IngressNamespace {
           .own()
           .ifPresent(
               own ->
-                  // It would answer such a client directly, past us.
+                  // The task would reply to a client in this subnet directly, bypassing the NAT.
                   rules.add(
                       "oifname \"br0\" ip saddr "
                           + subnet.subnet()
@@ -235,8 +238,9 @@ final class IngressNamespace {
   }
 
   /**
-   * Whoever was sent here by another node gets a task of this one while there is one that serves:
-   * that node has chosen, and two of ours under stock managers would send each other in circles.
+   * Adds the load balancing chains of the published ports. Traffic forwarded by another node
+   * prefers a local task; otherwise two native nodes under Docker Engine managers could forward it
+   * in a loop.
    */
   private void ports(NftTableBuilder table) {
     SortedMap<String, String> ports = new TreeMap<>();
@@ -269,8 +273,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Those that packets can be sent to from here. Tasks of stock engines listen to the published
-   * port on this network.
+   * Returns the address and port of each reachable backend. Docker Engine tasks use the published
+   * port.
    */
   private List<String> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
     return endpoints.stream()

@@ -11,22 +11,25 @@ import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.MacAddress;
 
-/** One step that changes a kernel. */
+/** A single change to the kernel's network configuration. */
 public sealed interface KernelCommand {
   /** The namespace that it changes. */
   String namespace();
 
   record AddNamespace(String namespace) implements KernelCommand {}
 
-  /** Ends all that is in it. */
+  /** Deletes a namespace with all its contents. */
   record DeleteNamespace(String namespace) implements KernelCommand {}
 
   record PutSetting(String namespace, String key, String value) implements KernelCommand {}
 
-  /** Makes it, down and a port of nothing. An {@link Link.Uplink} comes with its other end. */
+  /**
+   * Creates a device that is down and has no bridge. An {@link Link.Uplink} is created with its
+   * peer.
+   */
   record AddLink(String namespace, String name, Link link) implements KernelCommand {}
 
-  /** Gives one that exists its size, address, bridge and state. */
+  /** Sets an existing device's MTU, MAC address, bridge and up state. */
   record SetLink(String namespace, String name, Link before, Link link) implements KernelCommand {}
 
   record SetPort(String namespace, String name, Link.Port port) implements KernelCommand {}
@@ -60,8 +63,8 @@ public sealed interface KernelCommand {
       implements KernelCommand {}
 
   /**
-   * Forgets what was sent to a virtual address or port and met this backend: datagrams, and
-   * connections that it never answered.
+   * Deletes the conntrack entries of UDP flows and unanswered TCP connections that were balanced to
+   * this backend.
    */
   record ForgetFlows(String namespace, Ipv4 backend) implements KernelCommand {}
 
@@ -72,7 +75,7 @@ public sealed interface KernelCommand {
    */
   record DeleteFlows(String namespace, String filter) implements KernelCommand {}
 
-  /** A step of nftables; those that follow each other take effect at once or not at all. */
+  /** An nftables command. Consecutive ones in a namespace are applied atomically. */
   sealed interface Nft extends KernelCommand {
     String table();
   }
@@ -81,10 +84,10 @@ public sealed interface KernelCommand {
 
   record DeleteTable(String namespace, String table) implements Nft {}
 
-  /** Without elements. */
+  /** Creates an empty set or map. */
   record AddSet(String namespace, String table, String set, NftSet declared) implements Nft {}
 
-  /** Without rules. */
+  /** Creates an empty chain. */
   record AddChain(String namespace, String table, String chain, NftChain declared) implements Nft {}
 
   record FlushChain(String namespace, String table, String chain) implements Nft {}
@@ -93,9 +96,7 @@ public sealed interface KernelCommand {
 
   record AddRuleTo(String namespace, String table, String chain, String rule) implements Nft {}
 
-  /**
-   * @param value empty in a set
-   */
+  /** Adds an element to a map, or to a set if {@code value} is empty. */
   record AddElement(String namespace, String table, String set, String key, String value)
       implements Nft {}
 

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Computes the steps from one state of a kernel to another, in an order that traffic survives: what
- * is new is in place before packets are sent there, and nothing is removed while packets still are.
- * Links and rows come first, then rules, then what is no longer needed.
+ * Computes the commands that turn one kernel state into another without interrupting traffic. It
+ * adds devices and forwarding entries first, then changes the nftables rules, and removes unused
+ * objects last.
  */
 public final class KernelDifference {
   private final SortedMap<String, Namespace> have;
@@ -23,13 +23,16 @@ public final class KernelDifference {
     this.want = want;
   }
 
-  /** Empty if there is no difference. The host's own namespace is neither made nor deleted. */
+  /**
+   * Returns the commands; empty if the states match. Never creates or deletes the host's namespace.
+   */
   public static List<KernelCommand> between(KernelState have, KernelState want) {
     KernelDifference difference = new KernelDifference(have, want);
     difference.namespaces();
     difference.dropChangedLinks();
     difference.addLinks();
-    // A link's settings exist with it; a namespace's own come before its links.
+    // A device's sysctls exist only after it is created. A new namespace's sysctls were set
+    // earlier.
     difference.each(NamespaceDifference::settings);
     difference.each(NamespaceDifference::additions);
     difference.each(NamespaceDifference::rules);
@@ -62,7 +65,7 @@ public final class KernelDifference {
     fresh.settings.put(key, value);
   }
 
-  /** What is left elsewhere of cables into a namespace that is no more. */
+  /** Drops the veth ends that disappear together with a deleted namespace. */
   private void forgetUplinksTo(String namespace) {
     have.replaceAll(
         (_, there) -> {
@@ -77,7 +80,7 @@ public final class KernelDifference {
         });
   }
 
-  /** Those that must be made anew, and of an uplink both ends. */
+  /** Deletes the devices that must be recreated, including both ends of an uplink. */
   private void dropChangedLinks() {
     want.namespaces()
         .forEach(
@@ -98,7 +101,7 @@ public final class KernelDifference {
     return have.getOrDefault(namespace, Namespace.EMPTY);
   }
 
-  /** Whether an uplink's other end is where it should be. */
+  /** Whether an uplink's peer is in the right namespace. True for other devices. */
   private boolean isWhole(String namespace, Link link) {
     if (!(link.kind() instanceof Link.Uplink uplink)) {
       return true;
@@ -136,7 +139,7 @@ public final class KernelDifference {
                         }));
   }
 
-  /** Remembers a link as it is when it has just been made. */
+  /** Records a device in the state that it has right after creation. */
   private void made(String namespace, String name, Link as) {
     put(namespace, name, fresh(as));
     if (as.kind() instanceof Link.Uplink uplink) {

@@ -1,26 +1,26 @@
 package dev.swarm.core.kernel;
 
-/** The names of what we make in a kernel, by which it is found again. */
+/** The names of the network devices and nftables tables that the daemon creates. */
 public final class KernelNames {
   /** The bridge of a network's namespace. */
   public static final String BRIDGE = "br0";
 
-  /** The VXLAN to the other nodes. */
+  /** The VXLAN device. */
   public static final String TUNNEL = "vxlan0";
 
-  /** A container's cable begins with this in the network's namespace. */
+  /** The name prefix of the bridge's end of a container's veth pair. */
   public static final String PORT_PREFIX = "swp";
 
-  /** The other end, until it is moved into the container. */
+  /** The name prefix of the container's end, until the engine moves it into the container. */
   public static final String PEER_PREFIX = "swc";
 
-  /** The node's end of the cable to the ingress network's namespace. */
+  /** The host's end of the veth pair to the ingress namespace. */
   public static final String HOST_UPLINK = "swing0";
 
-  /** The other end of that. */
+  /** The ingress namespace's end of that veth pair. */
   public static final String INNER_UPLINK = "up0";
 
-  /** The table of nftables, in every namespace. */
+  /** The nftables table in every namespace. */
   public static final String TABLE = "swarm";
 
   /** The key of the table of family ip6. Only the key of family ip omits the family. */

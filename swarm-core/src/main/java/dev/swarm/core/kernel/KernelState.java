@@ -5,9 +5,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * State of a kernel as far as networks concern it, desired or actual.
+ * The desired or actual kernel configuration of a node's overlay networks.
  *
- * @param namespaces by name; of the node's own, {@link #HOST}, only what is there for networks
+ * @param namespaces by name; {@link #HOST} includes only the objects that the daemon manages
  */
 public record KernelState(SortedMap<String, Namespace> namespaces) {
   /** The network namespace of the node itself, which has no name. */
@@ -19,7 +19,7 @@ public record KernelState(SortedMap<String, Namespace> namespaces) {
     namespaces = Collections.unmodifiableSortedMap(namespaces);
   }
 
-  /** What is in one; nothing where it is not there. */
+  /** Returns a namespace's state, or an empty state if it does not exist. */
   public Namespace of(String name) {
     return namespaces.getOrDefault(name, Namespace.EMPTY);
   }

@@ -6,33 +6,32 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * A network device.
+ * A Linux network device.
  *
- * @param mac where it matters
- * @param master the bridge that it is a port of; empty if of none
+ * @param mac the MAC address; empty in a desired state that accepts any
+ * @param master the bridge that it is a port of, or an empty string
  */
 public record Link(
     Kind kind, int mtu, Optional<MacAddress> mac, String master, Port port, boolean up) {
 
-  /** What a device is; what of that cannot be changed while it lives. */
+  /** A device's type, with the attributes that cannot change after creation. */
   public sealed interface Kind {}
 
-  /** Joins the devices that are its ports. */
+  /** A Linux bridge. */
   public record Bridge() implements Kind {}
 
   /**
-   * Carries frames to other nodes in UDP.
+   * A VXLAN device.
    *
-   * @param local the address they come from
-   * @param port of UDP, here and there
+   * @param local the source address of its packets
+   * @param port the UDP port, the same on all nodes
    */
   public record Vxlan(int id, IpAddress local, int port) implements Kind {}
 
   /**
-   * This end of a cable to a container.
+   * The bridge's end of a container's veth pair.
    *
-   * @param peer the name that the other end has until it is moved; not seen from here, so empty in
-   *     what was observed
+   * @param peer the other end's name until it is moved; empty if read from the kernel
    * @param peerMtu the MTU that the other end is created with; empty for the MTU of this end
    */
   public record Veth(String peer, OptionalInt peerMtu) implements Kind {
@@ -52,35 +51,35 @@ public record Link(
   }
 
   /**
-   * One end of the cable between a network's namespace and the node.
+   * One end of the veth pair between the ingress namespace and the host.
    *
    * @param peer the other end's name
-   * @param peerNamespace where that is
+   * @param peerNamespace the other end's namespace
    */
   public record Uplink(String peer, String peerNamespace) implements Kind {}
 
-  /** Something else in the place of one of ours. */
+  /** An unexpected device that has the name of one of the daemon's devices. */
   public record Other() implements Kind {}
 
   /**
-   * How a bridge treats a port.
+   * The flags of a bridge port.
    *
-   * @param learning whether it remembers who sends through it
-   * @param flood whether frames for somebody unknown go there
-   * @param hairpin whether a frame may go back where it came from
+   * @param learning whether the bridge learns source MAC addresses on it
+   * @param flood whether it gets frames for unknown addresses
+   * @param hairpin whether a frame may leave through the port on which it arrived
    */
   public record Port(boolean learning, boolean flood, boolean hairpin) {
-    /** Of what is no port. */
+    /** The kernel's defaults, also used for a device without a bridge. */
     public static final Port NONE = new Port(true, true, false);
 
-    /** Of a container: all is known of it, and it may be its own partner. */
+    /** A container's port: static forwarding, with hairpin so that a task can reach itself. */
     public static final Port CONTAINER = new Port(false, false, true);
 
-    /** To the other nodes: all is known of them. */
+    /** The VXLAN port: static forwarding only. */
     public static final Port TUNNEL = new Port(false, false, false);
   }
 
-  /** A device that is up, alone. */
+  /** Returns a device that is up and has no bridge. */
   public static Link of(Kind kind, int mtu) {
     return new Link(kind, mtu, Optional.empty(), "", Port.NONE, true);
   }

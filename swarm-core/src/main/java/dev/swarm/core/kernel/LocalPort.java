@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A port of this node alone, which leads to one of its containers.
+ * A port that only this node publishes, for one of its containers.
  *
- * @param address the container's on the ingress network
+ * @param address the container's address on the ingress network
  */
 public record LocalPort(PublishedPort port, Ipv4 address) {
   /** One port for each protocol and number. Earlier releases stored unassigned ports as 0. */

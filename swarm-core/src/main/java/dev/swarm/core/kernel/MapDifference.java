@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Difference between two maps, or two sets. Both are gone through side by side, in the natural
- * order of their keys: tables of ten thousand rows that differ in one are the common case.
+ * Computes differences between sorted maps or sets. Maps are compared in one pass in natural key
+ * order, because they often have ten thousand entries and one difference.
  */
 final class MapDifference {
   private MapDifference() {}
 
-  /** Those that are only in {@code want}, or have another value there. */
+  /** Reports the entries that are new or changed in {@code want}. */
   static <K extends Comparable<K>, V> void missing(
       SortedMap<K, V> have, SortedMap<K, V> want, BiConsumer<K, V> consumer) {
     if (have != want) {
@@ -29,7 +29,7 @@ final class MapDifference {
     }
   }
 
-  /** Those whose keys are only in {@code have}. */
+  /** Reports the entries whose keys are only in {@code have}. */
   static <K extends Comparable<K>, V> void surplus(
       SortedMap<K, V> have, SortedMap<K, V> want, BiConsumer<K, V> consumer) {
     if (have != want) {
@@ -43,7 +43,7 @@ final class MapDifference {
     }
   }
 
-  /** Those that are in {@code all} and not in {@code known}. */
+  /** Reports the elements that are in {@code all} but not in {@code known}. */
   static <T> void only(SortedSet<T> all, SortedSet<T> known, Consumer<T> consumer) {
     if (all != known) {
       all.forEach(
@@ -55,7 +55,7 @@ final class MapDifference {
     }
   }
 
-  /** Finds keys that are asked for in order. */
+  /** Looks up keys in ascending order with a single iterator. */
   private static final class Cursor<K extends Comparable<K>, V> {
     private final Iterator<Map.Entry<K, V>> rest;
     private Map.@Nullable Entry<K, V> next;

@@ -12,15 +12,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * State of one network namespace.
+ * The configuration of one Linux network namespace.
  *
- * @param settings of the kernel, by their sysctl names
- * @param links by name
- * @param neighbours hardware addresses of others, permanent ones
- * @param bridge behind which port of the bridge a hardware address is
- * @param tunnel to which node frames for a hardware address go
- * @param rules which routes a mark is sent by
- * @param tables of nftables, those of family ip, by name
+ * @param settings the sysctl values by name
+ * @param links the devices by name
+ * @param neighbours the permanent ARP entries
+ * @param bridge the bridge's forwarding database: MAC address to port
+ * @param tunnel the VXLAN forwarding database: MAC address to node
+ * @param rules the policy routing rules
+ * @param tables the nftables tables, by their keys in {@link KernelNames}
  */
 public record Namespace(
     SortedMap<String, String> settings,
@@ -34,7 +34,7 @@ public record Namespace(
     SortedMap<String, NftTable> tables) {
   public static final Namespace EMPTY = new Builder().build();
 
-  /** An address that a link has. */
+  /** An IP address assigned to a device. */
   public record LinkAddress(String link, Ipv4Prefix address) implements Comparable<LinkAddress> {
     @Override
     public int compareTo(LinkAddress other) {
@@ -43,7 +43,7 @@ public record Namespace(
     }
   }
 
-  /** Somebody who is reached through a link. */
+  /** The key of an ARP entry: a device and an IP address. */
   public record Neighbour(String link, Ipv4 address) implements Comparable<Neighbour> {
     @Override
     public int compareTo(Neighbour other) {
@@ -53,12 +53,12 @@ public record Namespace(
   }
 
   /**
-   * Where a route leads.
+   * The key of a route: its routing table and destination.
    *
-   * @param table its number
+   * @param table the routing table's number
    */
   public record RouteKey(int table, Ipv4Prefix destination) implements Comparable<RouteKey> {
-    /** The table that is looked at by default. */
+    /** The main routing table. */
     public static final int MAIN = 254;
 
     @Override
@@ -68,10 +68,10 @@ public record Namespace(
     }
   }
 
-  /** How a route gets there. */
+  /** A route's next hop. */
   public record Route(Ipv4 gateway, String link) {}
 
-  /** Sends what has a mark by the routes of a table. */
+  /** A policy routing rule that selects a routing table by firewall mark. */
   public record MarkRule(int mark, int table) implements Comparable<MarkRule> {
     @Override
     public int compareTo(MarkRule other) {
@@ -80,7 +80,7 @@ public record Namespace(
     }
   }
 
-  /** Collects what is in a namespace. */
+  /** A mutable builder of a namespace's configuration. */
   public static final class Builder {
     public final SortedMap<String, String> settings = new TreeMap<>();
     public final SortedMap<String, Link> links = new TreeMap<>();
@@ -92,7 +92,7 @@ public record Namespace(
     public final SortedSet<MarkRule> rules = new TreeSet<>();
     public final SortedMap<String, NftTable> tables = new TreeMap<>();
 
-    /** Not to be added to afterwards. */
+    /** Builds the namespace without copying, so the builder must not be changed afterwards. */
     public Namespace build() {
       return new Namespace(
           Collections.unmodifiableSortedMap(settings),
@@ -107,7 +107,7 @@ public record Namespace(
     }
   }
 
-  /** A builder that begins with all this. */
+  /** Returns a builder with a copy of this state. */
   public Builder edit() {
     Builder copy = new Builder();
     copy.settings.putAll(settings);
@@ -122,7 +122,7 @@ public record Namespace(
     return copy;
   }
 
-  /** The same without anybody known behind these links. */
+  /** Returns a copy without the ARP entries of these devices. */
   Namespace withoutNeighbours(Set<String> through) {
     if (through.isEmpty()) {
       return this;
@@ -132,7 +132,7 @@ public record Namespace(
     return rest.build();
   }
 
-  /** The same without a link, and without what goes with it when it is deleted. */
+  /** Returns a copy without a device and everything that the kernel deletes with it. */
   public Namespace withoutLink(String name) {
     Builder rest = edit();
     rest.links.remove(name);

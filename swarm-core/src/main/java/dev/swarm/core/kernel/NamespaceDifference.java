@@ -20,7 +20,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Computes the steps within one namespace whose links all exist by now. */
+/**
+ * Computes the commands that update one network namespace, after all its devices have been created.
+ */
 record NamespaceDifference(
     String name, Namespace have, Namespace want, Consumer<KernelCommand> into) {
 
@@ -31,7 +33,7 @@ record NamespaceDifference(
         (key, value) -> into.accept(new PutSetting(name, key, value)));
   }
 
-  /** Whatever packets may soon be sent through. */
+  /** Emits the additions and updates, which must precede the nftables changes. */
   void additions() {
     want.links().forEach(this::link);
     MapDifference.only(
@@ -72,7 +74,7 @@ record NamespaceDifference(
     if (now == null) {
       return;
     }
-    // Whoever comes to a bridge begins with the bridge's ways.
+    // A device that joins a bridge starts with the default port flags.
     Link.Port port = now.master().equals(as.master()) ? now.port() : Link.Port.NONE;
     if (!port.equals(as.port())) {
       into.accept(new SetPort(name, link, as.port()));
@@ -83,7 +85,10 @@ record NamespaceDifference(
     return as.mac().isPresent() && !as.mac().equals(now.mac());
   }
 
-  /** A device whose own address changes forgets everybody, those included that were put there. */
+  /**
+   * Returns the current state without the ARP entries that the kernel flushes when a device's MAC
+   * address changes.
+   */
   private Namespace kept() {
     Set<String> links = new TreeSet<>();
     want.links()
@@ -97,12 +102,12 @@ record NamespaceDifference(
     return have.withoutNeighbours(links);
   }
 
-  /** Who gets what; in one step. */
+  /** Emits the nftables changes, which are applied atomically. */
   void rules() {
     NftDifference.between(name, have.tables(), want.tables(), into);
   }
 
-  /** What nothing is sent through any more. */
+  /** Emits the deletions, which must follow the nftables changes. */
   void removals() {
     MapDifference.surplus(
         have.bridge(),

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Participants of a network as one of its nodes sees them, in a fixed order. */
+/**
+ * The endpoints, services and other nodes of a network, as seen from one node and in a stable
+ * order.
+ */
 record NetworkMembers(
     NetworkState state,
     NodeId self,
@@ -40,12 +43,12 @@ record NetworkMembers(
     return endpoint.node().equals(self);
   }
 
-  /** The node of one that is elsewhere, where it is known. */
+  /** Returns an endpoint's node, if it is known. */
   Optional<NetworkNode> nodeOf(NetworkEndpoint endpoint) {
     return state.nodes().find(endpoint.node());
   }
 
-  /** The addresses that serve for each service, in order. */
+  /** Returns each service's serving endpoints, sorted by address. */
   Map<ServiceId, List<NetworkEndpoint>> serving() {
     Map<ServiceId, List<NetworkEndpoint>> serving = new HashMap<>();
     for (NetworkEndpoint endpoint : endpoints) {

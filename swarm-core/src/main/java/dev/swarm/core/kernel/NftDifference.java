@@ -17,9 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the steps between tables of nftables. Chains and sets stay and only their contents
- * change: replacing a table or flushing a map makes some of the connections fail that begin
- * meanwhile; adding or removing an element, or refilling one chain, does not.
+ * Computes the commands that update nftables tables in place. Replacing a table or flushing a map
+ * would fail some new connections; changing single elements or refilling one chain does not.
  */
 final class NftDifference {
   private final String namespace;
@@ -57,7 +56,7 @@ final class NftDifference {
     SortedMap<String, NftChain> chains = have.chains();
     want.sets().forEach((name, set) -> declare(name, set, sets));
     want.chains().forEach((name, chain) -> declare(name, chain, chains));
-    // Elements go to chains, so chains exist before them, and their rules too.
+    // Map elements jump to chains, so the chains are created and filled first.
     want.chains().forEach((name, chain) -> fill(name, chain, chains));
     want.sets().forEach((name, set) -> fill(name, set, sets));
     MapDifference.surplus(
@@ -66,7 +65,10 @@ final class NftDifference {
         chains, want.chains(), (name, _) -> into.accept(new DeleteChain(namespace, table, name)));
   }
 
-  /** Whether what cannot be changed is right already, and no rule refers to a set too many. */
+  /**
+   * Whether the table can be updated in place: no hook or set kind differs, and there is no surplus
+   * set.
+   */
   private static boolean canBecome(NftTable have, NftTable want) {
     boolean sets =
         want.sets().entrySet().stream()

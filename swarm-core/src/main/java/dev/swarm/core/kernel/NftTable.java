@@ -7,10 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A table of nftables.
+ * An nftables table.
  *
- * @param sets and maps, by name
- * @param chains by name
+ * @param sets the sets and maps by name
+ * @param chains the chains by name
  */
 public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChain> chains) {
   public static final NftTable EMPTY = new NftTable(new TreeMap<>(), new TreeMap<>());
@@ -21,11 +21,11 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
   }
 
   /**
-   * A set, or a map where elements have values.
+   * An nftables set or map.
    *
-   * @param type as it is declared, {@code type ipv4_addr : verdict}; not compared, as the kernel
-   *     does not tell it in these words
-   * @param elements with their values; a set's are empty
+   * @param type the declaration, such as {@code type ipv4_addr : verdict}; not compared, because
+   *     listings use another form
+   * @param elements the keys and values; a set's values are empty
    */
   public record NftSet(boolean isMap, String type, SortedMap<String, String> elements) {
     public NftSet {
@@ -44,11 +44,11 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
   }
 
   /**
-   * A chain.
+   * An nftables chain.
    *
-   * @param hook absent where it is only gone to from other chains
+   * @param hook absent for a chain that is only a jump target
    * @param rules the fingerprints of its rules, in order
-   * @param texts of the rules; empty in what was observed, and not compared
+   * @param texts the rules' texts; empty if read from the kernel, and not compared
    */
   public record NftChain(Optional<Hook> hook, List<String> rules, List<String> texts) {
     public NftChain {
@@ -75,10 +75,10 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
   }
 
   /**
-   * Where packets enter a chain.
+   * The netfilter hook of a base chain.
    *
    * @param type {@code nat} or {@code filter}
-   * @param point {@code prerouting} and so on
+   * @param point the hook's name, such as {@code prerouting}
    */
   public record Hook(String type, String point, int priority) {}
 }

@@ -24,7 +24,7 @@ final class NftTableBuilder {
     sets.put(name, new NftSet(false, "type " + type, elements));
   }
 
-  /** A set of what an expression yields. */
+  /** Adds a set whose element type is that of an nftables expression. */
   void setOf(String name, String expression, SortedMap<String, String> elements) {
     sets.put(name, new NftSet(false, "typeof " + expression, elements));
   }
@@ -37,7 +37,7 @@ final class NftTableBuilder {
     chains.put(name, NftChain.of(Optional.of(hook), rules));
   }
 
-  /** One that others go to. */
+  /** Adds a chain without a hook, as a jump target. */
   void chain(String name, List<String> rules) {
     chains.put(name, NftChain.of(Optional.empty(), rules));
   }
@@ -51,7 +51,7 @@ final class NftTableBuilder {
     return port.transport().word() + " . " + port.published();
   }
 
-  /** Takes one of several at random. */
+  /** Returns an nftables expression that picks one of the targets at random. */
   static String oneOf(List<String> targets) {
     if (targets.size() == 1) {
       return targets.get(0);

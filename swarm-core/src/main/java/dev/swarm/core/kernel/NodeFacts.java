@@ -13,19 +13,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Facts about a node that its networks' state does not contain.
+ * The node-local inputs to the desired kernel state, such as addresses, MTU and attached
+ * containers.
  *
  * @param dataPath the data path address that other nodes know
  * @param localAddress the source address of VXLAN packets; differs from {@code dataPath} behind NAT
- * @param vxlanPort of UDP, the same on all nodes
- * @param mtu of the way to the other nodes, in bytes
- * @param settings those of {@link Settings} that its kernel has
- * @param ports the containers that are plugged in here: by network, by their address on it, what
- *     their cable's name ends in
- * @param localPorts those that lead to containers of this node alone
- * @param heldPorts published ones that other programs of the node hold, and keep
- * @param tellsStock whether stock engines hear of this node's containers; those of an engine that
- *     does not would not find back here, so nothing is sent to them
+ * @param vxlanPort the UDP port, the same on all nodes
+ * @param mtu the underlay's MTU, in bytes
+ * @param settings the sysctls in {@link Settings} that this kernel supports
+ * @param ports the veth name suffixes of attached containers, by network and address
+ * @param localPorts the ports that only this node publishes
+ * @param heldPorts the published ports that this node could not bind
+ * @param tellsStock whether this node gossips; if not, Docker Engine tasks could not reply, so they
+ *     get no traffic
  */
 public record NodeFacts(
     NodeId node,
@@ -75,7 +75,7 @@ public record NodeFacts(
         tellsStock);
   }
 
-  /** Of a node without ports of its own that takes part in the stock engines' gossip. */
+  /** Creates the facts of a node that gossips and has no local or blocked ports. */
   public NodeFacts(
       NodeId node,
       IpAddress dataPath,
@@ -86,7 +86,7 @@ public record NodeFacts(
     this(node, dataPath, vxlanPort, mtu, settings, ports, Set.of(), Set.of(), true);
   }
 
-  /** What the names of all its networks' namespaces begin with, and no other node's. */
+  /** Returns the name prefix of this node's namespaces, which is unique to the node. */
   public String namespacePrefix() {
     return namespacePrefixOf(node);
   }
@@ -96,7 +96,7 @@ public record NodeFacts(
     return "swarm-" + start(node.value(), PREFIX_NODE_MAX) + "-";
   }
 
-  /** The namespace of a network on this node. */
+  /** Returns the name of a network's namespace on this node. */
   public String namespaceOf(String network) {
     return namespacePrefix() + start(network, PREFIX_NETWORK_MAX);
   }
@@ -124,12 +124,12 @@ public record NodeFacts(
     return ports.getOrDefault(network, Collections.emptySortedMap());
   }
 
-  /** Whether the packet filter sees what passes a bridge. */
+  /** Whether netfilter sees bridged packets (br_netfilter). */
   public boolean filtersBridges() {
     return settings.contains(Settings.FILTER_BRIDGES);
   }
 
-  /** Whether all but its containers and ports is as it was. */
+  /** Whether the facts are equal apart from containers and ports. */
   boolean isOfSameNode(NodeFacts later) {
     return node.equals(later.node)
         && dataPath.equals(later.dataPath)
@@ -140,7 +140,10 @@ public record NodeFacts(
         && tellsStock == later.tellsStock;
   }
 
-  /** Addresses of containers that were plugged in or out on a network, or anew, since. */
+  /**
+   * Returns the addresses of containers that were attached, detached or reattached in {@code
+   * later}.
+   */
   Set<Ipv4> replugged(String network, NodeFacts later) {
     SortedMap<Ipv4, String> before = portsOn(network);
     SortedMap<Ipv4, String> after = later.portsOn(network);
@@ -150,7 +153,9 @@ public record NodeFacts(
     return changed;
   }
 
-  /** Numbers of ports that containers of this node or other programs took or gave back since. */
+  /**
+   * Returns the numbers of all local and blocked ports in both facts if any differ, otherwise none.
+   */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();
     if (!localPorts.equals(later.localPorts) || !heldPorts.equals(later.heldPorts)) {

@@ -12,9 +12,8 @@ import dev.swarm.core.network.NetworkState;
 import java.util.OptionalInt;
 
 /**
- * A network's namespace on a node: a bridge with the node's address, whose ports are the
- * containers' cables and a VXLAN to the other nodes. Nothing is learned: each row says what the
- * managers said.
+ * Builds the desired state of an overlay network's namespace: a bridge with the node's address,
+ * whose ports are the containers' veth pairs and a VXLAN device. All forwarding entries are static.
  */
 final class OverlayNamespace {
 
@@ -30,7 +29,7 @@ final class OverlayNamespace {
   static Namespace of(NetworkState state, NodeFacts facts) {
     OverlayNamespace made = new OverlayNamespace(state, facts);
     NetworkShape shape = state.shape();
-    // Between the tasks of the ingress network and their clients, replies are routed anyway.
+    // The ingress network needs no bridge filtering, because replies to clients are routed.
     made.into.settings.putAll(Settings.network(facts.settings(), !shape.ingress()));
     made.links(shape);
     made.addresses(shape);
@@ -93,7 +92,7 @@ final class OverlayNamespace {
                                 new LinkAddress(KernelNames.BRIDGE, Ipv4Prefix.alone(ip)))));
   }
 
-  /** Where everybody is who is not here. */
+  /** Adds the ARP and forwarding entries of other nodes and remote endpoints. */
   private void others() {
     for (NetworkNode node : members.others()) {
       node.address().ifPresent(address -> other(address, MacAddress.of(address), node));
@@ -115,7 +114,10 @@ final class OverlayNamespace {
     into.tunnel.put(mac, node.tunnelEndpoint());
   }
 
-  /** After {@link #others}: what is plugged in here is here, whatever else was said. */
+  /**
+   * Adds the local containers' veth pairs. Must follow {@link #others}, so that they override
+   * remote entries.
+   */
   private void ports(NetworkShape shape) {
     facts
         .portsOn(shape.id())

@@ -5,9 +5,8 @@ import dev.swarm.core.network.Ipv4;
 import java.util.List;
 
 /**
- * A rule about the port on which the node answers for names. While the daemon is away nobody
- * listens there, and the kernel would say so: lookups would fail at once. Silent, they are asked
- * again until the daemon is back.
+ * Adds nftables rules that drop "port unreachable" errors and resets from the node's DNS address.
+ * While the daemon restarts, lookups then time out and are retried instead of failing immediately.
  */
 final class ResolverPort {
   private static final Hook OUT = new Hook("filter", "output", 0);
@@ -22,7 +21,7 @@ final class ResolverPort {
     String from = "ip saddr " + own + " ";
     return List.of(
         from + "icmp type destination-unreachable icmp code port-unreachable drop",
-        // With sequence 0 it refuses a connection; others end one that there was.
+        // Only a reset with sequence number 0 refuses a connection; others end an existing one.
         from + "tcp sport 53 tcp sequence 0 tcp flags & rst == rst drop");
   }
 }

@@ -6,15 +6,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The kernel's settings that networks depend on, by their sysctl names. */
+/** The sysctl settings that overlay networks need. */
 public final class Settings {
-  /** Whether the packet filter sees what passes a bridge; there while br_netfilter is. */
+  /** Whether netfilter sees bridged packets. Exists only while br_netfilter is loaded. */
   public static final String FILTER_BRIDGES = "net.bridge.bridge-nf-call-iptables";
 
   private static final String FORWARD = "net.ipv4.ip_forward";
 
-  // A connection that one side has closed may say nothing for long; the kernel's own patience is a
-  // minute or two, and what comes after that would no longer find its way back through us.
+  // A half-closed connection may be idle for long. Its conntrack entry would expire after a minute
+  // or two by default, and later packets would lose their NAT.
   private static final String HALF_CLOSED = "3600";
 
   private static final Map<String, String> NETWORK =
@@ -24,7 +24,7 @@ public final class Settings {
           Map.entry("net.ipv4.conf.default.rp_filter", "0"),
           Map.entry("net.ipv4.conf.all.send_redirects", "0"),
           Map.entry("net.ipv4.conf.default.send_redirects", "0"),
-          // The node's address may change without the routes going that rest on it.
+          // Keeps the routes when the node's address changes.
           Map.entry("net.ipv4.conf.all.promote_secondaries", "1"),
           Map.entry("net.ipv6.conf.all.disable_ipv6", "1"),
           Map.entry("net.ipv6.conf.default.disable_ipv6", "1"),
@@ -34,12 +34,12 @@ public final class Settings {
 
   private Settings() {}
 
-  /** Those of a network's namespace that a kernel has or has not. */
+  /** Returns the sysctl names of an overlay namespace, some of which a kernel may lack. */
   public static List<String> asked() {
     return NETWORK.keySet().stream().sorted().toList();
   }
 
-  /** Those to be read in a namespace, or in the node's own. */
+  /** Returns the sysctl names to read in the host's namespace or in an overlay namespace. */
   public static List<String> read(boolean host) {
     return host ? List.copyOf(host().keySet()) : asked();
   }

@@ -3,7 +3,7 @@ package dev.swarm.core.kernel;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 
-/** The cable between the node and its namespace of the ingress network. */
+/** The addresses and MTU of the veth pair between the host and the ingress namespace. */
 final class Uplink {
   static final Ipv4 HOST_ADDRESS = Ipv4.of("169.254.66.1");
   static final Ipv4 INNER_ADDRESS = Ipv4.of("169.254.66.2");

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Rules that send packets for a service's virtual address to one of its tasks. There is a chain for
- * each service, changed in place: whoever connects meanwhile meets the old tasks or the new.
+ * Builds the nftables rules that balance each service's VIP across its tasks. Each service has a
+ * chain that is updated atomically, so a new connection sees either the old or the new tasks.
  */
 final class VirtualIpTable {
   /** A port on which nothing listens in a network's namespace. */
@@ -24,8 +24,10 @@ final class VirtualIpTable {
   private VirtualIpTable() {}
 
   /**
-   * @param repliesSeen whether replies that only pass the bridge are seen here; if so the task sees
-   *     its client's address, else the node's, so that replies come back to it
+   * Adds the table to a namespace.
+   *
+   * @param repliesSeen whether netfilter sees bridged replies; if not, source NAT makes replies
+   *     return through the node
    */
   static void add(NetworkMembers members, boolean repliesSeen, Namespace.Builder into) {
     NftTableBuilder table = new NftTableBuilder();
@@ -97,7 +99,7 @@ final class VirtualIpTable {
     return addresses;
   }
 
-  /** Those here who may be their own partner. */
+  /** Returns source and destination pairs that match a local task connecting to itself. */
   private static SortedMap<String, String> own(NetworkMembers members) {
     SortedMap<String, String> pairs = new TreeMap<>();
     for (NetworkEndpoint endpoint : members.endpoints()) {

@@ -1,6 +1,6 @@
 /**
- * Desired kernel state for the networks that a node is on, its difference from the actual state,
- * and the commands that make up the difference.
+ * Computes the desired kernel state for a node's overlay networks, its difference from the actual
+ * state, and the commands that apply the difference.
  */
 @NullMarked
 package dev.swarm.core.kernel;

@@ -25,7 +25,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Steps from part to part are steps from whole to whole. */
+/**
+ * Checks that views reduced to their changed parts yield the same kernel commands as the full
+ * views.
+ */
 class ChangedPartsProperties {
 
   @Property(tries = 1000)
@@ -34,7 +37,7 @@ class ChangedPartsProperties {
     Random random = new Random(seed);
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
-    // Rarely another world, mostly a few news.
+    // Usually a few changes, and sometimes an unrelated view.
     NetworkView after = news == 0 ? views.view(2) : edited(before, views, random, news);
     NodeFacts had = facts(before, random);
     NodeFacts has = random.nextBoolean() ? had : facts(after, random);
@@ -53,7 +56,7 @@ class ChangedPartsProperties {
     return KernelDifference.between(desired.of(before, had), desired.of(after, has));
   }
 
-  /** Each network with a few objects as they are in another. */
+  /** Returns the view with a few random changes to each network. */
   private static NetworkView edited(NetworkView view, RandomViews views, Random random, int news) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll(
@@ -80,7 +83,9 @@ class ChangedPartsProperties {
     return some;
   }
 
-  /** Now and then with a port of its own, and one that another program holds. */
+  /**
+   * Returns random node facts, sometimes with a local port and a port that another program holds.
+   */
   private static NodeFacts facts(NetworkView view, Random random) {
     SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
     view.networks()

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** What people, other programs and crashes do to a kernel: one thing at a time, by chance. */
+/**
+ * Makes random changes to a {@link ModelKernel}, to simulate drift caused by operators, other
+ * programs and crashes.
+ */
 final class Damage {
   private final Random random;
   private final ModelKernel kernel;
@@ -22,7 +25,7 @@ final class Damage {
     this.kernel = kernel;
   }
 
-  /** Deletes, adds or changes something; nothing where there is nothing of the kind. */
+  /** Makes one random change, or none if there is no object of the chosen kind. */
   void once() {
     KernelState state = kernel.state();
     String name = any(state.namespaces().keySet()).orElseThrow();

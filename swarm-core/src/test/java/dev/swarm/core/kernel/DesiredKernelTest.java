@@ -28,7 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What a node's kernel is to hold, and the words in which it is told. */
+/** Tests the desired kernel state for example networks, and the commands that apply it. */
 class DesiredKernelTest {
   private static final NetworkEndpoint LOCAL = endpoint(1, HERE, 0, 5);
   private static final MacAddress REMOTE_IN_INGRESS = MacAddress.of(Ipv4.of("10.0.0.6"));
@@ -107,7 +107,7 @@ class DesiredKernelTest {
 
   @Test
   void noTaskIsRefusedNotSilent() {
-    // An empty chain lets the packet through to the node's own address, where nobody listens.
+    // An empty chain passes the packet to the node itself, which refuses it.
     assertEquals(List.of(), chain(namespace(network(1)), "service_web"));
   }
 
@@ -143,7 +143,7 @@ class DesiredKernelTest {
             .get("tcp . 8080"));
   }
 
-  /** A task here, and one on a stock engine. */
+  /** Returns an ingress network with one local task and one on a Docker Engine node. */
   private static NetworkState sharedWithStock() {
     NetworkState ours = network(0, endpoint(0, HERE, 0, 5), endpoint(0, THERE, 1, 6));
     Table.Builder<NodeId, NetworkNode> nodes = ours.nodes().edit();

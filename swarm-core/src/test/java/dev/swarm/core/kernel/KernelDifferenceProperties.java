@@ -17,7 +17,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * The steps from what a kernel holds to what it should, tried on a kernel that refuses nonsense.
+ * Applies computed kernel commands to a {@link ModelKernel}, and checks that it reaches the desired
+ * state.
  */
 class KernelDifferenceProperties {
 
@@ -94,7 +95,7 @@ class KernelDifferenceProperties {
     assertHolds(wanted, kernel);
   }
 
-  /** What was believed to be there, without a look, makes the same commands as a look would. */
+  /** Diffing against the previous desired state works as well as reading the kernel. */
   @Property(tries = 200)
   void wantingIsAsGoodAsLooking(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
@@ -127,7 +128,7 @@ class KernelDifferenceProperties {
     List<Batch> all = Batches.of(commands);
 
     assertEquals(one, all.stream().flatMap(batch -> batch.lines().stream()).toList());
-    // Few runs: two of each kind for every network, and some for the node.
+    // At most six invocations per namespace, plus two.
     int most = 2 + 6 * (view.networks().size() + 1);
     assertEquals(Math.min(all.size(), most), all.size());
   }

@@ -13,9 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A kernel that does what the real one does with our commands, and refuses what it refuses: what is
- * there cannot be added, what is not there cannot be changed, and much goes with what it belongs
- * to.
+ * An in-memory model of the kernel's network configuration. Like Linux, it rejects duplicate
+ * additions and changes to missing objects, and deletes dependent objects with their owner.
  */
 final class ModelKernel {
   private final SortedMap<String, Namespace.Builder> namespaces = new TreeMap<>();
@@ -288,7 +287,7 @@ final class ModelKernel {
             .elements());
   }
 
-  /** An address that nobody asked for. */
+  /** Returns an address that is in no desired state. */
   static Namespace.LinkAddress stray(String link) {
     return new Namespace.LinkAddress(link, Ipv4Prefix.of("10.9.9.9/32"));
   }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** Tests the VXLAN addresses and MTUs in an overlay network's namespace. */
 class OverlayNamespaceTest {
   private static final NodeId SELF = new NodeId("self");
 

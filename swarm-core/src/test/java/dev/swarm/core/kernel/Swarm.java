@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A web service of two tasks on two nodes, published at 8080, with a virtual address. */
+/**
+ * Builds test networks with two nodes and a "web" service that has a VIP and publishes port 8080.
+ */
 final class Swarm {
   static final ServiceId WEB = new ServiceId("web");
   static final TaskId HERE = new TaskId("here");
@@ -33,7 +35,7 @@ final class Swarm {
     return endpoint(network, task, node, host, WEB);
   }
 
-  /** A container of no service. */
+  /** Returns the endpoint of a standalone container. */
   static NetworkEndpoint attached(int network, TaskId task, int node, int host) {
     return endpoint(network, task, node, host, ServiceId.NONE);
   }

@@ -3,22 +3,22 @@ package dev.swarm.worker.network;
 import dev.swarm.core.network.Ipv4;
 
 /**
- * The cables between containers and the namespaces of this node's networks. Safe for use by many
- * threads.
+ * Creates and deletes the veth pairs that attach containers to this node's overlay networks.
+ * Thread-safe.
  */
 public interface Cables {
   /**
-   * Makes a cable from the network's bridge to the node's own namespace, where its free end is
-   * called {@link dev.swarm.core.kernel.KernelNames#PEER_PREFIX} and {@code suffix}. Returns when
-   * it is there, within a few seconds; plugging the same again does nothing.
+   * Creates a veth pair from the network's bridge to the host's namespace, where the free end is
+   * named {@link dev.swarm.core.kernel.KernelNames#PEER_PREFIX} plus {@code suffix}. Blocks until
+   * it exists, usually for a few seconds at most. Idempotent.
    *
-   * @param network its id in the cluster
-   * @param address the container's on it
-   * @param suffix up to nine letters and digits, the same for no other cable of this node
-   * @throws KernelException if this node has no part in the network, or its kernel refuses
+   * @param network the network's ID in the swarm
+   * @param address the container's address on the network
+   * @param suffix up to nine letters and digits, unique on this node
+   * @throws KernelException if this node is not attached to the network, or the kernel change fails
    */
   void plug(String network, Ipv4 address, String suffix) throws KernelException;
 
-  /** Takes the cable away, if it is there. Does not wait. */
+  /** Deletes the veth pair, if it exists. Does not block. */
   void unplug(String network, Ipv4 address, String suffix);
 }

@@ -6,20 +6,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What carries a node's networks to other nodes: the machine's kernel, or a simulated one. Safe for
- * use by many threads.
+ * The implementation of a node's overlay networks: the Linux kernel, or a simulation. Thread-safe.
  */
 public interface DataPlane {
-  /** The view that was wanted last, also by an earlier life of this process; or an empty one. */
+  /** Returns the last desired view, possibly from before a restart, or an empty view. */
   NetworkView wanted();
 
   /**
-   * Has the networks be as {@code view} says from now on. Returns at once; the stage completes, on
-   * any thread, when this view or a later one is in place, however often that must be tried.
+   * Sets the desired network state without blocking. The stage completes, on any thread, when this
+   * view or a later one has been applied; failures are retried until then.
    */
   CompletionStage<Void> want(NetworkView view);
 
-  /** Whether stock engines hear of this node's containers, should there be any on its networks. */
+  /** Whether this node can publish its endpoints to Docker Engine nodes by gossip. */
   default boolean tellsStock() {
     return false;
   }
@@ -49,7 +48,7 @@ public interface DataPlane {
     return "the node's data plane does not implement encryption";
   }
 
-  /** What keeps it from being so, for people; empty if nothing is known to. */
+  /** Returns why the desired state is not in effect, or an empty string. */
   default String problem() {
     return "";
   }

@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Devices of ours in one namespace, read from {@code ip -j -d address}.
+ * The daemon's network devices in one namespace, parsed from {@code ip -j -d address}.
  *
- * @param cables of those that have another end: their own numbers, and those of the other ends
+ * @param cables each device's interface index and that of its veth peer, by name
  */
 record Devices(SortedMap<String, Cable> cables) {
   static final Devices NONE = new Devices(new TreeMap<>());
@@ -79,7 +79,7 @@ record Devices(SortedMap<String, Cable> cables) {
         port.path("hairpin").asBoolean());
   }
 
-  /** Uplinks are told from what else has their names only with their other ends. */
+  /** Returns a device's kind. An uplink is recognized only later, when both its ends are known. */
   private static Link.Kind kind(String name, JsonNode info) {
     JsonNode data = info.path("info_data");
     return switch (info.path("info_kind").asText()) {

@@ -26,11 +26,13 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Knows this node's networks while its managers are stock engines: its own part from what they
- * assign, the others' from gossip. Touched only from the worker's event loop.
+ * Builds this node's network state when its managers run Docker Engine: local endpoints come from
+ * the assigned tasks, and remote ones from gossip. Used only from the worker's event loop.
  */
 public final class GossipedNetworks {
-  /** A network's first task waits so long for word of those it may look for at once. */
+  /**
+   * How long a network's first task waits for gossip about peers that it may look up at startup.
+   */
   static final Duration HEARD_WITHIN = Duration.ofSeconds(2);
 
   private final NetworkFollower networks;
@@ -47,13 +49,15 @@ public final class GossipedNetworks {
   private boolean listens;
   private boolean pending;
 
-  /** What was made of a network, so that one that stays the same costs nothing. */
+  /** A cached network state with its inputs, so that an unchanged network is not rebuilt. */
   private record Made(NetworkState own, List<TableRow> rows, NetworkState whole) {}
 
   /**
-   * @param networks is told what they are
-   * @param dataPath where others send frames for this node
-   * @param tasks all of this node, each with its status
+   * Creates an inactive instance.
+   *
+   * @param networks receives the resulting network state
+   * @param dataPath supplies this node's data path address
+   * @param tasks supplies this node's tasks with their statuses
    */
   public GossipedNetworks(
       NetworkFollower networks,
@@ -68,15 +72,15 @@ public final class GossipedNetworks {
     this.tasks = tasks;
   }
 
-  /** Whether the managers are stock engines, as far as is known. */
+  /** Whether the managers are known to run Docker Engine. */
   public boolean areNeeded() {
     return needed;
   }
 
   /**
-   * The managers do not tell who is where.
+   * Switches to gossip, because the managers do not send network state.
    *
-   * @return whether that is news
+   * @return whether this is a change
    */
   public boolean begin() {
     boolean news = !needed;
@@ -88,7 +92,7 @@ public final class GossipedNetworks {
     return news;
   }
 
-  /** They do. */
+  /** Stops using gossip as the source, because the managers send network state. */
   public void end() {
     if (needed) {
       needed = false;
@@ -97,7 +101,7 @@ public final class GossipedNetworks {
     }
   }
 
-  /** What a manager says of this node and of the managers. */
+  /** Takes this node's object and the managers' addresses from a session message. */
   public void told(SessionMessage message) {
     if (message.hasNode()) {
       node = message.getNode();
@@ -124,7 +128,7 @@ public final class GossipedNetworks {
     changed();
   }
 
-  /** Something is not what it was: a task, or what is said of this node. */
+  /** Schedules a rebuild of the network state after a task or the node has changed. */
   public void changed() {
     if (listens && !pending) {
       pending = true;
@@ -165,7 +169,7 @@ public final class GossipedNetworks {
     return whole;
   }
 
-  /** A network of which nobody has told yet. */
+  /** Returns the state of a network for which gossip has not synced yet. */
   private NetworkState unheard(String id, NetworkState own, Optional<NetworkState> known) {
     if (known.isEmpty()) {
       awaited.add(id);

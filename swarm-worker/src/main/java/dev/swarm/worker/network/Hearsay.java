@@ -11,24 +11,25 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * What other nodes say of themselves, in the gossip of stock engines. Safe for use by many threads.
+ * A subscription to the endpoints that other nodes publish in Docker Engine's gossip (NetworkDB).
+ * Thread-safe.
  */
 public interface Hearsay {
   /**
-   * Takes part from now on, on all of this node's networks: its managers are stock engines, and do
-   * not tell who is where.
+   * Joins the gossip on all of this node's networks. Used with Docker Engine managers, which send
+   * no endpoint locations.
    *
-   * @param hosts of managers, by which the others are found
-   * @param heard gets the others' rows on each network, the latest last, whenever they changed; on
-   *     any thread. A network of which nobody has told yet is left out
-   * @return whether it does; if not, this node is on no networks
+   * @param hosts the managers' addresses, used as seed peers
+   * @param heard receives the remote entries of each synced network, oldest first, after each
+   *     change and on any thread
+   * @return whether gossip is available; if not, this node has no overlay networks
    */
   boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard);
 
   /**
-   * Takes part from now on where stock engines are, beside managers who tell who is where.
+   * Joins the gossip only on networks with Docker Engine nodes. Used with native managers.
    *
-   * @param stock the hosts of those engines; with none, it takes no part
+   * @param stock the addresses of those nodes; if empty, this node does not gossip
    * @param heard as for {@link #listen}
    */
   void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard);
@@ -44,6 +45,6 @@ public interface Hearsay {
         heard);
   }
 
-  /** Takes no part any more. */
+  /** Leaves the gossip. */
   void ignore();
 }

@@ -5,20 +5,20 @@ import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
 /**
- * Ports of this node that lead to single containers, where the engine leaves them to us. Safe for
- * use by many threads.
+ * Publishes host ports for individual containers whose ports the engine delegates to the daemon.
+ * Thread-safe.
  */
 public interface HostPorts {
   /**
-   * Leads {@code ports}, and no others, to the container. The same again does nothing.
+   * Sets the ports that are forwarded to a container. Idempotent.
    *
-   * @param network its id in the cluster
-   * @param address the container's on it
-   * @param ports one whose published port is 0 gets any that is free
-   * @throws KernelException in a sentence, if a port is taken
+   * @param network the network's ID in the swarm
+   * @param address the container's address on the network
+   * @param ports replaces the container's previous ports
+   * @throws KernelException if a port is in use
    */
   void publish(String network, Ipv4 address, List<PublishedPort> ports) throws KernelException;
 
-  /** Takes all of the container's ports away, if it has any. */
+  /** Removes all of the container's published ports. */
   void revoke(String network, Ipv4 address);
 }

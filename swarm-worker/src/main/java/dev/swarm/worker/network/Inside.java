@@ -4,7 +4,7 @@ import dev.swarm.core.kernel.KernelState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The words that run a program in a named network namespace. */
+/** Builds the command line that runs a program in a named network namespace. */
 final class Inside {
   private static final String NAMED = "/run/netns/";
 

@@ -2,7 +2,10 @@ package dev.swarm.worker.network;
 
 import java.io.IOException;
 
-/** The kernel could not be read or changed; the message says by which program, and what it said. */
+/**
+ * Reading or changing the kernel's network configuration failed. The message names the command and
+ * its error.
+ */
 public final class KernelException extends IOException {
   private static final long serialVersionUID = 1;
 

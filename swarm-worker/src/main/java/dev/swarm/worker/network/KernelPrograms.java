@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Runs the system's programs for networks, each within a time and with bounds on what it prints. No
- * shell takes part, and nothing of our own environment but the path.
+ * Runs networking commands such as {@code ip} and {@code nft}, with a timeout and output limits. It
+ * uses no shell, and a fixed minimal environment.
  */
 public final class KernelPrograms {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -29,9 +29,11 @@ public final class KernelPrograms {
   private final Executor pipes;
 
   /**
-   * @param host words before each command by which it is run in the node's own namespaces; none
-   *     where this process is there already
-   * @param pipes serves the pipes of running programs; must take any number of tasks at once
+   * Creates a runner.
+   *
+   * @param host a command prefix that enters the host's namespaces; empty if this process is
+   *     already in them
+   * @param pipes serves the commands' pipes; must run any number of tasks concurrently
    */
   public KernelPrograms(List<String> host, Executor pipes) {
     this.host = List.copyOf(host);
@@ -43,12 +45,12 @@ public final class KernelPrograms {
     return host.isEmpty();
   }
 
-  /** Does something with them at the same time as others. */
+  /** Runs {@code work} asynchronously on the pipe executor. */
   <T> CompletableFuture<T> aside(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, pipes);
   }
 
-  /** Has nftables do as {@code script} says, in the network namespace that this file is. */
+  /** Runs an nftables script in the network namespace at the given path. */
   public void nft(Path namespace, String script) throws KernelException {
     Ran ran = run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
     if (!ran.succeeded()) {
@@ -56,7 +58,7 @@ public final class KernelPrograms {
     }
   }
 
-  /** Runs it to its end. */
+  /** Runs a command with the given standard input, and waits for it to exit. */
   Ran run(List<String> command, String input) throws KernelException {
     List<String> words = new ArrayList<>(host);
     words.addAll(command);
@@ -77,7 +79,7 @@ public final class KernelPrograms {
   private Ran run(Process process, List<String> command, String input) throws IOException {
     CompletableFuture<Process> end =
         process.onExit().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    // Whoever reads its pipes goes on when it is dead.
+    // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
         end.handle(
             (_, late) -> {
@@ -115,7 +117,7 @@ public final class KernelPrograms {
     }
   }
 
-  /** One that ended early does not read; its exit code says why. */
+  /** Writes the input. A broken pipe is ignored, because the exit code reports the failure. */
   private static void write(Process process, String input) {
     try (OutputStream stream = process.getOutputStream()) {
       stream.write(input.getBytes(StandardCharsets.UTF_8));
@@ -124,7 +126,7 @@ public final class KernelPrograms {
     }
   }
 
-  /** The beginning of what it prints; the rest is read and thrown away. */
+  /** Returns the first {@code bytesMax} bytes of a stream and discards the rest. */
   private static byte[] keep(InputStream stream, int bytesMax) {
     try (stream) {
       byte[] kept = stream.readNBytes(bytesMax);

@@ -15,7 +15,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reads what a kernel holds for a node's networks. Four short programs for each namespace. */
+/**
+ * Reads the actual kernel state of a node's overlay networks, with a few short commands per
+ * namespace.
+ */
 public final class KernelReader {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String OF_A_NAMESPACE =
@@ -31,8 +34,8 @@ public final class KernelReader {
   }
 
   /**
-   * What is there in the node's own namespace and in those whose names begin with {@code prefix}.
-   * One that has a name and cannot be entered, as a crash may leave it, is deleted.
+   * Reads the host's namespace and those whose names start with {@code prefix}. Deletes any that
+   * cannot be entered, as a crash may leave them.
    */
   public KernelState read(String prefix) throws KernelException {
     SortedMap<String, Namespace.Builder> read = new TreeMap<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Changes a kernel by batches of commands. */
+/** Applies batches of network configuration commands to the kernel. */
 public final class KernelWriter {
   private final KernelPrograms programs;
   private final ConntrackCleanup conntrack;
@@ -43,7 +43,7 @@ public final class KernelWriter {
     }
   }
 
-  /** Empty if all went well. */
+  /** Runs a batch and returns its error message, or an empty string on success. */
   private String complaint(Batch batch) {
     try {
       Ran ran = programs.run(command(batch), batch.text());

@@ -3,21 +3,20 @@ package dev.swarm.worker.network;
 import dev.swarm.core.network.Ipv4;
 
 /**
- * Containers that were connected to a network after they were made. An engine is told a container's
- * name servers only when it makes it, so these do not ask their node by themselves. Safe for use by
- * many threads; nothing waits.
+ * Provides swarm DNS to containers that were connected to an overlay network after their creation,
+ * when the engine can no longer change their DNS servers. Thread-safe and non-blocking.
  */
 public interface Latecomers {
   /**
-   * Such a container runs. Saying so again does nothing.
+   * Registers a running container. Idempotent.
    *
-   * @param attachment the id of the task that holds its place
-   * @param pid of its first process
-   * @param network its id in the cluster
-   * @param address the container's on it
+   * @param attachment the ID of the task that holds its network attachment
+   * @param pid the PID of its main process
+   * @param network the network's ID in the swarm
+   * @param address the container's address on the network
    */
   void runs(String attachment, long pid, String network, Ipv4 address);
 
-  /** None runs at that place, whether one did or not. */
+  /** Unregisters the attachment's container, if there is one. */
   void isGone(String attachment);
 }

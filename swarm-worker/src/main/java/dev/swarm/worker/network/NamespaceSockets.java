@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens sockets in other network namespaces. A socket belongs for ever to the namespace that its
- * thread was in when it was made; anyone may use it afterwards.
+ * Opens sockets in other network namespaces. A socket stays in the namespace in which it was
+ * created, and any thread may use it afterwards.
  */
 public final class NamespaceSockets {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceSockets.class);
@@ -33,9 +33,8 @@ public final class NamespaceSockets {
   private static final Path OWN = Path.of("/proc/thread-self/ns/net");
 
   static {
-    // With its first channel the JDK opens a socket that it keeps for ever. Made in another
-    // namespace, that would keep the namespace alive, and with it the VXLAN of a network that is
-    // gone.
+    // The JDK opens a permanent socket with its first channel. In another namespace, that socket
+    // would keep the namespace and its VXLAN device alive after the network is removed.
     try {
       DatagramChannel.open().close();
     } catch (IOException e) {
@@ -65,14 +64,14 @@ public final class NamespaceSockets {
 
   private NamespaceSockets() {}
 
-  /** Makes sockets. */
+  /** A callback that opens sockets. */
   public interface Opening<T> {
     T open() throws IOException;
   }
 
   /**
-   * Runs {@code opening} in a namespace. Only for a platform thread that does little else: it is in
-   * another network meanwhile.
+   * Runs {@code opening} with the calling thread switched into a namespace. Use a dedicated
+   * platform thread.
    */
   public static <T> T in(Path namespace, Opening<T> opening) throws IOException {
     if (Thread.currentThread().isVirtual()) {
@@ -104,7 +103,9 @@ public final class NamespaceSockets {
     }
   }
 
-  /** As {@link #in}, from any thread but that of {@code loop}, which does it. */
+  /**
+   * Runs {@link #in} on {@code loop} and waits for the result. Must not be called from that loop.
+   */
   public static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
       throws IOException {
     CompletableFuture<T> opened = new CompletableFuture<>();
@@ -119,7 +120,7 @@ public final class NamespaceSockets {
     try {
       return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      var _ = opened.thenAccept(NamespaceSockets::drop); // it may come yet
+      var _ = opened.thenAccept(NamespaceSockets::drop); // it may still open later
       throw new IOException("cannot open a socket in network namespace " + namespace, e);
     } catch (InterruptedException e) {
       var _ = opened.thenAccept(NamespaceSockets::drop);
@@ -149,7 +150,7 @@ public final class NamespaceSockets {
     }
   }
 
-  /** What the system knows a namespace by: a path may come to mean another. */
+  /** Returns a namespace's file key, which detects that a path now refers to another namespace. */
   public static Object identity(Path namespace) throws IOException {
     return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }

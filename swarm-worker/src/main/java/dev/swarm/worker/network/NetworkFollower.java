@@ -29,16 +29,15 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Follows what the managers say of this node's networks, and holds its tasks to that: none is made
- * before its networks know it, and none is told to stop while others still turn to it. What was
- * said last holds until something else is said: not to hear is not to have nothing. Touched only
- * from the worker's event loop.
+ * Applies the managers' network updates to the data plane, and orders tasks with them: a task is
+ * prepared only after its endpoints exist, and stopped only after it has left load balancing. The
+ * last state stays in effect while no manager is reachable. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
-  /** The longest that a task's stop waits for others to turn away from it. */
+  /** The maximum time that a task's stop waits for its removal from load balancing. */
   static final Duration WITHDRAWN_WITHIN = Duration.ofSeconds(2);
 
-  /** After so long a task that waits for its networks says so. */
+  /** The interval at which a task that waits for its networks reports the reason. */
   static final Duration SILENT_FOR = Duration.ofSeconds(2);
 
   private final DataPlane plane;
@@ -60,8 +59,10 @@ public final class NetworkFollower {
   private record Waiting(Task task, CompletableFuture<Void> placed) {}
 
   /**
-   * @param hearsay absent where the node takes no part in gossip
-   * @param explain is told, by a task's id, why it is not prepared yet
+   * Creates a follower that starts from the data plane's saved state.
+   *
+   * @param hearsay absent if the node does not gossip
+   * @param explain receives a task's ID and the reason why it is still waiting
    */
   public NetworkFollower(
       DataPlane plane,
@@ -82,9 +83,9 @@ public final class NetworkFollower {
   }
 
   /**
-   * A manager is about to say everything anew, beginning with the whole of it.
+   * Starts a new update stream from a manager, which begins with the full state.
    *
-   * @param nowApplied tells that manager how far the data plane has followed
+   * @param nowApplied acknowledges to that manager each Raft index that the data plane has applied
    */
   public void begin(LongConsumer nowApplied) {
     reader = new UpdateReader();
@@ -99,20 +100,21 @@ public final class NetworkFollower {
     peers.ifPresent(PeerMonitor::disconnected);
   }
 
-  /** Nobody says anything for now. */
+  /** Records that the update stream has ended. */
   public void end() {
     acknowledge = index -> {};
     overheard.ifPresent(Overheard::silent);
   }
 
-  /** The worker ends. */
+  /** Stops the timers and probes when the worker shuts down. */
   public void close() {
     overheard.ifPresent(Overheard::close);
     peers.ifPresent(PeerMonitor::close);
   }
 
   /**
-   * @return what is wrong with the message, empty if nothing is
+   * Handles an update from the manager, and returns an error message if it is invalid, otherwise an
+   * empty string.
    */
   public String accept(NetworkUpdate message) {
     Optional<ViewChange> change;
@@ -137,7 +139,7 @@ public final class NetworkFollower {
     return likeBefore(new NetworkView(0, new TreeMap<>()).apply(change));
   }
 
-  /** What is the same as before stays the very same, so that nobody has to look at it again. */
+  /** Reuses the instances of unchanged objects, so that later comparisons can skip them. */
   private NetworkView likeBefore(NetworkView whole) {
     SortedMap<String, NetworkState> next = new TreeMap<>(whole.networks());
     next.replaceAll(
@@ -157,12 +159,12 @@ public final class NetworkFollower {
     return plane;
   }
 
-  /** What the networks are, as far as is known. */
+  /** Returns the last received network state. */
   NetworkView told() {
     return told;
   }
 
-  /** All of it, from who found out without a manager's word. */
+  /** Replaces the whole state with one that was built from gossip. */
   void accept(NetworkView whole) {
     NetworkView next = likeBefore(whole);
     if (!next.equals(told)) {
@@ -192,7 +194,7 @@ public final class NetworkFollower {
                 });
   }
 
-  /** The managers hear later that a task of this node has ended; nobody here need wait for that. */
+  /** Excludes local tasks that have ended, without waiting for the managers to learn of it. */
   private NetworkView withoutEnded(NetworkView view) {
     if (ended.isEmpty()) {
       return view;
@@ -217,7 +219,7 @@ public final class NetworkFollower {
     }
   }
 
-  /** Completes when the task's networks know it here. */
+  /** Returns a stage that completes when the task's endpoints have been applied on this node. */
   public CompletionStage<Void> placed(Task task) {
     if (Places.missing(task, applied).isEmpty()) {
       return CompletableFuture.completedFuture(null);
@@ -249,7 +251,7 @@ public final class NetworkFollower {
     loop.schedule(SILENT_FOR, () -> explain(mine));
   }
 
-  /** The task is not to be prepared any more. */
+  /** Cancels a task's wait for its networks. */
   public void forget(String task) {
     Waiting mine = waiting.remove(task);
     if (mine != null) {
@@ -258,8 +260,8 @@ public final class NetworkFollower {
   }
 
   /**
-   * Completes when nobody turns to the task any more, as far as the managers know, or when it has
-   * waited long enough.
+   * Returns a stage that completes when the managers confirm that the task has left load balancing,
+   * or after a timeout.
    */
   public CompletionStage<Void> withdrawn(Task task) {
     if (Places.of(task).isEmpty()) {
@@ -274,14 +276,14 @@ public final class NetworkFollower {
         });
   }
 
-  /** Whether stock engines hear of this node's containers, should there be any on its networks. */
+  /** Whether this node can publish its endpoints to Docker Engine nodes by gossip. */
   boolean tellsStock() {
     return plane.tellsStock();
   }
 
   /**
-   * The managers say that nobody turns to these any more, as far as nodes tell them. Stock engines
-   * do not: a task that they may know waits for as long as they wait with their own.
+   * Handles the managers' confirmation that these tasks have left load balancing. Docker Engine
+   * nodes do not confirm, so a task on their networks waits the full timeout.
    */
   public void withdrawn(Collection<String> tasks) {
     for (String task : tasks) {
@@ -298,14 +300,16 @@ public final class NetworkFollower {
         .anyMatch(state -> state.nodes().values().stream().anyMatch(NetworkNode::stock));
   }
 
-  /** The task runs, perhaps again after it had ended: this node's own containers may turn to it. */
+  /** Records that a task has started or restarted, so that local containers may use it again. */
   public void begun(String task) {
     if (ended.remove(new TaskId(task))) {
       follow(told);
     }
   }
 
-  /** The task runs no more: this node's own containers turn to others at once. */
+  /**
+   * Records that a task has ended, which removes it from local DNS and load balancing immediately.
+   */
   public void ended(String task) {
     stopping.remove(task);
     TaskId id = new TaskId(task);

@@ -25,12 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the kernel in the state that the node's networks ask for. A new view is applied as the
- * difference to the one before; every ten seconds the kernel is read instead, and what somebody
- * deleted or changed is put right. Until there is a first view nothing is touched: not to know of
- * networks is not to have none.
+ * Reconciles the kernel with the node's desired network state. A new view is applied as a
+ * difference from the previous one. Every 10 s, an audit reads the kernel and repairs external
+ * changes. Nothing is changed before the first view, because unknown networks must not be deleted.
  *
- * <p>All its work is done on its own event loop, which waits for programs meanwhile.
+ * <p>All work runs on a dedicated event loop, which blocks while commands run.
  */
 public final class NetworkKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkKeeper.class);
@@ -58,9 +57,9 @@ public final class NetworkKeeper implements AutoCloseable {
   private volatile String lastFailure = "";
   private Cancellable next = () -> {};
 
-  /** A kernel that can be looked at and changed. */
+  /** Read and write access to the kernel's network configuration. */
   public interface Kernel {
-    /** What it holds for the node whose namespaces' names begin with {@code prefix}. */
+    /** Reads the host's namespace and those whose names start with {@code prefix}. */
     KernelState read(String prefix) throws KernelException;
 
     /**
@@ -76,7 +75,7 @@ public final class NetworkKeeper implements AutoCloseable {
       return "";
     }
 
-    /** Makes every change it can, and fails if one of them failed. */
+    /** Applies as many batches as possible, and throws if any of them failed. */
     void apply(List<Batch> batches) throws KernelException;
 
     /**
@@ -91,16 +90,11 @@ public final class NetworkKeeper implements AutoCloseable {
     default void afterChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
-    /**
-     * Is told, each time that it was looked at or changed, whether published ports now lead from
-     * the node into a network.
-     */
+    /** Called after each audit or change, with whether the routing mesh is active on this node. */
     default void settled(boolean publishes) {}
   }
 
-  /**
-   * @param loop its own: it is held up while programs run
-   */
+  /** Creates a reconciler on a dedicated {@code loop}, which blocks while commands run. */
   public NetworkKeeper(EventLoop loop, Kernel kernel) {
     this.loop = loop;
     this.kernel = kernel;
@@ -112,9 +106,9 @@ public final class NetworkKeeper implements AutoCloseable {
   }
 
   /**
-   * What there is to be from now on. Those not yet applied are passed over. From any thread.
+   * Sets the desired state, superseding any that has not been applied yet. Thread-safe.
    *
-   * @return completes, on the loop, once this or something later is in place, with that
+   * @return completes on the loop with the applied view, which is this one or a later one
    */
   public CompletionStage<NetworkView> want(NetworkView view, NodeFacts facts) {
     CompletableFuture<NetworkView> inPlace = new CompletableFuture<>();
@@ -134,12 +128,12 @@ public final class NetworkKeeper implements AutoCloseable {
     return inPlace;
   }
 
-  /** What went wrong last, for people; empty if all is as it should be. From any thread. */
+  /** Returns the current error, or an empty string. Thread-safe. */
   public String problem() {
     return lastFailure;
   }
 
-  /** Looks now instead of in a while. From any thread. */
+  /** Schedules an immediate audit of the kernel. Thread-safe. */
   public void audit() {
     loop.execute(
         () -> {
@@ -252,7 +246,7 @@ public final class NetworkKeeper implements AutoCloseable {
     done.forEach(each -> each.inPlace().complete(now.view()));
   }
 
-  /** Once for each kind: it is tried again every second. */
+  /** Logs a failure only if its message changed, because it is retried every second. */
   private void complain(KernelException failure) {
     String message = String.valueOf(failure.getMessage());
     if (!message.equals(lastFailure)) {
@@ -262,7 +256,7 @@ public final class NetworkKeeper implements AutoCloseable {
     }
   }
 
-  /** Changes nothing more; what is there stays, so that nobody is cut off. */
+  /** Stops reconciling. The kernel keeps its configuration, so containers stay connected. */
   @Override
   public void close() {
     loop.execute(

@@ -22,8 +22,8 @@ import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 
 /**
- * Wraps an engine, which so is asked to prepare a task only once the task's networks know it, and
- * to stop one only once nobody turns to it any more. Called on the worker's event loop.
+ * An engine decorator that prepares a task only after its endpoints exist, and stops it only after
+ * it has left load balancing. Called on the worker's event loop.
  */
 public final class NetworkedEngine implements Engine {
   private final Engine engine;
@@ -32,7 +32,10 @@ public final class NetworkedEngine implements Engine {
   private final BooleanSupplier managersAreStock;
 
   /**
-   * @param managersAreStock asked from any thread; such managers look for a stock engine's word
+   * Wraps {@code engine}.
+   *
+   * @param managersAreStock whether the managers run Docker Engine, and so expect the plugin name
+   *     "overlay"; called from any thread
    */
   public NetworkedEngine(
       Engine engine, NetworkFollower networks, EventLoop loop, BooleanSupplier managersAreStock) {
@@ -110,7 +113,9 @@ public final class NetworkedEngine implements Engine {
         .whenComplete((_, _) -> loop.execute(() -> networks.ended(task.getId())));
   }
 
-  /** A task that failed by itself is not turned to; only one that serves is taken its leave of. */
+  /**
+   * Stops a task. Only a live task that is marked for shutdown first waits to leave load balancing.
+   */
   @Override
   public CompletionStage<Unit> stop(Task task) {
     networks.forget(task.getId());

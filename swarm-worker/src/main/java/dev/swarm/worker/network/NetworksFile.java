@@ -15,9 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The networks of this node on disk, for the next life of this process. They outlive the process,
- * not the machine's power, with which all that they describe goes too: so nothing is forced. Safe
- * for use by many threads.
+ * Saves this node's network state for the next daemon start. It does not use fsync, because a power
+ * loss also clears the kernel state that the file describes. Thread-safe.
  */
 final class NetworksFile {
   private static final Logger LOG = LoggerFactory.getLogger(NetworksFile.class);
@@ -35,13 +34,13 @@ final class NetworksFile {
   }
 
   /**
-   * What is known of this node's networks.
+   * The saved network state.
    *
-   * @param vxlanPort of UDP, for frames between nodes
+   * @param vxlanPort the UDP port of VXLAN
    */
   record Remembered(NodeId node, int vxlanPort, NetworkView view) {}
 
-  /** What was remembered last; nothing if there was nothing that could be read. */
+  /** Returns the latest state; it has no networks if the file was missing or unreadable. */
   synchronized Remembered latest() {
     return latest;
   }
@@ -79,11 +78,11 @@ final class NetworksFile {
   }
 
   /**
-   * To be remembered from now on. Large networks change often, so it need not be written at once,
-   * unless there is another network or one less: the next life of this process would delete what it
-   * does not know of.
+   * Records a new state. Large networks change often, so the write is deferred unless the node,
+   * port or set of networks changed: the next daemon would delete networks that are not in the
+   * file.
    *
-   * @return whether it is still to be written
+   * @return whether a write is still pending
    */
   synchronized boolean remember(Remembered now) {
     Remembered before = latest;
@@ -96,7 +95,7 @@ final class NetworksFile {
     return latest.view() != written.view();
   }
 
-  /** Writes what was remembered and is not written yet. */
+  /** Writes the latest state if it has not been written yet. */
   synchronized void write() {
     if (latest.equals(written)) {
       return;

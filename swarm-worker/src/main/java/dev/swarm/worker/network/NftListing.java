@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A table as {@code nft -j} lists it. Of a rule only the fingerprint is read. */
+/**
+ * Parses nftables tables from the output of {@code nft -j}. Only each rule's fingerprint is read.
+ */
 final class NftListing {
   private NftListing() {}
 

@@ -5,12 +5,12 @@ import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
 /**
- * Where a container is plugged into a network, whether or not this process did it.
+ * A container's attachment to an overlay network, which may predate this daemon process.
  *
- * @param network its id in the cluster
- * @param address the container's on it
- * @param suffix what the names of its cable's ends have that no others have
- * @param ports of this node that lead to it by us; none where the engine has them
+ * @param network the network's ID in the swarm
+ * @param address the container's address on the network
+ * @param suffix the unique suffix of its veth pair's names
+ * @param ports the host ports that the daemon publishes for it; empty if the engine publishes them
  */
 public record Outlet(String network, Ipv4 address, String suffix, List<PublishedPort> ports) {
   public Outlet {

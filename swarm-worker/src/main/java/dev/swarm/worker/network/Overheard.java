@@ -21,11 +21,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Puts gossip beside the word of managers of ours, on networks that stock engines are on. Touched
- * only from the worker's event loop.
+ * Merges gossip into the network state from native managers, on networks with Docker Engine nodes.
+ * Used only from the worker's event loop.
  */
 final class Overheard {
-  /** Longer than an election takes, and than gossip needs for what the managers said last. */
+  /**
+   * The time without a manager before gossip takes over. It outlasts an election and gossip's lag
+   * behind the managers.
+   */
   static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 
   private final Hearsay hearsay;
@@ -36,14 +39,12 @@ final class Overheard {
   private Set<IpAddress> stock = Set.of();
   private Map<String, List<TableRow>> rows = Map.of();
 
-  /** While gossip speaks in the managers' place: the rows that were there when they fell silent. */
+  /** Present while gossip replaces the managers: the entries that existed when contact was lost. */
   private Optional<Set<TableRow>> alone = Optional.empty();
 
   private Optional<Cancellable> silence = Optional.empty();
 
-  /**
-   * @param changed is told when {@link #beside} may come to another result
-   */
+  /** Creates a merger that calls {@code changed} whenever {@link #beside} may have a new result. */
   Overheard(Hearsay hearsay, EventLoop loop, Supplier<String> nodeId, Runnable changed) {
     this.hearsay = hearsay;
     this.loop = loop;
@@ -51,7 +52,7 @@ final class Overheard {
     this.changed = changed;
   }
 
-  /** A manager has said that the networks are so. */
+  /** Handles a view from a manager: ends the gossip fallback and updates the seed peers. */
   void told(NetworkView view) {
     silence.ifPresent(Cancellable::cancel);
     silence = Optional.empty();
@@ -72,7 +73,7 @@ final class Overheard {
     }
   }
 
-  /** No manager says anything for now. */
+  /** Starts the timer after which gossip replaces the unreachable managers. */
   void silent() {
     if (silence.isEmpty() && !stock.isEmpty()) {
       Set<TableRow> known =
@@ -88,7 +89,7 @@ final class Overheard {
     }
   }
 
-  /** The worker ends: what it wanted last stays, whatever is heard. */
+  /** Ignores all further gossip, so that the last desired state stays in effect. */
   void close() {
     silence.ifPresent(Cancellable::cancel);
     stock = Set.of();
@@ -105,10 +106,10 @@ final class Overheard {
   }
 
   /**
-   * The networks by all that is known of them.
+   * Returns the managers' view merged with gossip.
    *
-   * @param told what the managers said last
-   * @param before what this came to the last time, perhaps in an earlier life of this process
+   * @param told the last view from the managers
+   * @param before the previous result, possibly from before a restart
    */
   NetworkView beside(NetworkView told, NetworkView before) {
     if (stock.isEmpty()) {

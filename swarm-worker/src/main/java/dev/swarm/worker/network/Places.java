@@ -12,23 +12,23 @@ import docker.swarmkit.v1.Task;
 import java.util.List;
 import java.util.Optional;
 
-/** A task's places on the networks that span nodes. */
+/** Helpers for reading a task's attachments to overlay networks. */
 public final class Places {
   private static final String OVERLAY = "overlay";
 
   private Places() {}
 
-  /** The task's attachments to networks that the managers tell this node about. */
+  /** Returns the task's overlay network attachments. */
   public static List<NetworkAttachment> of(Task task) {
     return task.getNetworksList().stream().filter(at -> spansNodes(at.getNetwork())).toList();
   }
 
-  /** Whether the network reaches from node to node. */
+  /** Whether the network uses the overlay driver. */
   public static boolean spansNodes(Network network) {
     return network.getDriverState().getName().equals(OVERLAY);
   }
 
-  /** The address that the managers gave, if they gave one. */
+  /** Returns the attachment's IPv4 address, if it has one. */
   public static Optional<Ipv4> address(NetworkAttachment attachment) {
     return attachment.getAddressesList().stream()
         .flatMap(text -> Ipv4Prefix.parse(text).stream())

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Finds the program that holds a port of this node, for people. */
+/** Finds the process that has bound a port on this node, for error messages. */
 final class PortOwner {
   private static final Path PROC = Path.of("/proc");
   private static final int ADDRESS = 1;
@@ -20,7 +20,7 @@ final class PortOwner {
 
   private PortOwner() {}
 
-  /** {@code nginx (process 412)}, or that it is another program. */
+  /** Returns a description such as "nginx (process 412)", or "another program" if it is unknown. */
   static String of(Transport transport, int port) {
     try {
       Set<String> sockets = sockets(transport, port);
@@ -67,7 +67,7 @@ final class PortOwner {
         }
       }
     } catch (IOException e) {
-      return false; // it ended meanwhile
+      return false; // the process has exited
     }
     return false;
   }

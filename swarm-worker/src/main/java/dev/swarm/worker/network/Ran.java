@@ -1,11 +1,11 @@
 package dev.swarm.worker.network;
 
 /**
- * Result of running a program.
+ * The result of running an external command.
  *
  * @param code its exit code
- * @param out what it printed
- * @param message what it complained of, its beginning
+ * @param out its standard output
+ * @param message the beginning of its standard error
  */
 record Ran(int code, String out, String message) {
   /** The JDK reports the end by a signal as this number plus the signal. */

@@ -13,7 +13,10 @@ import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
 import java.util.Optional;
 
-/** Rows of a namespace's tables, without those that the kernel creates by itself. */
+/**
+ * Parses ARP entries, routes, routing rules and forwarding entries from iproute2's JSON output,
+ * skipping those that the kernel creates itself.
+ */
 final class Rows {
   private static final String ANYWHERE = "0.0.0.0/0";
 
@@ -47,7 +50,7 @@ final class Rows {
     return name.equals("main") ? RouteKey.MAIN : number(name, 10);
   }
 
-  /** A number, or 0. */
+  /** Parses a number, or returns 0 if it is invalid. */
   private static int number(String text, int radix) {
     try {
       return Integer.parseUnsignedInt(text, radix);
@@ -66,7 +69,9 @@ final class Rows {
     }
   }
 
-  /** Two tables in one list: the bridge's own, and the VXLAN's. */
+  /**
+   * Parses {@code bridge fdb show}, which lists both the bridge's and the VXLAN device's entries.
+   */
   static void bridge(JsonNode answer, Namespace.Builder into) {
     for (JsonNode row : answer) {
       Optional<MacAddress> mac = MacAddress.parse(row.path("mac").asText());

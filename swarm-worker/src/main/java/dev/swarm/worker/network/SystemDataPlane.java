@@ -30,14 +30,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This machine's kernel as the carrier of its node's networks. What it holds lives on without this
- * process, and is taken up by the next one. Safe for use by many threads.
+ * Implements a node's overlay networks in the host's Linux kernel. The kernel state outlives this
+ * process, and the next daemon takes it over. Thread-safe.
  */
 public final class SystemDataPlane implements DataPlane, Cables, HostPorts, AutoCloseable {
-  /** Where frames between nodes go if the cluster says nothing else. */
+  /** The default UDP port of VXLAN. */
   public static final int VXLAN_PORT = 4789;
 
-  /** The engine would wait for ever. A machine that starts forty containers at once needs some. */
+  /**
+   * The engine itself has no timeout. The limit must allow for forty containers starting
+   * concurrently.
+   */
   private static final int IN_PLACE_SECONDS_MAX = 30;
 
   private static final Duration PORTS_LOOKED_AT = Duration.ofSeconds(2);
@@ -60,12 +63,12 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private boolean writing;
   private @Nullable NetworkView told;
 
-  /** Who follows what the kernel has. To be quick. */
+  /** A listener for changes to the applied network state. Its methods must return quickly. */
   public interface Watcher {
-    /** The kernel is about to get this view, or a later one. */
+    /** Called before this view, or a later one, is applied to the kernel. */
     void coming(NetworkView view);
 
-    /** The kernel has this view. On the loop. */
+    /** Called on the loop after this view has been applied. */
     void inPlace(NetworkView view);
 
     /** As {@link DataPlane#tellsStock}. */
@@ -73,9 +76,11 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * @param loop its own: it is held up while programs run
-   * @param file where the networks are remembered
-   * @throws KernelException if the machine lacks the programs that it takes
+   * Creates the data plane.
+   *
+   * @param loop a dedicated loop, which blocks while commands run
+   * @param file the file in which the network state is saved
+   * @throws KernelException if a required command cannot be run
    */
   public SystemDataPlane(EventLoop loop, SystemKernel kernel, Path file, Watcher watcher)
       throws KernelException {
@@ -92,13 +97,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * Plugs in what the engine has on our networks already, and from now on what it asks for. Until
-   * then the kernel is left as it is.
+   * Adopts the existing container attachments and starts serving the engine. The kernel is
+   * unchanged until then.
    *
-   * @param connect lets the engine ask, and tells what it has
+   * @param connect connects the network plugin and returns its existing attachments
    */
   public synchronized void serve(Supplier<List<Outlet>> connect) {
-    // What the engine asks meanwhile waits for this method's end.
+    // Concurrent plugin calls wait for this method's lock.
     for (Outlet outlet : connect.get()) {
       cables
           .computeIfAbsent(outlet.network(), _ -> new TreeMap<>())
@@ -123,7 +128,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
-  /** What another program held may be free by now; or it took what gossip needs. */
+  /** Reapplies the state if a blocked port became free, or if gossip's availability changed. */
   private void lookAtPorts() {
     synchronized (this) {
       boolean otherwise = !now.view().networks().isEmpty() && toldStock != watcher.tellsStock();
@@ -149,18 +154,14 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     holder.acceptIpv6Clients(programs);
   }
 
-  /** Who this node is from now on. Networks that it was on as another are forgotten. */
+  /** Sets this node's ID, and discards the network state of any previous ID. */
   public synchronized void join(NodeId node) {
     if (!now.node().equals(node)) {
       now = new NetworksFile.Remembered(node, VXLAN_PORT, NetworkView.EMPTY);
     }
   }
 
-  /**
-   * Where frames between nodes go in this cluster.
-   *
-   * @param port of UDP
-   */
+  /** Sets the cluster's UDP port for VXLAN. */
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
       now = new NetworksFile.Remembered(now.node(), port, now.view());
@@ -181,7 +182,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     return encryption.unsupported();
   }
 
-  /** This node is in no cluster any more. The stage completes when the kernel holds nothing. */
+  /**
+   * Removes all networks after the node has left the cluster. The stage completes when the kernel
+   * is clean.
+   */
   public synchronized CompletionStage<Void> leave() {
     now = new NetworksFile.Remembered(now.node(), now.vxlanPort(), NetworkView.EMPTY);
     cables.clear();
@@ -263,7 +267,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     file.write();
   }
 
-  /** What of this node the managers do not say. */
+  /** Returns the node-local inputs to the desired kernel state. */
   public synchronized NodeFacts facts() {
     IpAddress dataPath = dataPath();
     Underlay underlay = findUnderlay(dataPath);
@@ -305,7 +309,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         .orElse(new Ipv4(0));
   }
 
-  /** This node's own address on a network: where its names are asked for. */
+  /** Returns this node's address on a network, at which it serves DNS. */
   public synchronized Optional<Ipv4> ownAddress(String network) {
     return Optional.ofNullable(now.view().networks().get(network))
         .flatMap(state -> state.nodes().find(now.node()))
@@ -381,7 +385,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
-  /** Changes nothing more. What the kernel holds goes on. */
+  /** Stops reconciling and releases the bound ports. The kernel keeps its configuration. */
   @Override
   public void close() {
     keeper.close();

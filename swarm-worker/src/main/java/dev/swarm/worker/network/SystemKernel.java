@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** This machine's kernel, by iproute2, nftables and conntrack. */
+/** Reads and changes the host's network configuration with iproute2, nftables and conntrack. */
 public final class SystemKernel implements NetworkKeeper.Kernel {
   private static final String PROBE =
       """
@@ -95,7 +95,10 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     writer.apply(batches);
   }
 
-  /** The firewall is looked at as often as all else, and changed when it has to be. */
+  /**
+   * Checks the firewall's forwarding rules at each audit, and whenever the routing mesh starts or
+   * stops.
+   */
   @Override
   public void settled(boolean publishes) {
     if (publishes && (looked || !forwards)) {
@@ -107,7 +110,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     looked = false;
   }
 
-  /** Those of the settings that this kernel has. */
+  /** Returns the names of the required sysctls that this kernel supports. */
   public Set<String> settings() throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e", "-N"));
     words.addAll(Settings.asked());

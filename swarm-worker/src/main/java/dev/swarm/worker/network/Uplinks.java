@@ -7,11 +7,14 @@ import dev.swarm.core.kernel.Namespace;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the two ends of a cable between the node and a network's namespace. */
+/**
+ * Identifies the veth pair between the host and the ingress namespace among the devices read from
+ * the kernel.
+ */
 final class Uplinks {
   private Uplinks() {}
 
-  /** Those that belong together become uplinks; one alone stays something else. */
+  /** Marks both devices as uplinks if they are each other's peers. */
   static void match(SortedMap<String, Devices> devices, SortedMap<String, Namespace.Builder> read) {
     Devices.@Nullable Cable outer =
         devices.getOrDefault(KernelState.HOST, Devices.NONE).cables().get(KernelNames.HOST_UPLINK);

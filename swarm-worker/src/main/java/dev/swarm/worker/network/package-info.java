@@ -1,5 +1,6 @@
 /**
- * Keeps a node's kernel in the state that its networks ask for: reads it, and changes what differs.
+ * The node's overlay data plane: reads the kernel's network configuration and reconciles it with
+ * the desired state.
  */
 @NullMarked
 package dev.swarm.worker.network;

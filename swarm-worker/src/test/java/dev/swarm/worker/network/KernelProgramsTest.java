@@ -11,7 +11,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Programs are fed and heard at once, and what they print is bounded. */
+/** Tests the input, output and error handling of external commands. */
 class KernelProgramsTest {
   private final ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor();
   private final KernelPrograms programs = new KernelPrograms(List.of(), pipes);

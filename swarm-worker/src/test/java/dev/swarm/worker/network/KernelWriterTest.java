@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs batches against a script that records each command and plays the part of conntrack. */
+/** Tests conntrack cleanup with a script that records each command and imitates conntrack. */
 class KernelWriterTest {
   private static final Batch CLEANUP =
       new Batch(Batch.Tool.CONNTRACK, KernelState.HOST, List.of("-D -p udp", "-D -p tcp"), true);

@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** When the kernel is looked at, and when it is changed. */
+/** Tests when the network reconciler reads, changes and repairs the kernel, in virtual time. */
 class NetworkKeeperTest {
   private static final NodeFacts FACTS =
       new NodeFacts(
@@ -35,7 +35,7 @@ class NetworkKeeperTest {
           Set.copyOf(Settings.asked()),
           new TreeMap<>());
 
-  /** Holds what was wanted after each change, unless it fails. */
+  /** A fake kernel that takes on the desired state at each successful change. */
   private static final class FakeKernel implements NetworkKeeper.Kernel {
     KernelState state = KernelState.EMPTY;
     KernelState next = KernelState.EMPTY;

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the next life of the process knows. */
+/** Tests the network state that is saved for the next daemon start. */
 class NetworksFileTest {
   @TempDir Path directory;
 

@@ -29,7 +29,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Whom a node believes on a network with stock engines: its managers, or gossip. */
+/**
+ * Tests how the managers' network state is merged with gossip on a network with Docker Engine
+ * nodes.
+ */
 final class OverheardTest {
   private static final NetworkShape SHAPE =
       new NetworkShape(

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failure handling, with a script in place of {@code ip} and {@code nft}. */
+/**
+ * Tests the handling of IPsec setup failures, with a script in place of {@code ip} and {@code nft}.
+ */
 class OverlayEncryptionTest {
   private static final String KEY = "5a".repeat(16);
   private static final NodeId SELF = new NodeId("self");

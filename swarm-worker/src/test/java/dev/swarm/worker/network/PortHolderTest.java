@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Ports on one host address. Other tests do not use these loopback addresses. */
+/**
+ * Tests the binding of published ports on one host address. No other test uses these loopback
+ * addresses.
+ */
 final class PortHolderTest {
   private static final String FIRST = "127.26.0.1";
   private static final String SECOND = "127.26.0.2";
