@@ -32,7 +32,7 @@ import net.jqwik.api.constraints.IntRange;
 class ChangedPartsProperties {
 
   @Property(tries = 1000)
-  void thePartsDifferAsTheWholesDo(
+  void reducedViewsYieldTheSameCommandsAsFullViews(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 4) int news) {
     Random random = new Random(seed);
     RandomViews views = new RandomViews(seed);
@@ -119,7 +119,7 @@ class ChangedPartsProperties {
   }
 
   @Example
-  void ofManyOnlyThoseConcernedAreLookedAt() {
+  void removingOneOfManyContainersComparesOnlyThatEndpoint() {
     SortedMap<TaskId, Optional<NetworkEndpoint>> many = new TreeMap<>();
     for (int i = 0; i < 200; i++) {
       TaskId task = new TaskId("task" + i);

@@ -145,7 +145,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void theMtuIsDockers() {
+  void encryptedNetworkMtuMatchesDockerEngine() {
     assertEquals(1424, FACTS.mtuOf(encrypted(OptionalInt.empty())));
     assertEquals(1324, FACTS.mtuOf(encrypted(OptionalInt.of(1401))));
   }

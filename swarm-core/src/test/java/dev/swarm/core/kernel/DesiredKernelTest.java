@@ -59,7 +59,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void oneMoreTaskElsewhereIsFourLines() {
+  void newRemoteTaskAddsForwardingEntriesThenUpdatesItsChain() {
     assertEquals(
         """
         IP swarm-nodea-network1
@@ -77,7 +77,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void aTaskThatIsGoneIsSentNothingBeforeItsRowsGo() {
+  void removedTaskLeavesLoadBalancingBeforeItsEntriesAreDeleted() {
     assertEquals(
         """
         NFT swarm-nodea-network1
@@ -94,7 +94,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void aDrainingTaskKeepsItsRowsAndGetsNothingNew() {
+  void drainingTaskStaysReachableButGetsNoNewConnections() {
     NetworkEndpoint draining =
         new NetworkEndpoint(
             THERE, REMOTE.address(), REMOTE.node(), Swarm.WEB, List.of(), List.of(), true, true);
@@ -106,13 +106,13 @@ class DesiredKernelTest {
   }
 
   @Test
-  void noTaskIsRefusedNotSilent() {
+  void serviceWithoutTasksHasAnEmptyChain() {
     // An empty chain passes the packet to the node itself, which refuses it.
     assertEquals(List.of(), chain(namespace(network(1)), "service_web"));
   }
 
   @Test
-  void theClientsAddressIsKeptWhereRepliesAreSeen() {
+  void clientAddressIsPreservedOnlyWithBridgeNetfilter() {
     DesiredKernel desired = new DesiredKernel();
     NodeFacts blind =
         new NodeFacts(facts().node(), facts().dataPath(), 4789, 1500, Set.of(), new TreeMap<>());
@@ -127,7 +127,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void publishedPortsMeetTheTasksOwn() {
+  void publishedPortIsTranslatedToTheTargetPort() {
     Namespace ingress = namespace(network(0, endpoint(0, HERE, 0, 5), endpoint(0, THERE, 1, 6)));
 
     assertEquals(
@@ -153,7 +153,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void tasksOfStockEnginesAreAskedAtThePublishedPortInTheNodesName() {
+  void dockerEngineTasksAreReachedOnThePublishedPortWithSourceNat() {
     Namespace ingress = namespace(sharedWithStock());
 
     assertEquals(
@@ -177,7 +177,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void whoIsNotHeardOfByStockEnginesSendsThemNothing() {
+  void nodeWithoutGossipSkipsDockerEngineBackends() {
     NodeFacts silent =
         new NodeFacts(
             facts().node(),
@@ -197,7 +197,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void whatIsPluggedInHereIsHere() {
+  void localContainerOverridesARemoteEntryForItsAddress() {
     SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
     ports.put(Swarm.BACK, new TreeMap<>(Map.of(REMOTE.address(), "abc")));
     NodeFacts plugged = facts().withPorts(ports);
@@ -225,7 +225,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void datagramsForgetWhoIsGoneOrIll() {
+  void flowsAreDeletedForRemovedOrUnhealthyButNotDrainingTasks() {
     NetworkEndpoint ill =
         new NetworkEndpoint(
             HERE, LOCAL.address(), LOCAL.node(), Swarm.WEB, List.of(), List.of(), false, false);

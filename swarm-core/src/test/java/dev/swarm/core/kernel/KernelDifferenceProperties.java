@@ -62,7 +62,7 @@ class KernelDifferenceProperties {
   }
 
   @Property(tries = 200)
-  void theDifferenceAppliedIsWhatWasWanted(
+  void applyingTheDifferenceReachesTheDesiredState(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 6) int steps) {
     RandomViews views = new RandomViews(seed);
     Random random = new Random(seed);
@@ -78,7 +78,8 @@ class KernelDifferenceProperties {
   }
 
   @Property(tries = 200)
-  void damageIsRepaired(@ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int damages) {
+  void externalChangesToTheKernelAreRepaired(
+      @ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int damages) {
     RandomViews views = new RandomViews(seed);
     Random random = new Random(seed);
     NetworkView view = views.view(1);
@@ -97,7 +98,7 @@ class KernelDifferenceProperties {
 
   /** Diffing against the previous desired state works as well as reading the kernel. */
   @Property(tries = 200)
-  void wantingIsAsGoodAsLooking(@ForAll long seed) {
+  void diffAgainstThePreviousDesiredStateReachesTheNewOne(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     Random random = new Random(seed);
     NetworkView first = views.view(1);
@@ -113,7 +114,7 @@ class KernelDifferenceProperties {
   }
 
   @Property(tries = 200)
-  void batchesKeepTheOrder(@ForAll long seed) {
+  void batchingPreservesCommandOrder(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView view = views.view(1);
     List<KernelCommand> commands =

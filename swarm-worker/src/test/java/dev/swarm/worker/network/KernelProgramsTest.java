@@ -22,7 +22,7 @@ class KernelProgramsTest {
   }
 
   @Test
-  void moreThanAPipeHoldsGoesInAndOut() throws KernelException {
+  void inputLargerThanThePipeBufferDoesNotDeadlock() throws KernelException {
     String input = "0123456789abcde\n".repeat(1 << 16);
 
     Ran ran = programs.run(List.of("cat"), input);
@@ -32,12 +32,12 @@ class KernelProgramsTest {
   }
 
   @Test
-  void aProgramThatReadsNothingIsNotWaitedFor() throws KernelException {
+  void commandThatIgnoresItsInputSucceeds() throws KernelException {
     assertTrue(programs.run(List.of("true"), "x".repeat(1 << 20)).succeeded());
   }
 
   @Test
-  void aComplaintIsKeptInPart() throws KernelException {
+  void longErrorOutputIsTruncated() throws KernelException {
     Ran ran = programs.run(List.of("sh", "-c", "yes no | head -c 100000 >&2; exit 3"), "");
 
     assertFalse(ran.succeeded());
@@ -46,7 +46,7 @@ class KernelProgramsTest {
   }
 
   @Test
-  void aMissingProgramIsASentence() {
+  void missingCommandFailsWithAnErrorThatNamesIt() {
     KernelException e =
         assertThrows(KernelException.class, () -> programs.run(List.of("no-such-program"), ""));
 

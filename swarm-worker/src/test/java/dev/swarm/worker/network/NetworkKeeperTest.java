@@ -102,7 +102,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void beforeAFirstViewNothingIsTouched() {
+  void kernelIsUntouchedBeforeTheFirstView() {
     keeper.audit();
     loop.passMillis(60_000);
 
@@ -111,7 +111,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void aNewViewIsAppliedWithoutALook() {
+  void laterViewIsAppliedWithoutRereadingTheKernel() {
     want(view(1, 1));
     loop.passMillis(1);
     want(view(2, 1, 2));
@@ -123,7 +123,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void ofManyViewsOnlyTheLastIsApplied() {
+  void queuedViewsAreCoalescedIntoOneChange() {
     want(view(1, 1));
     want(view(2, 1, 2));
     want(view(3, 1, 2, 3));
@@ -134,7 +134,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void everyTenSecondsItIsLookedAtAndRepaired() {
+  void kernelIsAuditedAndRepairedEveryTenSeconds() {
     want(view(1, 1));
     loop.passMillis(10_001);
     assertEquals(2, kernel.reads);
@@ -149,7 +149,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void whatFailsIsLookedAtAndTriedAgain() {
+  void failedChangeIsRetriedAfterRereadingTheKernel() {
     kernel.failures = 2;
     want(view(1, 1));
     loop.passMillis(1);
@@ -226,7 +226,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void aClosedOneTouchesNothing() {
+  void kernelIsUntouchedAfterClose() {
     want(view(1, 1));
     loop.passMillis(1);
     keeper.close();

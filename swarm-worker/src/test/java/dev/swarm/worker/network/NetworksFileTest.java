@@ -45,7 +45,7 @@ class NetworksFileTest {
   }
 
   @Test
-  void anotherNetworkIsWrittenAtOnceAndOtherNewsLater() {
+  void newNetworkIsSavedImmediatelyAndOtherChangesAreDeferred() {
     NetworksFile file = new NetworksFile(directory.resolve("networks"));
 
     assertFalse(file.remember(networks(1, 2)));
@@ -59,7 +59,7 @@ class NetworksFileTest {
   }
 
   @Test
-  void whatWasDeletedIsNotWrittenAgain() {
+  void pendingWriteDoesNotRecreateADeletedFile() {
     NetworksFile file = new NetworksFile(directory.resolve("networks"));
     file.remember(networks(1, 1));
     file.remember(networks(2, 1));

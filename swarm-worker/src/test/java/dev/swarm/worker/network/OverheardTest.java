@@ -148,7 +148,7 @@ final class OverheardTest {
   }
 
   @Test
-  void managersSayWhoIsThereAlsoThroughAnElection() {
+  void managersStateOverridesGossipEvenDuringAnElection() {
     managersSay(web(11, 21, 31));
     gossipSays(web(32), OURS, STOCK);
     assertEquals(List.of(11, 21, 31), serving());
@@ -160,7 +160,7 @@ final class OverheardTest {
   }
 
   @Test
-  void withoutThemGossipDoesButBringsBackNobodyWhomTheyKnewDead() {
+  void withoutManagersGossipUpdatesEndpointsButRevivesNoDeadOnes() {
     managersSay(web(11, 21, 22, 31, 32));
     gossipSays(web(21, 22, 31, 32, 33), OURS, STOCK);
     managersAreLost();
@@ -171,7 +171,7 @@ final class OverheardTest {
   }
 
   @Test
-  void containersOfOursOutliveTheSilenceOfTheirDaemon() {
+  void nativeNodeKeepsItsEndpointsWhenItStopsGossiping() {
     managersSay(web(11, 21, 31));
     gossipSays(web(21, 31), OURS, STOCK);
     managersAreLost();
@@ -180,7 +180,7 @@ final class OverheardTest {
   }
 
   @Test
-  void stockEnginesAloneSayWhereTheirFramesGo() {
+  void gossipOverridesDataPathAddressOnlyForDockerEngineNodes() {
     NetworkNode elsewhere = node(3, "172.16.0.3", true);
     managersSay(web());
     gossipSays(web(), node(2, "172.16.0.2", false), elsewhere);
@@ -189,7 +189,7 @@ final class OverheardTest {
   }
 
   @Test
-  void theNextDaemonSendsThemThereBeforeItHasHeardAnybody() {
+  void gossipedDataPathAddressSurvivesARestart() {
     NetworkNode elsewhere = node(3, "172.16.0.3", true);
     wanted = view(web(), SELF, OURS, elsewhere);
     managersSay(web());
@@ -197,7 +197,7 @@ final class OverheardTest {
   }
 
   @Test
-  void aContainerAttachedOnAStockEngineGetsItsName() {
+  void standaloneContainerOnDockerEngineGetsItsNameFromGossip() {
     managersSay(List.of(task(31, ServiceId.NONE)));
     List<NetworkEndpoint> named = List.of(task(31, ServiceId.NONE, "proxy"));
     gossipSays(named, STOCK);
@@ -205,7 +205,7 @@ final class OverheardTest {
   }
 
   @Test
-  void aWorkerThatHasEndedWantsNothingMore() {
+  void gossipIsIgnoredAfterClose() {
     managersSay(web(31));
     overheard.silent();
     overheard.close();
