@@ -57,10 +57,10 @@ public final class EngineApiServer implements AutoCloseable {
   private static final int HEADER_BYTES_MAX = 64 << 10;
   private static final int SELECTORS = 1;
 
-  /** A connection that returns from the engine may bring a full tunnel buffer. */
+  /** Must hold a full tunnel buffer, which a connection may carry over from a proxied request. */
   private static final int CONNECTION_BUFFER_BYTES = 32 << 10;
 
-  /** For TLS and the head of the first request; a client sends it at once. */
+  /** The idle timeout for the TLS handshake and the first request's headers. */
   private static final long HEAD_MILLIS_MAX = 60_000;
 
   private static final int TCP_CONNECTIONS_MAX = 1000;
@@ -77,7 +77,7 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Where to listen.
+   * The unix sockets and TCP addresses on which the API server listens.
    *
    * @param sockets unix sockets, mode 0660
    * @param taskSocket a unix socket that serves only Docker's routes; the caller sets its mode
@@ -109,10 +109,10 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * A TCP address.
+   * A TCP listen address and its TLS settings.
    *
-   * @param address resolved; port 0 for any
-   * @param tls without it anyone who reaches the address is let in
+   * @param address must be resolved; port 0 selects a free port
+   * @param tls if empty, clients are not authenticated
    */
   public record Tcp(InetSocketAddress address, Optional<TlsFiles> tls) {
     private boolean isOpenToStrangers() {
@@ -130,12 +130,11 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Binds every address and serves; if one cannot be bound, none stays bound.
+   * Binds every address and starts the server. If one address cannot be bound, none stays bound.
    *
-   * @param leader a channel to the swarm's leader, asked for at each call while this node is a
-   *     manager
-   * @param engine what answers the rest of the API; without one those paths say 503
-   * @throws IOException in a sentence for the user who started the daemon
+   * @param leader supplies a channel to the leader, for each call while this node is a manager
+   * @param engine serves the rest of the API; if empty, those paths return 503
+   * @throws IOException with a message for the operator
    */
   public static EngineApiServer start(
       Listen listen,
@@ -187,13 +186,14 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Has each request told once it was answered to the end, with its {@link Route} if it has one.
+   * Sets the log for completed requests. A request that matched a {@link Route} carries it as an
+   * attribute.
    */
   public void logTo(RequestLog answered) {
     server.setRequestLog(answered);
   }
 
-  /** Every operation that is answered here, as method and pattern. */
+  /** Returns the method and path pattern of every route. */
   List<String> operations() {
     return routes.stream().map(EngineApiServer::operation).toList();
   }
@@ -207,7 +207,7 @@ public final class EngineApiServer implements AutoCloseable {
     return route.method() + " " + route.path();
   }
 
-  /** The TCP ports that were bound, in the order asked for. */
+  /** Returns the bound TCP ports, in the configured order. */
   public List<Integer> tcpPorts() {
     List<Integer> ports = new ArrayList<>();
     for (Connector connector : server.getConnectors()) {
@@ -219,16 +219,16 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Reads certificates and keys anew, for connections from now on.
+   * Reloads the TLS certificates and keys for new connections.
    *
-   * @throws IOException in a sentence that names the file; the addresses before that one have the
-   *     new ones, the others keep what they had
+   * @throws IOException naming the bad file; addresses before the failed one use the new files, and
+   *     the others keep the old ones
    */
   public void reloadCertificates() throws IOException {
     TlsFiles.reload(server);
   }
 
-  /** Stops listening, cuts open requests off and removes the sockets. */
+  /** Stops listening, aborts open requests and removes the sockets. */
   @Override
   public void close() throws IOException {
     var _ = serving.cancel(null);
@@ -281,9 +281,9 @@ public final class EngineApiServer implements AutoCloseable {
             "engine",
             HttpCompliance.Violation.UNSAFE_HOST_HEADER,
             HttpCompliance.Violation.MISMATCHED_AUTHORITY));
-    // Clients write an image's name with its slashes encoded, and it is the engine that reads it.
+    // Clients encode the slashes in image names, and only the engine interprets those paths.
     configuration.setUriCompliance(UriCompliance.UNSAFE);
-    // Jetty would refuse a Host that is not in our certificate; whose it is, the client checks.
+    // Jetty would reject a Host that is not in the server's certificate. Clients check that.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
     return new ClientConnections(configuration, CONNECTION_BUFFER_BYTES);
   }

@@ -1,6 +1,6 @@
 /**
- * The Docker Engine API in front of a node: a server that answers requests about the swarm and
- * passes the rest to the engine.
+ * The daemon's Docker Engine API server. It handles swarm requests and proxies all others to the
+ * local container engine.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi;

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this daemon's sockets usable in the containers that mount them. Each daemon start creates
- * new socket files, so they are mounted again in the containers that are already running. For one
- * thread.
+ * Remounts this daemon's API sockets in running containers, because each daemon start creates new
+ * socket files. Not thread-safe.
  */
 public final class SocketMounts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SocketMounts.class);
@@ -48,8 +47,8 @@ public final class SocketMounts implements AutoCloseable {
 
   /**
    * Updates the task socket's permissions, and remounts sockets in the containers that existed at
-   * the first successful call. Call it periodically once the daemon listens; it waits for an engine
-   * that is down.
+   * the first successful call. Call it periodically once the daemon listens; if the engine is down,
+   * the next call retries.
    */
   public void reconcile() {
     try {
@@ -82,7 +81,7 @@ public final class SocketMounts implements AutoCloseable {
     }
   }
 
-  /** Returns false if the container must be checked again. */
+  /** Remounts a container's sockets. Returns false if the container must be checked again. */
   private boolean remount(String id) throws InterruptedException {
     JsonNode container;
     try {

@@ -34,7 +34,10 @@ public final class TaskSocketEngine extends ForwardingEngine {
     return withSocket(task, redirected -> super.prepare(redirected, dependencies));
   }
 
-  /** The engine resolves the source of a mount again when it starts the container. */
+  /**
+   * Redirects the mounts again, because the engine resolves their sources when it starts the
+   * container.
+   */
   @Override
   public CompletionStage<Unit> start(Task task) {
     return withSocket(task, super::start);

@@ -25,11 +25,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /**
- * Whatever comes in through the socket, JSON or not, HTTP or not: the answer names a cause, nothing
- * behind it breaks, nothing is left of it, and the next client is served.
+ * Fuzzes the Engine API socket with malformed JSON and HTTP. Errors must name a cause, the leader
+ * must not throw, no sockets or threads may leak, and the next client must be served.
  */
 class ApiFuzzProperties {
-  /** Enough clients to see that what one leaves is gone in the end. */
+  /** How long a client reads an endless response before it disconnects. */
   private static final Duration STREAM_LIMIT = Duration.ofSeconds(20);
 
   private static final int SETTLING_PINGS_MAX = 5000;
@@ -38,7 +38,7 @@ class ApiFuzzProperties {
   private static final Pattern HEAD =
       Pattern.compile("\\AHTTP/1\\.[01] ([0-9]{3})[^\r\n]*\r\n(?:[^\r\n]+\r\n)*\r\n");
 
-  /** What an engine may do with a connection, before it ends it. */
+  /** Complete and truncated responses that the fake engine sends before it disconnects. */
   private static final List<String> REPLIES =
       List.of(
           "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}",
@@ -99,7 +99,7 @@ class ApiFuzzProperties {
         var _ = FRONT) {
       Traces after = Traces.now(DIRECTORY);
       for (int i = 0; i < SETTLING_PINGS_MAX && after.exceed(BEFORE); i++) {
-        // A connection that was closed is let go of when its server next has something to do.
+        // The server releases a closed connection only when it next has work.
         requireServing();
         requireServing(FRONT.client);
         after = Traces.now(DIRECTORY);
@@ -134,7 +134,7 @@ class ApiFuzzProperties {
       requireCause(reply.status(), reply.body().toByteArray());
     } else if (reply.status() == 201 && body.target().startsWith("/services")) {
       String id = reply.json().path("ID").textValue();
-      // What was taken can be shown, and taken away.
+      // An accepted service can be inspected and removed.
       assertEquals(200, CLIENT.get("/services/" + id + "?insertDefaults=true").status());
       assertEquals(200, CLIENT.get("/tasks").status());
       assertEquals(200, CLIENT.send("DELETE", "/services/" + id, "", new byte[0]).status());
@@ -148,7 +148,7 @@ class ApiFuzzProperties {
     String text = reply(CLIENT, request);
     assertFalse(text.contains("HTTP/1.1 500"), text);
     Matcher head = HEAD.matcher(text);
-    // Who hangs up in the middle of a request is not answered.
+    // A client that disconnects mid-request gets no response.
     if (head.find()) {
       int status = Integer.parseInt(head.group(1));
       boolean more = text.indexOf("HTTP/1.", head.end()) >= 0;
@@ -170,8 +170,8 @@ class ApiFuzzProperties {
   }
 
   /**
-   * All that a client gets that sends this and then nothing more. A request may turn into one for a
-   * stream without end, such as events: after a while this client hangs up.
+   * Sends the request, half-closes and returns the whole response. Disconnects after a timeout,
+   * because the response may be an endless stream.
    */
   private static String reply(RawClient client, byte[] request) throws IOException {
     try (SocketChannel channel = client.open()) {
@@ -189,7 +189,7 @@ class ApiFuzzProperties {
       Thread.sleep(STREAM_LIMIT);
       channel.close();
     } catch (InterruptedException e) {
-      // The reply had an end.
+      // The response ended in time.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -208,7 +208,7 @@ class ApiFuzzProperties {
     assertEquals(1, json.size(), text);
     assertEquals(1, message.lines().count(), text);
     assertFalse(message.isBlank() || message.contains("Exception"), text);
-    // The engine's own status for it, which clients look for the words of.
+    // Docker returns 500 for this error, and clients match on its text.
     assertTrue(status != 500 || message.equals("update out of sequence"), text);
   }
 }

@@ -26,11 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every operation of the API, told something wrong: a status that says whose mistake, and why. */
+/**
+ * Sends an invalid request to every Engine API operation, and checks the error's status and
+ * message.
+ */
 class BadRequestsTest {
   /**
-   * The operation, what is asked of it, the status, and a part of the message. Where an operation
-   * has nothing that could be wrong, it is asked in a version of the API that there is not.
+   * Columns: operation, path, body, expected status and part of the message. An operation without
+   * input is called with an unsupported API version.
    */
   private static final String OURS =
       """
@@ -111,7 +114,7 @@ class BadRequestsTest {
       GET /events | /events?filters=7 | | 400 | invalid filter: must be a JSON object
       """;
 
-  /** What an engine is asked, which knows what is wrong with it. */
+  /** Invalid requests that are proxied, so that the engine rejects them. */
   private static final String THE_ENGINES =
       """
       POST /networks/{id}/connect | /networks/nope/connect | {"Container":7}
@@ -140,7 +143,7 @@ class BadRequestsTest {
       return operation.substring(0, operation.indexOf(' '));
     }
 
-    /** With the filters' JSON as a client would write it. */
+    /** Returns the path with its JSON filters URL-encoded. */
     String path() {
       return target.replace("{", "%7B").replace("}", "%7D").replace("\"", "%22");
     }
@@ -237,7 +240,7 @@ class BadRequestsTest {
     }
   }
 
-  /** The table that users read has no operation that is missing here. */
+  /** Every operation in docs/compatibility.md must have a test case here. */
   @Test
   void noOperationIsMissing() throws IOException {
     Path table =

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A request that names nothing is refused, whatever it is about: the empty string is the beginning
- * of every id, and where there is one object only it would be meant.
+ * Tests that blank names and IDs are rejected. An empty string is a prefix of every ID, so it would
+ * otherwise select the only object of its kind.
  */
 class EmptyReferencesTest {
   private static final String LABELLED = "{\"Labels\":{\"a\":\"b\"},\"TaskTemplate\":{}}";
@@ -47,7 +47,7 @@ class EmptyReferencesTest {
   private EngineApiServer server;
   private RawClient client;
 
-  /** A swarm with one object of each kind. */
+  /** Creates a swarm with one object of each kind. */
   @BeforeEach
   void start() throws IOException {
     leader = new RealLeader(directory.toString());
@@ -103,7 +103,7 @@ class EmptyReferencesTest {
     assertEquals(before, objects());
   }
 
-  /** The engine has this path, and it is the list. */
+  /** As in Docker, {@code /networks/} lists the networks. */
   @Test
   void networksWithASlashAreAllOfThem() throws IOException {
     assertEquals(client.get("/networks").json(), client.get("/networks/").json());
@@ -158,7 +158,7 @@ class EmptyReferencesTest {
         .filter(method -> !references(prototype(method).getDescriptorForType()).isEmpty());
   }
 
-  /** The same on the wire, where no path is in between. */
+  /** Calls the gRPC API directly, without the HTTP path checks. */
   @ParameterizedTest
   @MethodSource("calls")
   void aCallThatNamesNothingIsRefused(MethodDescriptor<Message, Message> call) throws IOException {
@@ -182,7 +182,7 @@ class EmptyReferencesTest {
     assertEquals(before, objects());
   }
 
-  /** What the request means: an id, a version besides, or the ids that a log is selected by. */
+  /** Returns the request's fields that identify an object: IDs, versions and log selectors. */
   private static List<FieldDescriptor> references(Descriptor request) {
     return request.getFields().stream()
         .filter(

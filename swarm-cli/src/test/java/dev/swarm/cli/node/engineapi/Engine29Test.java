@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The API in front of an engine that is newer than the daemon. */
+/**
+ * Tests the API server with Docker Engine 29, which has a newer API version than the daemon and
+ * uses HTTP/2.
+ */
 class Engine29Test {
   private static final String PREFACE_HEAD = "PRI * HTTP/2.0\r\n\r\n";
   private static final String PREFACE_TAIL = "SM\r\n\r\n";

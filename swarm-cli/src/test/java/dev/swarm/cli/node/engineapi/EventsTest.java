@@ -93,7 +93,7 @@ class EventsTest {
         Object.newBuilder().setService(old));
   }
 
-  /** The past's events, while the engine remembers {@code engine}. */
+  /** Requests past events. The fake engine returns {@code engine} as its history. */
   private List<JsonNode> past(String query, String engine) throws Exception {
     try (SocketChannel client =
         front.send("GET /v1.41/events?since=0&until=100&" + query + " HTTP/1.0\nHost: x")) {

@@ -18,19 +18,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * An engine that does what the test says with each connection's bytes. Requests for JSON are
- * answered from a map; the next other one is handed to the test.
+ * A fake container engine on a unix socket. It answers GETs from a map of canned responses, and
+ * hands any other request's connection to the test.
  */
 public final class FakeEngine implements AutoCloseable {
-  /** Replies to GETs, by the beginning of the path without its version. */
+  /** Canned GET responses, by path prefix without the API version. */
   final Map<String, String> json = new ConcurrentHashMap<>();
 
   final List<String> heads = new CopyOnWriteArrayList<>();
 
-  /** Connections that the front has let go of while nothing was under way on them. */
+  /** Idle connections that the API server has closed. */
   final BlockingQueue<SocketChannel> letGo = new LinkedBlockingQueue<>();
 
-  /** Whether it ends a connection after a request that asks for that, as most engines do. */
+  /** Whether to honour {@code Connection: close}, as most engines do. */
   volatile boolean hangsUp;
 
   private final List<SocketChannel> accepted = new CopyOnWriteArrayList<>();
@@ -38,13 +38,13 @@ public final class FakeEngine implements AutoCloseable {
   private final Path socket;
   private final ServerSocketChannel server;
 
-  /** A connection whose request's head was read. */
+  /** A connection to the fake engine whose request headers have been read. */
   record Call(String head, SocketChannel channel) implements AutoCloseable {
     String read(int bytes) throws IOException {
       return FakeEngine.read(channel, bytes);
     }
 
-    /** Whatever comes until the client's side ends. */
+    /** Reads until end of input. */
     String readAll() throws IOException {
       return FakeEngine.readAll(channel);
     }
@@ -80,7 +80,7 @@ public final class FakeEngine implements AutoCloseable {
     return socket;
   }
 
-  /** The next request that is not for JSON. */
+  /** Waits for the next request that has no canned response. */
   Call next() throws InterruptedException {
     return calls.take();
   }
@@ -123,11 +123,14 @@ public final class FakeEngine implements AutoCloseable {
       }
       letGo.add(channel);
     } catch (IOException gone) {
-      // The front hung up.
+      // The API server disconnected.
     }
   }
 
-  /** A head with its empty line; empty at the end of the connection. */
+  /**
+   * Reads the start line and headers, including the blank line. Returns an empty string at end of
+   * input.
+   */
   static String head(SocketChannel channel) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
@@ -140,7 +143,7 @@ public final class FakeEngine implements AutoCloseable {
     return head.toString();
   }
 
-  /** {@code bytes} bytes, fewer at the end of the connection. */
+  /** Reads {@code bytes} bytes, or fewer at end of input. */
   static String read(SocketChannel channel, int bytes) throws IOException {
     ByteBuffer in = ByteBuffer.allocate(bytes);
     while (in.hasRemaining() && channel.read(in) >= 0) {

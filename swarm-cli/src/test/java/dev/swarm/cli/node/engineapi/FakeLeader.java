@@ -63,7 +63,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A leader in this process that keeps services in a map and remembers what it was asked. */
+/**
+ * A fake in-process swarm leader that keeps objects in maps and records the gRPC requests it
+ * receives.
+ */
 final class FakeLeader implements AutoCloseable {
   final Map<String, Service> services = new ConcurrentHashMap<>();
   final Map<String, Node> nodes = new ConcurrentHashMap<>();
@@ -94,7 +97,7 @@ final class FakeLeader implements AutoCloseable {
     return channel;
   }
 
-  /** The last request of this type, forgetting those before it. */
+  /** Returns the latest request of this type. */
   <T> T last(Class<T> type) {
     Map<Boolean, T> last = new LinkedHashMap<>();
     for (Object request : requests) {

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A node whose state the test sets, and that remembers what it was asked. */
+/**
+ * A fake local swarm node that reports a status set by the test and records the calls it receives.
+ */
 final class FakeNode implements LocalMembership {
   static final LocalNodeStatus MANAGER =
       new LocalNodeStatus(
@@ -107,10 +109,10 @@ final class FakeNode implements LocalMembership {
     requests.add(force);
   }
 
-  /** The one network of a swarm that it has places on. */
+  /** The only swarm network on which this fake grants attachments. */
   static final String ATTACHABLE = "attachable";
 
-  /** What its places were taken for. */
+  /** The attachment requests received. */
   final BlockingQueue<AttachmentRequest> asked = new LinkedBlockingQueue<>();
 
   @Override

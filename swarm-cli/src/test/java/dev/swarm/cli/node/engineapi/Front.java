@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The front with a fake engine behind it, and a fake leader beside it. */
+/** A test fixture that runs the Engine API server with a fake container engine, node and leader. */
 final class Front implements AutoCloseable {
   final FakeNode node = new FakeNode();
   final FakeLeader leader;
@@ -44,7 +44,7 @@ final class Front implements AutoCloseable {
             Optional.of(new SocketEngine(engine.socket(), clock)));
   }
 
-  /** A connection on which {@code head} was sent, line ends added. */
+  /** Opens a connection and sends {@code head}, with HTTP line endings and the final blank line. */
   SocketChannel send(String head) throws IOException {
     SocketChannel channel = client.open();
     write(channel, head.replace("\n", "\r\n") + "\r\n\r\n");
@@ -55,7 +55,7 @@ final class Front implements AutoCloseable {
     RawClient.writeAll(channel, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The engine's socket goes away, as when it is stopped. */
+  /** Stops the engine and deletes its socket. */
   void stopEngine() throws IOException {
     engine.close();
     Files.deleteIfExists(engine.socket());

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** A body for one of our operations, more or less what it should be. */
+/** A randomly mutated request body for a swarm API operation, with its path. */
 record FuzzedBody(String target, byte[] bytes) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int DEPTH_MAX = 2;
 
-  /** Every operation that reads a body, with one that it takes. */
+  /** Paths and valid bodies to mutate. Service specs are generated separately. */
   private static final List<List<String>> GOOD =
       List.of(
           List.of(
@@ -143,7 +143,7 @@ record FuzzedBody(String target, byte[] bytes) {
     }
   }
 
-  /** Puts something else somewhere into it. */
+  /** Replaces a random part of the JSON with a random value. */
   private static void damage(Random random, JsonNode node) {
     if (node instanceof ObjectNode object && !object.isEmpty()) {
       List<String> names = object.properties().stream().map(Map.Entry::getKey).toList();
@@ -187,7 +187,7 @@ record FuzzedBody(String target, byte[] bytes) {
     };
   }
 
-  /** As text it is no longer JSON, or not the same. */
+  /** Corrupts the JSON text by truncation, a bit flip or an insertion. */
   private static byte[] broken(Random random, byte[] bytes) {
     int place = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
     return switch (random.nextInt(6)) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 
-/** Bytes for the socket: requests in which something is wrong, or everything. */
+/** Generates malformed HTTP requests and random bytes for fuzz tests. */
 final class FuzzedHttp {
   private static final List<String> METHODS =
       List.of(
@@ -194,7 +194,7 @@ final class FuzzedHttp {
     return random.nextInt(8) == 0 ? text.substring(0, random.nextInt(text.length())) : text;
   }
 
-  /** The first ones are as they should be. */
+  /** Picks a random element, usually one of the first two, which are valid. */
   private static String mostlyFirst(Random random, List<String> of) {
     return of.get(random.nextInt(random.nextInt(5) > 0 ? 2 : of.size()));
   }

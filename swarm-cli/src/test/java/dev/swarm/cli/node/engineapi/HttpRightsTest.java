@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The table of rights on the daemon's sockets: every operation of ours against every kind of caller
- * and of node. An operation without a row here fails.
+ * Tests which callers and node states may use each Engine API operation. Every operation must be
+ * listed here.
  */
 class HttpRightsTest {
-  /** Of the swarm: for nobody but through a manager that can ask the leader. */
+  /** Cluster operations, which require a manager. */
   private static final Set<String> THROUGH_MANAGERS =
       rows(
           """
@@ -75,9 +75,7 @@ class HttpRightsTest {
           POST /configs/{id}/update
           """);
 
-  /**
-   * Of this machine, whose user may do with it as he likes; what they need of the swarm they ask.
-   */
+  /** Local operations, which any authenticated client may call on any node. */
   private static final Set<String> OF_THE_MACHINE =
       rows(
           """
@@ -131,7 +129,7 @@ class HttpRightsTest {
 
   private static Set<Object> asked(Front front) {
     Set<Object> asked = new java.util.HashSet<>(front.leader.requests);
-    // The front follows the swarm's events by itself.
+    // The server watches swarm events without any request.
     asked.removeIf(WatchRequest.class::isInstance);
     return asked;
   }
@@ -232,11 +230,11 @@ class HttpRightsTest {
       socket.getOutputStream().write(body(operation));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      return ""; // The handshake or the connection ended.
+      return ""; // The handshake failed or the connection closed.
     }
   }
 
-  /** Whom it talks to is not what is tested here. */
+  /** Trusts every server certificate, because only client authentication is tested. */
   private static final class Believing implements X509TrustManager {
     @Override
     public void checkClientTrusted(java.security.cert.X509Certificate[] chain, String type) {}

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a client's connection after the engine has answered a request on it. */
+/**
+ * Tests HTTP keep-alive and pipelining on a client's connection after a request was proxied to the
+ * container engine.
+ */
 class KeptConnectionsTest {
   private static final String PING = "GET /_ping HTTP/1.1\r\nHost: x\r\n\r\n";
   private static final String VOLUMES = "GET /volumes HTTP/1.1\r\nHost: x\r\n\r\n";
@@ -33,7 +36,7 @@ class KeptConnectionsTest {
     front.close();
   }
 
-  /** The next request on the connection is answered by us. */
+  /** Asserts that the daemon itself answers the connection's next request. */
   private static void assertOurs(SocketChannel client) throws IOException {
     Front.write(client, PING);
     assertPong(client);
@@ -132,7 +135,7 @@ class KeptConnectionsTest {
     }
   }
 
-  /** Which the engine is not told, since not every engine finds the word Upgrade among others. */
+  /** The engine never sees "close", because the daemon sends only {@code Connection: Upgrade}. */
   @Test
   void aDeclinedUpgradeOfAClientThatWantsNoMoreEndsIt() throws Exception {
     try (SocketChannel client =
@@ -158,7 +161,9 @@ class KeptConnectionsTest {
     }
   }
 
-  /** Also when it is more than one buffer of ours, with the request's body or with its head. */
+  /**
+   * The pipelined requests exceed one buffer, and arrive with the first request's body or headers.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 7 << 10, 20 << 10})
   void manyThatCameTooEarlyWaitForTheirTurn(int bodyBytes) throws Exception {

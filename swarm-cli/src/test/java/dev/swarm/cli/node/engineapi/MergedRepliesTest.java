@@ -16,7 +16,10 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Versions, {@code /info} and {@code /networks}, which have two sides. */
+/**
+ * Tests the responses that combine container engine data with swarm data: versions, {@code /info}
+ * and {@code /networks}.
+ */
 class MergedRepliesTest {
   @TempDir Path directory;
   private Front front;
@@ -27,7 +30,7 @@ class MergedRepliesTest {
     Network.Builder network = Network.newBuilder().setId("swarmnet");
     network.getSpecBuilder().getAnnotationsBuilder().setName("back");
     front.leader.networks.put("swarmnet", network.build());
-    // Every engine has one of this name, which is the one that clients mean.
+    // Clients that name "bridge" mean the engine's network, not this one.
     Network.Builder predefined = Network.newBuilder().setId("predefined");
     predefined
         .getSpecBuilder()
@@ -136,7 +139,7 @@ class MergedRepliesTest {
         answered("back", "[{\"Name\":\"back\"}]")
             .contains("network back is ambiguous (2 matches found based on name)"));
     assertTrue(answered("swarmn", "{}").contains("\"Name\":\"back\""));
-    // What stands for the network here is no second one, and knows who is on it.
+    // The network's local instance is not a name conflict, and supplies the container list.
     String standIn = "{\"Name\":\"back\"," + label + ",\"Containers\":{\"c1\":{}}}";
     assertTrue(
         answered("back", "[" + standIn + "]", standIn).contains("\"Containers\":{\"c1\":{}}"));
@@ -153,9 +156,7 @@ class MergedRepliesTest {
     }
   }
 
-  /**
-   * The reply to a look at a network while the engine answers {@code local}, one after the other.
-   */
+  /** Inspects a network while the engine returns the {@code local} bodies in order. */
   private String answered(String network, String... local) throws Exception {
     try (SocketChannel client =
         front.send("GET /networks/" + network + " HTTP/1.1\nHost: x\nConnection: close")) {
@@ -198,7 +199,9 @@ class MergedRepliesTest {
     }
   }
 
-  /** The engine hangs up right after its reply, which must not end the client's connection. */
+  /**
+   * The engine disconnects right after its response, which must not close the client's connection.
+   */
   @RepeatedTest(50)
   void aLocalNetworkIsCreatedByTheEngine() throws Exception {
     String body = "{\"Name\":\"n\",\"Driver\":\"bridge\",\"NobodyKnows\":1}";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The address usage in network inspect. */
+/** Tests the IP address usage that network inspect reports. */
 class NetworkStatusTest {
   @TempDir Path directory;
   private RealLeader leader;

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What goes on until somebody ends it: however quiet it is, however many there are. */
+/** Tests long-lived streams and calls through the API server: idle, slow and many in parallel. */
 class OpenEndedTest {
   @TempDir Path directory;
 
@@ -23,7 +23,7 @@ class OpenEndedTest {
       assertTrue(FakeEngine.head(client).startsWith("HTTP/1.1 200"));
       front.engine.json.put("/info", "{}");
       assertEquals(200, front.client.get("/info").status());
-      // That one began to be idle after the stream did.
+      // Wait for the idle /info connection to close. The event stream has been idle for longer.
       front.engine.letGo.take();
       call.write("4\r\n{ }\n\r\n");
       assertEquals("{ }\n", FakeEngine.read(client, 4));

@@ -113,7 +113,7 @@ class PassThroughTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        // With upgrade headers, as today's clients; and without, as old ones.
+        // Current clients send upgrade headers; old clients do not.
         "Connection: Upgrade\\nUpgrade: tcp | 101 UPGRADED",
         "Connection: Upgrade\\nUpgrade: h2c | 101 UPGRADED",
         "Content-Type: text/plain           | 200 OK",

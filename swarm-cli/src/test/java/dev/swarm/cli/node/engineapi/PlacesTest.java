@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers that are to be on a network of the swarm, and those that are not. */
+/**
+ * Tests how standalone containers are attached to swarm networks, and that requests for other
+ * networks are proxied unchanged.
+ */
 class PlacesTest {
   private static final String NOT_FOUND = "{\"message\":\"no such network\"}";
   private static final String STAND_IN =
@@ -114,9 +117,9 @@ class PlacesTest {
       try (SocketChannel client = post("/containers/create", body);
           FakeEngine.Call call = front.engine.next()) {
         if (body.contains(": 7")) {
-          // A name like another, which the engine is asked about.
+          // The number is treated as a network name and looked up in the engine.
           answer(call, 404, "{\"message\":\"no such network\"}");
-          reply(200, "[]"); // nor one that stands for the swarm's
+          reply(200, "[]"); // no local instance of a swarm network either
           try (FakeEngine.Call passed = front.engine.next()) {
             assertEquals(body, passed.read(body.length()));
           }

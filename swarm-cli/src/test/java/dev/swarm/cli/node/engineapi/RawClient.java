@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Speaks HTTP/1.0 over a unix socket, byte by byte, so that it can also speak it badly. */
+/** A minimal HTTP/1.0 client for a unix socket, which can also send malformed requests. */
 record RawClient(Path socket) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -82,7 +82,7 @@ record RawClient(Path socket) {
         var _ = channel.write(out);
       }
     } catch (IOException e) {
-      // The server may refuse before it has read everything; its reply says why.
+      // The server may reject the request before reading all of it; its response says why.
     }
   }
 
@@ -95,7 +95,7 @@ record RawClient(Path socket) {
         part.clear();
       }
     } catch (IOException e) {
-      // Reset after the reply: what came is what counts.
+      // The connection was reset after the response; return the bytes read so far.
     }
     return all.toByteArray();
   }

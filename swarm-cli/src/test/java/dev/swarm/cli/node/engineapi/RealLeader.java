@@ -35,11 +35,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A leader's services with everything behind them that decides: the control loop, its controllers,
- * and a log in memory. Its cluster has one node, which nobody runs.
+ * An in-process swarm leader with the real gRPC services, control loop and controllers, and an
+ * in-memory Raft log. Its cluster has one node, with no agent.
  */
 final class RealLeader implements AutoCloseable {
-  /** What the control loop threw: mistakes of ours, whoever caused them. */
+  /** Exceptions that the control loop threw. Each is a bug, whatever the input. */
   final List<Throwable> faults = new CopyOnWriteArrayList<>();
 
   private final ThreadEventLoop events = new ThreadEventLoop("leader", faults::add);
@@ -110,7 +110,7 @@ final class RealLeader implements AutoCloseable {
     return channel;
   }
 
-  /** Of the cluster's only node. */
+  /** Returns the ID of the cluster's only node. */
   String nodeId() {
     return nodeId;
   }

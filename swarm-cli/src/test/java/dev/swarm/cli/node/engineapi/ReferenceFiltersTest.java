@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every filter that the API's reference names for the swarm's lists finds, and leaves out. */
+/**
+ * Tests that each swarm list filter in Docker's API reference includes matching objects and
+ * excludes others.
+ */
 @Timeout(60)
 class ReferenceFiltersTest {
   private static final String LABELS = "\"Labels\":{\"tier\":\"one\"}";
@@ -28,7 +31,7 @@ class ReferenceFiltersTest {
   private static EngineApiServer server;
   private static RawClient client;
 
-  /** A swarm with one object of each kind. */
+  /** Creates a swarm with one object of each kind. */
   @BeforeAll
   static void start() throws IOException {
     leader = new RealLeader(directory.toString());
@@ -56,7 +59,7 @@ class ReferenceFiltersTest {
             .formatted(leader.nodeId(), node.at("/Version/Index").asText());
     assertEquals(200, client.post(update, spec).status());
     while (client.get("/tasks").json().isEmpty()) {
-      Thread.onSpinWait(); // the service's task is made a moment later
+      Thread.onSpinWait(); // the service's task is created asynchronously
     }
   }
 
@@ -71,7 +74,7 @@ class ReferenceFiltersTest {
     leader.close();
   }
 
-  /** ID stands for the object's own. */
+  /** "ID" is a placeholder for the object's ID. */
   @ParameterizedTest
   @CsvSource({
     "nodes,    id,            ID,        none-such",
@@ -112,7 +115,7 @@ class ReferenceFiltersTest {
     assertEquals(0, list(kind, "{\"%s\":[\"%s\"]}".formatted(filter, other)).size());
   }
 
-  /** These name an object; one that is not there is an error. */
+  /** These filters must name an existing object, so there is no non-matching case. */
   @ParameterizedTest
   @CsvSource({"service, web", "node, ID"})
   void tasksAreFoundByWhoseTheyAre(String filter, String name) throws IOException {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The warning about a node-local volume in the replies to service create and update. */
+/** Tests that service create and update warn about node-local volumes. */
 class ServiceWarningsTest {
   @TempDir Path directory;
   private RealLeader leader;

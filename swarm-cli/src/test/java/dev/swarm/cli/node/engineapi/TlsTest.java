@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsTest {
   @TempDir Path directory;
 
-  /** Certificates of one authority: whoever has one is let in. */
+  /** Creates a new CA and a certificate and key that it issued. */
   private TlsFiles files(String name) throws IOException {
     NodeIdentity identity =
         ClusterBootstrap.create(
@@ -96,7 +96,7 @@ class TlsTest {
     try (Front front = new Front(directory, List.of(loopback(files)));
         SSLSocket client = connect(files, front.server.tcpPorts().getFirst())) {
       for (int i = 0; i < 2; i++) {
-        // The second of both comes in one record with the first, or after its reply.
+        // The second request arrives in the same TLS record as the first, or after its response.
         String ping = "GET /_ping HTTP/1.1\r\nHost: x\r\n\r\n";
         write(client, "GET /volumes HTTP/1.1\r\nHost: x\r\n\r\n" + (i == 0 ? ping : ""));
         try (FakeEngine.Call call = front.engine.next()) {

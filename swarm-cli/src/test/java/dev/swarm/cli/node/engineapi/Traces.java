@@ -9,21 +9,24 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What clients leave in this process while they are served.
+ * The number of open sockets and threads in this process, for detecting leaks.
  *
- * @param sockets open, or -1 where the system does not tell
- * @param threads running, virtual ones included
+ * @param sockets open sockets, or -1 if unknown
+ * @param threads live threads, including virtual ones
  */
 record Traces(long sockets, long threads) {
 
   /**
-   * @param directory for a file that {@link #forget} removes
+   * @param directory holds the thread dump, which {@link #forget} deletes
    */
   static Traces now(Path directory) throws IOException {
     return new Traces(openSockets(), running(directory));
   }
 
-  /** Whether there is more than {@code before}. Pools of the JVM itself may have grown a little. */
+  /**
+   * Returns whether usage exceeds {@code before}, allowing for some growth of the JVM's thread
+   * pools.
+   */
   boolean exceed(Traces before) {
     return sockets > before.sockets || threads > before.threads + THREADS_OF_POOLS_MAX;
   }

@@ -1,4 +1,4 @@
-/** The HTTP front against a leader in this process. */
+/** Tests of the Engine API server against an in-process leader. */
 @NullMarked
 package dev.swarm.cli.node.engineapi;
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process in its own mount namespace stands in for a container. */
+/**
+ * Tests remounting the API socket in running containers. A process in its own mount namespace
+ * simulates a container.
+ */
 final class SocketMountsTest {
   private final List<AutoCloseable> open = new ArrayList<>();
   @TempDir Path directory;

@@ -13,8 +13,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Finds the route of each request, runs it and turns exceptions into error replies. What is not in
- * the table goes to the inner engine, untouched.
+ * Dispatches each Engine API request to its route and converts exceptions to error responses.
+ * Requests without a route are proxied unchanged to the container engine.
  */
 public final class ApiHandler extends Handler.Wrapper {
   private final ServerIdentity identity;
@@ -22,10 +22,10 @@ public final class ApiHandler extends Handler.Wrapper {
   private final Function<Connector, List<Route>> routes;
 
   /**
-   * @param identity with the versions served
-   * @param advertised with those that clients are told of
-   * @param routes those served to the clients of a connector
-   * @param elsewhere answers what is not ours
+   * @param identity has the API versions that this daemon implements
+   * @param advertised has the API versions that are advertised to clients
+   * @param routes returns the routes that a connector serves
+   * @param elsewhere handles all other requests
    */
   public ApiHandler(
       ServerIdentity identity,
@@ -85,7 +85,7 @@ public final class ApiHandler extends Handler.Wrapper {
       }
       callback.succeeded();
     } catch (IOException e) {
-      // The client went away: nobody is left to tell.
+      // The client disconnected, so no error response can be sent.
       callback.failed(e);
     } catch (RuntimeException e) {
       fail(request, response, callback, e);
@@ -104,7 +104,7 @@ public final class ApiHandler extends Handler.Wrapper {
     }
   }
 
-  /** An empty name would be the beginning of every id. */
+  /** Rejects blank path variables, because an empty prefix would match every ID. */
   private static void requireNames(Route route, Map<String, String> variables) {
     if (variables.values().stream().anyMatch(String::isBlank)) {
       throw ApiRejection.unnamed(route.kind());

@@ -3,8 +3,8 @@ package dev.swarm.cli.node.engineapi.http;
 import dev.swarm.cli.node.engineapi.routes.LocalMembership;
 
 /**
- * Error reply to a request: its HTTP status, and a sentence that says what to do. Thrown by whoever
- * handles a request, {@link LocalMembership} included; it leaves no stack trace.
+ * Thrown to answer an API request with an HTTP error status and a message for the user. Routes and
+ * {@link LocalMembership} throw it. It has no stack trace.
  */
 public final class ApiRejection extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class ApiRejection extends RuntimeException {
   private final int status;
 
   /**
-   * @param status an HTTP status from 400
+   * @param status an HTTP status of 400 or above
    */
   public ApiRejection(int status, String sentence) {
     super(sentence, null, false, false);
@@ -27,9 +27,7 @@ public final class ApiRejection extends RuntimeException {
     return new ApiRejection(404, sentence);
   }
 
-  /**
-   * @param kind of the object that a request means and does not name, such as {@code service}
-   */
+  /** Returns a 400 error for a missing name or ID of a {@code kind}, such as {@code service}. */
   public static ApiRejection unnamed(String kind) {
     return badRequest("the name or id of the %s is missing".formatted(kind));
   }
@@ -38,7 +36,7 @@ public final class ApiRejection extends RuntimeException {
     return new ApiRejection(409, sentence);
   }
 
-  /** The node is in the wrong state for this: no swarm, not a manager, no leader. */
+  /** Returns a 503 error, for example if this node is not a manager or there is no leader. */
   public static ApiRejection unavailable(String sentence) {
     return new ApiRejection(503, sentence);
   }

@@ -20,7 +20,10 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 
-/** Reads bodies: bounded, strict UTF-8, one JSON value. */
+/**
+ * Reads and writes HTTP bodies. A JSON request body must be one value in valid UTF-8, within a size
+ * limit.
+ */
 public final class Body {
   public static final int BYTES_MAX = 4 << 20;
   private static final int NESTING_MAX = 100;
@@ -39,16 +42,16 @@ public final class Body {
   private Body() {}
 
   /**
-   * The JSON value in a request's body, an empty object if there is none.
+   * Parses the request's body as JSON. An empty body yields an empty object.
    *
-   * @throws ApiRejection 400 or 413, for anything else
-   * @throws IOException if the client went away
+   * @throws ApiRejection 400 if the body is invalid, 413 if it is too large
+   * @throws IOException if the client disconnected
    */
   static JsonNode read(Request request) throws IOException {
     return read(request, bytes(request));
   }
 
-  /** All of a request's body, unread so far. */
+  /** Reads the whole request body, which must not have been read yet. */
   static byte[] bytes(Request request) throws IOException {
     if (request.getLength() > BYTES_MAX) {
       throw tooLarge();
@@ -63,7 +66,9 @@ public final class Body {
     return bytes;
   }
 
-  /** A body that is not kept; reading fails with a 413 behind its limit. */
+  /**
+   * Returns the body as a stream, whose reads fail with a 413 error after {@code bytesMax} bytes.
+   */
   static InputStream stream(Request request, long bytesMax) {
     if (request.getLength() > bytesMax) {
       throw tooLong(bytesMax);
@@ -94,7 +99,7 @@ public final class Body {
         413, "the request body is larger than " + (bytesMax >> 20) + " MiB, the maximum size");
   }
 
-  /** The same, of a body whose bytes are here. */
+  /** Parses a body that was already read into {@code bytes}. */
   static JsonNode read(Request request, byte[] bytes) {
     if (bytes.length == 0) {
       return JsonNodeFactory.instance.objectNode();
@@ -110,7 +115,7 @@ public final class Body {
     return line;
   }
 
-  /** Any JSON text, such as a query parameter's. */
+  /** Parses one JSON value, such as a query parameter. */
   public static JsonNode parse(String text) {
     try (JsonParser parser = MAPPER.createParser(text)) {
       JsonNode node = MAPPER.readTree(parser);
@@ -144,7 +149,7 @@ public final class Body {
     }
   }
 
-  /** Strict: bytes that are no text must not reach the swarm as question marks. */
+  /** Decodes UTF-8, and rejects invalid bytes instead of replacing them. */
   private static String text(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {

@@ -8,8 +8,8 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * Notices that a client has left while there is nothing to write to it, so that no write fails. Its
- * request has been read in full, so whatever the connection yields is its end.
+ * Polls an idle streaming connection to detect that the client has disconnected, which otherwise
+ * only a failed write would reveal. The request must have been read in full.
  */
 public final class ClientWatch {
   private static final long CHECK_PERIOD_MILLIS = 1000;
@@ -21,7 +21,7 @@ public final class ClientWatch {
   private boolean stopped;
 
   /**
-   * @param left run once, when the client has left
+   * @param left runs once, when the client has disconnected
    */
   public ClientWatch(Request client, Runnable left) {
     this.connection = client.getConnectionMetaData().getConnection().getEndPoint();
@@ -33,7 +33,7 @@ public final class ClientWatch {
     next = scheduler.schedule(this::check, CHECK_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** After this nothing is read any more: the next bytes may be the client's next request. */
+  /** Stops polling, so that the bytes of the client's next request are not consumed. */
   public synchronized void stop() {
     stopped = true;
     var _ = next.cancel();

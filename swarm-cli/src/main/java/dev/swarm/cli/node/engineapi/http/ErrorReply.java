@@ -16,13 +16,18 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes error replies. The body is {@code {"message": "…"}}, whoever found the error. */
+/**
+ * Writes Engine API error responses as {@code {"message": "…"}}, for both routes and Jetty itself.
+ */
 public final class ErrorReply extends ErrorHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorReply.class);
 
   private static final int SENTENCE_MAX = 1000;
 
-  /** What a failed handler's exception tells the client. */
+  /**
+   * Converts a handler's exception to an HTTP error. Unexpected exceptions are logged and become a
+   * 500.
+   */
   static ApiRejection rejection(Request request, Exception failure) {
     return switch (failure) {
       case HttpException http ->
@@ -43,7 +48,7 @@ public final class ErrorReply extends ErrorHandler {
     };
   }
 
-  /** One line of bounded length, whatever the client had us repeat. */
+  /** Reduces a message, which may quote client input, to one line of limited length. */
   private static String line(String sentence) {
     String line = sentence.replaceAll("\\p{Cntrl}+", " ");
     return line.length() > SENTENCE_MAX ? line.substring(0, SENTENCE_MAX) + "…" : line;
@@ -65,7 +70,7 @@ public final class ErrorReply extends ErrorHandler {
     response.write(true, ByteBuffer.wrap(body), callback);
   }
 
-  /** For what Jetty itself refuses: a request line it cannot parse, headers too large. */
+  /** Reports Jetty's own errors, such as a malformed request line or oversized headers. */
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
     int status = response.getStatus();

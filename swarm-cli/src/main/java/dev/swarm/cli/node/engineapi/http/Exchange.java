@@ -21,7 +21,9 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request that is ours, and its reply. Used by one thread; calls block. */
+/**
+ * An HTTP request and its response, as seen by an Engine API route. Not thread-safe; calls block.
+ */
 public final class Exchange {
   private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
@@ -53,18 +55,21 @@ public final class Exchange {
     return request;
   }
 
-  /** The path as the client wrote it, version prefix and query included. */
+  /** Returns the path as the client sent it, including the version prefix and query. */
   public String target() {
     return request.getHttpURI().getPathQuery();
   }
 
-  /** Leaves the request to the engine, its body included even if that was read. Nothing follows. */
+  /**
+   * Marks the request to be proxied to the engine, with its body even if that was read. The route
+   * must then return.
+   */
   public void passOn() {
     passedOn = true;
     read.ifPresent(body -> request.setAttribute(RequestHead.BODY, body));
   }
 
-  /** Leaves a request to the engine with another path and query and another body. */
+  /** Marks the request to be proxied to the engine with a different path, query and body. */
   public void passOn(String target, JsonNode body) throws IOException {
     passedOn = true;
     request.setAttribute(RequestHead.TARGET, target);
@@ -75,12 +80,12 @@ public final class Exchange {
     return passedOn;
   }
 
-  /** The n of the API version 1.n that this request is written in. */
+  /** Returns the request's minor API version, such as 41 for 1.41. */
   public int apiMinor() {
     return apiMinor;
   }
 
-  /** The part of the path that stands for {@code {name}} in the route. */
+  /** Returns the value of the path variable {@code name}. */
   public String variable(String name) {
     String value = variables.get(name);
     if (value == null) {
@@ -90,12 +95,15 @@ public final class Exchange {
     return value;
   }
 
-  /** A query parameter that is given and not empty. */
+  /** Returns a query parameter, unless it is absent or empty. */
   public Optional<String> parameter(String name) {
     return Optional.ofNullable(query.getValue(name)).filter(value -> !value.isEmpty());
   }
 
-  /** A switch in the query, lenient as the engine's: anything but a "no" is a yes. */
+  /**
+   * Parses a boolean query parameter as Docker does: any value except empty, 0, no, false and none
+   * is true.
+   */
   public boolean flag(String name) {
     return switch (parameter(name).orElse("").strip().toLowerCase(Locale.ROOT)) {
       case "", "0", "no", "false", "none" -> false;
@@ -103,9 +111,7 @@ public final class Exchange {
     };
   }
 
-  /**
-   * A switch in the query for which only {@code true}, {@code false} and their short forms will do.
-   */
+  /** Parses a boolean query parameter, and rejects anything but true, false, t, f, 1 and 0. */
   public boolean strictFlag(String name) {
     String value = parameter(name).orElse("false");
     return switch (value) {
@@ -115,7 +121,7 @@ public final class Exchange {
     };
   }
 
-  /** The version of the object that an update is based on. */
+  /** Returns the {@code version} parameter: the object version on which an update is based. */
   public long objectVersion(String kind) {
     String raw = parameter("version").orElse("");
     try {
@@ -137,8 +143,8 @@ public final class Exchange {
   }
 
   /**
-   * The body of a request for the engine, if that is an object; what else it is, is not ours to
-   * say.
+   * Reads the body of a request that may be proxied. Returns empty if it is not a JSON object, so
+   * that the engine reports the error.
    */
   public Optional<ObjectNode> bodyToPassOn() throws IOException {
     byte[] body = Body.bytes(request);
@@ -152,7 +158,7 @@ public final class Exchange {
     }
   }
 
-  /** The body, an empty object if there is none. */
+  /** Reads the body as JSON. An empty body yields an empty object. */
   public JsonIn body() throws IOException {
     byte[] body = Body.bytes(request);
     read = Optional.of(body);
@@ -160,20 +166,20 @@ public final class Exchange {
   }
 
   /**
-   * The body as it comes, for what is no JSON; closed by the caller.
+   * Returns a non-JSON body as a stream, which the caller must close.
    *
-   * @param bytesMax a longer one is refused
+   * @param bytesMax longer bodies are rejected
    */
   public InputStream bodyStream(long bytesMax) {
     return Body.stream(request, bytesMax);
   }
 
-  /** The body once more, after it was read. */
+  /** Returns the JSON body that was read earlier. */
   public JsonNode bodyRead() {
     return Body.read(request, read.orElseThrow());
   }
 
-  /** The body as a message of {@code type}. */
+  /** Reads the JSON body into a protobuf message of {@code type}. */
   public <M extends Message> M body(Shape shape, Class<M> type) throws IOException {
     JsonIn in = body();
     M message = shape.readAs(type, in);
@@ -181,7 +187,7 @@ public final class Exchange {
     return message;
   }
 
-  /** What clients send beyond our knowledge is ignored, as the engine does, but not in silence. */
+  /** Logs the body's unknown JSON fields at debug level. As in Docker, they are not an error. */
   public void noteUnknown(JsonIn in) {
     if (!in.unknownFields().isEmpty()) {
       LOG.debug(
@@ -213,7 +219,10 @@ public final class Exchange {
     Content.Sink.write(response, true, ByteBuffer.wrap(body));
   }
 
-  /** Sends the head at once and leaves the body to the caller, who closes the stream. */
+  /**
+   * Sends the 200 status and headers immediately, and returns the body stream, which the caller
+   * must close.
+   */
   public OutputStream stream(String contentType) throws IOException {
     setHeader("Content-Type", contentType);
     response.setStatus(200);

@@ -3,7 +3,7 @@ package dev.swarm.cli.node.engineapi.http;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** Maps a leader's gRPC status to an HTTP status, as the engine does. The only such map. */
+/** Maps gRPC errors from the leader to HTTP errors, following Docker Engine's status codes. */
 public final class GrpcErrors {
   private GrpcErrors() {}
 
@@ -20,7 +20,7 @@ public final class GrpcErrors {
       case NOT_FOUND -> 404;
       case ALREADY_EXISTS -> 409;
       case UNIMPLEMENTED -> 501;
-      // Stock engines say 500 when the leader is too slow; "try again" is what it means.
+      // Docker Engine returns 500 if the leader is too slow, but 503 tells clients to retry.
       case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED -> 503;
       case OK, CANCELLED, UNKNOWN, ABORTED, INTERNAL, DATA_LOSS -> 500;
     };

@@ -6,9 +6,9 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Lifts the connector's idle limit from a connection that has made a request: a log, events or a
- * terminal may be silent for days. Before that the limit counts, so that nobody holds a place by
- * saying nothing, or a letter a minute; with TLS only who has a certificate comes so far.
+ * Disables a connection's idle timeout once it sends a request, because logs, events and terminals
+ * may be idle for days. Until then, the timeout stops idle or slow clients from using up the
+ * connection limit. With mutual TLS, only authenticated clients reach this handler.
  */
 public final class HeadTimeout extends Handler.Wrapper {
   public HeadTimeout(Handler next) {

@@ -3,13 +3,13 @@ package dev.swarm.cli.node.engineapi.http;
 import java.nio.ByteBuffer;
 
 /**
- * A request that is passed on to the engine.
+ * An HTTP request that the daemon proxies to the container engine.
  *
- * @param head what the engine is sent first: the request's head, and its body if that was read here
- * @param toHead it is a HEAD: the reply has no body
- * @param framed the reply is looked at, to see whether and where it ends
- * @param staysOpen the client wants to go on with its connection after that
- * @param lengthUnsaid it may have a body, but says nothing of it
+ * @param head the request line and headers, and the body if the daemon has read it
+ * @param toHead whether the method is HEAD, so that the response has no body
+ * @param framed whether to parse the request and response to find their ends
+ * @param staysOpen whether the client wants a keep-alive connection
+ * @param lengthUnsaid whether it is a POST without Content-Length or Transfer-Encoding
  */
 public record PassedRequest(
     ByteBuffer head, boolean toHead, boolean framed, boolean staysOpen, boolean lengthUnsaid) {}

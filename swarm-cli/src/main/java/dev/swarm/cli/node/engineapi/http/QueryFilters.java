@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 public record QueryFilters(Map<String, List<String>> values) {
 
   /**
-   * @param accepted the names that this list knows
-   * @throws ApiRejection 400 naming the filter that is not among them
+   * Parses the request's filters, whose names must be in {@code accepted}.
+   *
+   * @throws ApiRejection 400 naming an unknown filter
    */
   public static QueryFilters of(Exchange exchange, Set<String> accepted) {
     QueryFilters filters = of(exchange);
@@ -38,7 +39,7 @@ public record QueryFilters(Map<String, List<String>> values) {
     return filters;
   }
 
-  /** Whatever is asked for, known or not. */
+  /** Parses the request's filters without checking their names. */
   public static QueryFilters of(Exchange exchange) {
     return exchange
         .parameter("filters")
@@ -64,7 +65,7 @@ public record QueryFilters(Map<String, List<String>> values) {
     return new QueryFilters(values);
   }
 
-  /** What clients have nothing in, they may send as null, as a whole or in part. */
+  /** Returns one filter's values. Clients may send null for the list or for an element. */
   private static List<String> values(String name, JsonNode node) {
     List<String> values = new ArrayList<>();
     if (node.isObject()) {
@@ -121,7 +122,7 @@ public record QueryFilters(Map<String, List<String>> values) {
     return URLEncoder.encode(json.toString(), StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** Values of the form {@code key=value}, or a bare key. */
+  /** Parses a filter's values as {@code key=value} pairs. A bare key gets an empty value. */
   public Map<String, String> pairs(String name) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String value : get(name)) {
@@ -133,7 +134,7 @@ public record QueryFilters(Map<String, List<String>> values) {
     return pairs;
   }
 
-  /** Values that name an enum's values, as the enum's numbers. */
+  /** Parses a filter's values as names of a protobuf enum, and returns their numbers. */
   public IntStream numbers(String name, EnumDescriptor type) {
     EnumNames names = EnumNames.of(type);
     return get(name).stream()

@@ -12,14 +12,14 @@ import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Head of a request as it is passed on. Everything is as the client wrote it, but for what concerns
- * the connection.
+ * Serializes an HTTP request for proxying to the container engine. Only the connection and framing
+ * headers change, unless a route has replaced the target or body.
  */
 public final class RequestHead {
-  /** A request's attribute: the whole body, as bytes, of a request whose body was read here. */
+  /** The request attribute that holds the body's bytes, if the daemon has read the body. */
   static final String BODY = "dev.swarm.body";
 
-  /** A request's attribute: the path and query to ask the engine for instead of its own. */
+  /** The request attribute that holds a replacement path and query for the engine. */
   static final String TARGET = "dev.swarm.target";
 
   private RequestHead() {}
@@ -54,7 +54,7 @@ public final class RequestHead {
         .append(request.getConnectionMetaData().getHttpVersion().asString())
         .append("\r\n");
     if (request.getHeaders().contains(HttpHeader.UPGRADE)) {
-      // Not every engine finds the word among others.
+      // Some engines do not recognize "Upgrade" in a list of tokens.
       head.append("Connection: Upgrade\r\n");
     } else if (!staysOpen(request)) {
       head.append("Connection: close\r\n");

@@ -9,9 +9,9 @@ import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.util.URIUtil;
 
 /**
- * A request's path without its version prefix.
+ * An Engine API request path, split into its API version prefix and its segments.
  *
- * @param version as in {@code 1.41}, if the path began with {@code /v1.41}
+ * @param version such as {@code 1.41}, if the path starts with {@code /v1.41}
  */
 public record RequestPath(Optional<String> version, List<String> parts) {
   private static final Pattern PREFIX = Pattern.compile("v([0-9.]+)");
@@ -29,10 +29,10 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   }
 
   /**
-   * The n of 1.n.
+   * Returns the request's minor API version.
    *
-   * @param served what a path is read by that names no version: the newest we know
-   * @param identity the versions that clients are told of, or 400
+   * @param served its newest version applies if the path has no version
+   * @param identity the advertised versions; any other is rejected with a 400
    */
   int apiMinor(ServerIdentity served, ServerIdentity identity) {
     if (version.isEmpty()) {

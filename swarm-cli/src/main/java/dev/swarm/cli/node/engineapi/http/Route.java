@@ -7,19 +7,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A row of the route table.
+ * An Engine API route: an HTTP method, a path pattern and their handler.
  *
- * @param pattern the path's parts; {@code {id}} stands for any one part
- * @param sinceMinor the API version 1.n that brought it
+ * @param pattern the path's segments; {@code {id}} matches any one segment
+ * @param sinceMinor the minor API version that introduced the route
  * @param isExtension whether Docker's API lacks it; tasks cannot call extensions
  */
 public record Route(
     String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
 
-  /** The attribute of a request that says which route answers it. */
+  /** The request attribute that holds the matched route. */
   public static final String OF_REQUEST = Route.class.getName();
 
-  /** Answers one request. */
+  /** Handles one HTTP request that matched a route. */
   @FunctionalInterface
   public interface Action {
     void run(Exchange exchange) throws IOException;
@@ -34,12 +34,14 @@ public record Route(
     return new Route(method, of(method, path, action).pattern, 0, true, action);
   }
 
-  /** Such as {@code /services/{id}}. */
+  /** Returns the path pattern, such as {@code /services/{id}}. */
   public String path() {
     return "/" + String.join("/", pattern);
   }
 
-  /** What the path's first variable names, such as {@code service}. */
+  /**
+   * Returns the kind of object that the first path variable identifies, such as {@code service}.
+   */
   String kind() {
     int variable = 1;
     while (variable < pattern.size() && !pattern.get(variable).startsWith("{")) {
@@ -53,7 +55,7 @@ public record Route(
     return new Route(method, pattern, minor, isExtension, action);
   }
 
-  /** The values of the pattern's variables, if the request is this route's. */
+  /** Returns the path variables if the request matches this route. */
   Optional<Map<String, String>> match(String requestMethod, List<String> path) {
     if (!method.equals(requestMethod) || path.size() != pattern.size()) {
       return Optional.empty();

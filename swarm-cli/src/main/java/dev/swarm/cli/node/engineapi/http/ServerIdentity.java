@@ -8,10 +8,10 @@ import java.util.List;
 /**
  * Facts about this daemon and its machine that the API reports.
  *
- * @param program the program's version
- * @param apiMinorMin the oldest API version served is 1.{@code apiMinorMin}
- * @param apiMinorMax the newest, lower where an inner engine knows less
- * @param arch as the Engine API spells it, {@code amd64}
+ * @param program the daemon's version
+ * @param apiMinorMin the oldest supported minor API version
+ * @param apiMinorMax the newest supported minor API version
+ * @param arch in Docker's spelling, such as {@code amd64}
  */
 public record ServerIdentity(
     String program,
@@ -32,7 +32,7 @@ public record ServerIdentity(
   }
 
   /**
-   * What this Linux machine is, with every API version that this program knows.
+   * Describes this Linux machine, with every API version that the daemon implements.
    *
    * @throws IOException if {@code /proc} cannot be read
    */
@@ -55,7 +55,7 @@ public record ServerIdentity(
     };
   }
 
-  /** 0 if the kernel does not say. */
+  /** Returns the total memory, or 0 if it is not listed. */
   private static long memoryBytes(List<String> meminfo) {
     return meminfo.stream()
         .filter(line -> line.startsWith("MemTotal:"))
@@ -64,7 +64,7 @@ public record ServerIdentity(
         .orElse(0);
   }
 
-  /** The same machine, advertising other versions. */
+  /** Returns a copy with a different range of API versions. */
   public ServerIdentity withApi(int minorMin, int minorMax) {
     return new ServerIdentity(program, minorMin, minorMax, hostname, arch, processors, memoryBytes);
   }

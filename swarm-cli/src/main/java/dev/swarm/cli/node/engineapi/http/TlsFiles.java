@@ -26,25 +26,30 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.ssl.X509;
 
 /**
- * The PEM files of TLS, as dockerd takes them.
+ * The PEM files that configure a TLS listener, like dockerd's {@code --tls*} flags.
  *
- * @param ca whose certificates clients must have; without it they need none
- * @param cert this daemon's certificate, and those between it and its root
- * @param key the private key of {@code cert}, not encrypted
+ * @param ca the CA for client certificates; if empty, clients need none
+ * @param cert the server certificate and any intermediates
+ * @param key the unencrypted private key of {@code cert}
  */
 public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
   private static final long BYTES_MAX = 1 << 20;
 
-  /** Of key stores that never leave this process. */
+  /** For key stores that exist only in memory. */
   private static final String PASSWORD = "in memory";
 
-  /** For mutual TLS: who has a certificate of {@code ca} is root here, nobody else gets in. */
+  /**
+   * Configures mutual TLS: only clients with a certificate from {@code ca} can connect. They have
+   * root access.
+   */
   public TlsFiles(Path ca, Path cert, Path key) {
     this(Optional.of(ca), cert, key);
   }
 
   /**
-   * @throws IOException in a sentence that names the file
+   * Loads the files into a Jetty TLS configuration.
+   *
+   * @throws IOException naming the bad file
    */
   public SslContextFactory.Server open() throws IOException {
     SslContextFactory.Server tls = new SslContextFactory.Server();
@@ -67,17 +72,16 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
     }
   }
 
-  /** Notes that {@code connector} serves with these files, for {@link #reload}. */
+  /** Registers these files with {@code connector}, for {@link #reload}. */
   public void keepFor(ServerConnector connector) {
     connector.addBean(this);
   }
 
   /**
-   * Has a running server take the files of its connectors as they are now; connections that are
-   * open stay.
+   * Reloads the TLS files of a running server's connectors. Open connections are not affected.
    *
-   * @throws IOException in a sentence that names the file; connectors before that one have the new
-   *     ones, the others keep what they had
+   * @throws IOException naming the bad file; connectors before the failed one use the new files,
+   *     and the others keep the old ones
    */
   public static void reload(Server server) throws IOException {
     for (Connector connector : server.getConnectors()) {
@@ -102,9 +106,9 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
   }
 
   /**
-   * Tells the names by which clients may call this server: those of its certificate.
+   * Returns a predicate for the host names that the server certificate covers.
    *
-   * @throws IOException in a sentence that names the file
+   * @throws IOException naming the bad file
    */
   public Predicate<String> names() throws IOException {
     X509 own = new X509("daemon", (X509Certificate) certificates(cert).getFirst());
@@ -161,7 +165,7 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
         : TextDecoder.decode(bytes, "the TLS file " + file).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Java also accepts binary certificates: an ASN.1 sequence with a long-form length. */
+  /** Detects a binary (DER) certificate: an ASN.1 sequence with a long-form length. */
   private static boolean isDer(byte[] bytes) {
     return bytes.length > 1 && bytes[0] == 0x30 && bytes[1] < 0;
   }

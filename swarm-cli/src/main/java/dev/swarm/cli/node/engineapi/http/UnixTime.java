@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses a time in a query: seconds since 1970, with up to nine digits behind a point. Whatever was
- * before 1970 is taken for its beginning.
+ * Parses and formats Unix times ({@code seconds.nanoseconds}) in query parameters. Negative times
+ * are read as the epoch.
  */
 public final class UnixTime {
   private static final Pattern FORM = Pattern.compile("(-?)([0-9]{1,11})(?:\\.([0-9]{0,20}))?");
@@ -14,7 +14,7 @@ public final class UnixTime {
   private UnixTime() {}
 
   /**
-   * @param parameter the query's, for the sentence that refuses {@code text}
+   * @param parameter the query parameter's name, for the error message
    */
   public static Instant parse(String parameter, String text) {
     Matcher matcher = FORM.matcher(text);

@@ -1,6 +1,5 @@
 /**
- * The plumbing of the Engine API: requests and replies, routes as such, errors, and the parts of a
- * request that every route reads in the same way.
+ * HTTP support for the Engine API server: routing, request parsing, responses and error mapping.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.http;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.json;
 
-/** What a client asks for cannot be; the message is a sentence that names the place. */
+/** Thrown if a client's JSON has an invalid value. The message gives the field's path. */
 public final class BadJson extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class BadJson extends RuntimeException {
     super(message);
   }
 
-  /** At {@code path}, or about the whole body where the path is empty. */
+  /** Creates an error for the field at {@code path}, or for the whole body if the path is empty. */
   static BadJson at(String path, String what) {
     return new BadJson("invalid request: " + (path.isEmpty() ? "" : path + ": ") + what);
   }

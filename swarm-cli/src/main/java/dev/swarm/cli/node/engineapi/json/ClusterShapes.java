@@ -20,7 +20,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 
-/** JSON shapes of the cluster's spec, and of the swarm as users see it. */
+/** JSON mappings for the cluster and its spec in the Engine API. */
 public final class ClusterShapes {
   private static final Shape RAFT =
       Shape.of(RaftConfig.getDefaultInstance())
@@ -48,7 +48,7 @@ public final class ClusterShapes {
           .field("ForceRotate", "force_rotate")
           .build();
 
-  /** What a client sends to initialise or update a swarm; merged over what is there. */
+  /** The spec in an init or update request, which is merged into the existing spec. */
   public static final Shape CLUSTER_SPEC =
       Shape.of(ClusterSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)
@@ -86,10 +86,10 @@ public final class ClusterShapes {
           .always("Manager", "manager")
           .build();
 
-  /** The cluster without its join tokens, as in {@code /info}; only ever written. */
+  /** The cluster without its join tokens, as in {@code /info}; output only. */
   public static final Shape CLUSTER_INFO = info().build();
 
-  /** The cluster with its join tokens, as in {@code /swarm}; only ever written. */
+  /** The cluster with its join tokens, as in {@code /swarm}; output only. */
   public static final Shape SWARM =
       info()
           .written(
@@ -121,7 +121,7 @@ public final class ClusterShapes {
     out.put("RootRotationInProgress", root.hasRootRotation());
   }
 
-  /** Leaves the issuer out where the manager's certificate cannot be read. */
+  /** Adds the issuer's subject and public key, unless the CA certificate cannot be parsed. */
   private static void issuer(ByteString pem, ObjectNode tls) {
     try (InputStream in = pem.newInput()) {
       var root = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);

@@ -13,7 +13,7 @@ import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.Resources;
 import docker.swarmkit.v1.Version;
 
-/** JSON shapes that several objects share. */
+/** JSON mappings that several Engine API objects share, such as metadata, resources and ports. */
 final class CommonShapes {
   static final Shape VERSION =
       Shape.of(Version.getDefaultInstance()).field("Index", "index").build();
@@ -79,7 +79,7 @@ final class CommonShapes {
           .check(CommonShapes::targetByDefault)
           .build();
 
-  /** A port of the container that is not named is the one it is published as. */
+  /** Defaults the target port to the published port. */
   private static void targetByDefault(JsonIn.Members in, Message.Builder port) {
     FieldDescriptor target =
         port.getDescriptorForType().findFieldByNumber(PortConfig.TARGET_PORT_FIELD_NUMBER);

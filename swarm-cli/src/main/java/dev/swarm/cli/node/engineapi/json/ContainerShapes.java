@@ -15,13 +15,13 @@ import docker.swarmkit.v1.RuntimeTarget;
 import docker.swarmkit.v1.SecretReference;
 
 /**
- * JSON shapes of ContainerSpec and its parts. The registry's credentials are not among them: they
- * are never shown.
+ * JSON mappings for ContainerSpec and its parts. Registry credentials are omitted, so the API never
+ * returns them.
  */
 final class ContainerShapes {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  /** Lists of words in JSON, kept as JSON text in the message. */
+  /** A list of string lists, which the protobuf message stores as JSON text. */
   private static final Scalar WORD_LISTS =
       new Scalar(
           in -> {
@@ -228,7 +228,9 @@ final class ContainerShapes {
     return lists;
   }
 
-  /** An empty list for text that another manager wrote and that is no JSON. */
+  /**
+   * Parses a stored JSON array. Invalid text, as another manager may write, yields an empty array.
+   */
   private static JsonNode parsed(String text) {
     try {
       JsonNode node = MAPPER.readTree(text);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** JSON names of an enum's values: {@code ON_FAILURE} is {@code "on-failure"}. */
+/** Maps a protobuf enum's values to JSON strings: {@code ON_FAILURE} is {@code "on-failure"}. */
 public final class EnumNames implements JsonType {
   private final Map<String, EnumValueDescriptor> byName = new LinkedHashMap<>();
   private final Map<Integer, String> byNumber = new LinkedHashMap<>();
@@ -23,33 +23,33 @@ public final class EnumNames implements JsonType {
     }
   }
 
-  /** Lower case with hyphens. */
+  /** Creates a mapping to lower-case names with hyphens. */
   public static EnumNames of(EnumDescriptor type) {
     return new EnumNames(type, name -> name.replace('_', '-'));
   }
 
-  /** Lower case with the underscores kept. */
+  /** Creates a mapping to lower-case names with underscores. */
   static EnumNames withUnderscores(EnumDescriptor type) {
     return new EnumNames(type, name -> name);
   }
 
-  /** Lower case without a prefix that only serves the enum's scope. */
+  /** Creates a mapping to lower-case names without {@code prefix}. */
   static EnumNames without(String prefix, EnumDescriptor type) {
     return new EnumNames(
         type, name -> name.startsWith(prefix) ? name.substring(prefix.length()) : name);
   }
 
-  /** In any case; empty for a name that does not exist. */
+  /** Finds a value by name, ignoring case. */
   public Optional<EnumValueDescriptor> find(String name) {
     return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
   }
 
-  /** A number that came after this program was built reads as {@code unknown-7}. */
+  /** Returns a value's name, or a name such as {@code unknown-7} for an unknown number. */
   public String nameOf(int number) {
     return byNumber.getOrDefault(number, "unknown-" + number);
   }
 
-  /** As a sentence lists them. */
+  /** Returns all names, comma-separated, for error messages. */
   public String choices() {
     return String.join(", ", byName.keySet());
   }

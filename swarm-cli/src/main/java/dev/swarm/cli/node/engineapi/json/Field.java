@@ -13,14 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The plain row of a {@link Shape}: one JSON field for one field of the message. Null is as good as
- * absent, also in a list.
- */
+/** Maps one JSON field to one protobuf field. A null field or list element counts as absent. */
 record Field(String json, FieldDescriptor proto, JsonType type, Absence absence)
     implements Shape.Member {
 
-  /** What is written for a field that is absent or empty. */
+  /** How an absent or empty protobuf field is written to JSON. */
   enum Absence {
     OMITTED,
     WRITTEN,
@@ -127,7 +124,7 @@ record Field(String json, FieldDescriptor proto, JsonType type, Absence absence)
     return type.write(value);
   }
 
-  /** Sorted, as Go writes maps. */
+  /** Writes a map with sorted keys, as Go does. */
   private JsonNode writeMap(List<?> entries) {
     Map<String, JsonNode> sorted = new TreeMap<>();
     for (Object entry : entries) {

@@ -3,9 +3,9 @@ package dev.swarm.cli.node.engineapi.json;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.Invitation;
 
-/** JSON shapes of join tokens with limits. */
+/** JSON mappings for join tokens with an expiry time or a use limit. */
 public final class InvitationShapes {
-  /** What a client sends to make one. */
+  /** The request to create a token. */
   public static final Shape REQUEST =
       Shape.of(CreateInvitationRequest.getDefaultInstance())
           .field("ExpiresAfter", "expires_after")
@@ -13,7 +13,7 @@ public final class InvitationShapes {
           .inline("node", NodeShapes.NODE_SPEC)
           .build();
 
-  /** One that there is; only ever written. */
+  /** An existing token; output only. */
   public static final Shape INVITATION =
       Shape.of(Invitation.getDefaultInstance())
           .always("ID", "id")

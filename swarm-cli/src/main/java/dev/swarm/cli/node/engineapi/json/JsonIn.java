@@ -18,9 +18,7 @@ import java.util.TreeMap;
  */
 public record JsonIn(JsonNode node, String path, Reading reading) {
 
-  /**
-   * What holds for one whole body: the API version it is written in, and which fields nobody knew.
-   */
+  /** State for parsing one request body: its API version and the unknown fields found so far. */
   public record Reading(int apiMinor, List<String> unknown) {
     private static final int UNKNOWN_MAX = 20;
 
@@ -32,9 +30,9 @@ public record JsonIn(JsonNode node, String path, Reading reading) {
   }
 
   /**
-   * The top of a body.
+   * Wraps the root of a request body.
    *
-   * @param apiMinor the n of API version 1.n: fields that came later are not read
+   * @param apiMinor the minor API version; fields from later versions are ignored
    */
   public static JsonIn body(JsonNode node, int apiMinor) {
     return new JsonIn(node, "", new Reading(apiMinor, new ArrayList<>()));
@@ -75,7 +73,7 @@ public record JsonIn(JsonNode node, String path, Reading reading) {
     return all;
   }
 
-  /** An object whose names are the user's own, such as labels. */
+  /** Returns the entries of an object with arbitrary keys, such as labels. */
   Map<String, JsonIn> entries() {
     if (!node.isObject()) {
       throw expected("an object");
@@ -100,7 +98,10 @@ public record JsonIn(JsonNode node, String path, Reading reading) {
     };
   }
 
-  /** The fields of one JSON object; names match as in Go's decoder, exactly or else in any case. */
+  /**
+   * The fields of one JSON object. As in Go's decoder, names match exactly or else
+   * case-insensitively.
+   */
   public final class Members {
     private final ObjectNode object;
     private final Set<String> used = new HashSet<>();

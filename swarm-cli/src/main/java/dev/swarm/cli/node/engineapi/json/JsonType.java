@@ -3,12 +3,13 @@ package dev.swarm.cli.node.engineapi.json;
 import com.fasterxml.jackson.databind.JsonNode;
 
 /**
- * JSON form of one kind of field value. Values are those of protobuf reflection: {@code String},
- * {@code Integer}, {@code Long}, {@code Message}, {@code EnumValueDescriptor} and so on.
+ * Converts one type of protobuf field value to and from JSON. Values are those of protobuf
+ * reflection: {@code String}, {@code Integer}, {@code Message}, {@code EnumValueDescriptor} and so
+ * on.
  */
 public interface JsonType {
   /**
-   * Never sees null: a null field counts as absent.
+   * Parses a value. It is never null, because a null field counts as absent.
    *
    * @throws BadJson naming the path
    */

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * JSON shapes of networks: as parts of a task, and as the resource under {@code /networks}, which
- * looks different.
+ * JSON mappings for networks, which have one format inside a task and another under {@code
+ * /networks}.
  */
 public final class NetworkShapes {
   private static final Shape IPAM =
@@ -72,7 +72,7 @@ public final class NetworkShapes {
                   .build())
           .build();
 
-  /** What a client sends to create a network. */
+  /** The request to create a network. */
   public static final Shape CREATE =
       Shape.of(NetworkSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)
@@ -88,7 +88,7 @@ public final class NetworkShapes {
 
   private NetworkShapes() {}
 
-  /** The resource under {@code /networks}. */
+  /** Returns a network in the format of {@code /networks}. */
   public static ObjectNode resource(Network network) {
     NetworkSpec spec = network.getSpec();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
@@ -117,7 +117,9 @@ public final class NetworkShapes {
     return out;
   }
 
-  /** A driver whose name and options are fields of the object around it. */
+  /**
+   * Maps a protobuf driver message to two fields of the enclosing JSON object: name and options.
+   */
   private record FlatDriver(String name, String options, String otherwise) implements Shape.Member {
     @Override
     public void read(JsonIn.Members in, Message.Builder into) {
@@ -162,7 +164,7 @@ public final class NetworkShapes {
     }
   }
 
-  /** The name of a config-only network, one level deeper in JSON. */
+  /** Maps {@code ConfigFrom.Network}, the name of a config-only network, to its protobuf field. */
   private static final class ConfigFrom implements Shape.Member {
     @Override
     public void read(JsonIn.Members in, Message.Builder into) {

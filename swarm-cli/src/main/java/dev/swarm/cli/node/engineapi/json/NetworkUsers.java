@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who is on a network, in the shape of {@code docker network inspect --verbose}: its services with
+ * Builds the extra output of {@code docker network inspect --verbose}: the network's services,
  * their tasks, and its nodes.
  */
 public final class NetworkUsers {
@@ -32,7 +32,7 @@ public final class NetworkUsers {
     nodes.forEach(node -> this.nodes.put(node.getId(), node));
   }
 
-  /** Adds them to the network's JSON. */
+  /** Adds {@code Peers} and {@code Services} to the network's JSON. */
   public static void add(
       ObjectNode out, Network network, List<Service> services, List<Task> tasks, List<Node> nodes) {
     NetworkUsers users = new NetworkUsers(network, services, nodes);
@@ -83,7 +83,7 @@ public final class NetworkUsers {
   }
 
   private void task(ObjectNode out, Task task, NetworkAttachment place) {
-    // A container that a node's user attached is of no service.
+    // A standalone container has no service.
     Service service = services.getOrDefault(task.getServiceId(), Service.getDefaultInstance());
     ObjectNode entry =
         out.get(name(service)) instanceof ObjectNode known
@@ -128,7 +128,7 @@ public final class NetworkUsers {
     return node.getDescription().getHostname();
   }
 
-  /** Where other nodes send what is for its tasks. */
+  /** Returns the node's data path address, or else its node address. */
   private static String address(Node node) {
     String dataPath = node.getDescription().getDataPathAddr();
     return dataPath.isEmpty() ? node.getStatus().getAddr() : dataPath;

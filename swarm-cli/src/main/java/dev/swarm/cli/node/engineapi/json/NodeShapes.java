@@ -11,13 +11,13 @@ import docker.swarmkit.v1.NodeTLSInfo;
 import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Topology;
 
-/** JSON shapes of NodeSpec, and of the node as users see it. */
+/** JSON mappings for nodes and their specs in the Engine API. */
 public final class NodeShapes {
-  /** What a client sends to update a node. */
+  /** The spec in a node update request. */
   public static final Shape NODE_SPEC =
       Shape.of(NodeSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)
-          // Left out they would read as worker and active: a manager demoted by a typing error.
+          // Required: they default to worker and active, so a typo could demote a manager.
           .required("Role", "desired_role")
           .required("Availability", "availability")
           .build();
@@ -79,7 +79,7 @@ public final class NodeShapes {
           .field("Addr", "addr")
           .build();
 
-  /** A node; only ever written. */
+  /** A node; output only. */
   public static final Shape NODE =
       Shape.of(Node.getDefaultInstance())
           .always("ID", "id")

@@ -6,15 +6,14 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.google.protobuf.Message;
 
 /**
- * All rows of a shape, and what they have written lately. A message is read field by field, by
- * reflection, and most fields are empty: to copy its JSON is several times quicker. Safe for use by
- * many threads.
+ * Caches the JSON of recently written protobuf messages. Copying cached JSON is several times
+ * faster than reading every field by reflection. Thread-safe.
  */
 final class Remembered implements Shape.Member {
-  /** Of the messages as they are on the wire; their JSON takes some ten times as much. */
+  /** Measured in serialized message bytes; the cached JSON takes about ten times as much. */
   private static final int BYTES_MAX = 512 << 10;
 
-  /** What the smallest message counts as. */
+  /** The weight added to each entry. */
   private static final int ENTRY_BYTES = 256;
 
   private final Shape shape;
@@ -37,7 +36,7 @@ final class Remembered implements Shape.Member {
 
   @Override
   public void write(Message from, ObjectNode out) {
-    // A copy: callers add to what they get, and take from it.
+    // Copy, because callers modify the result.
     written.get(from).forEachEntry((name, value) -> out.set(name, value.deepCopy()));
   }
 }

@@ -12,8 +12,8 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.Optional;
 
 /**
- * JSON members for the runtime of a task: a container or, as our addition, a plain process ({@code
- * "Runtime":"process"} with a {@code ProcessSpec}), which travels as a generic runtime.
+ * Maps a task's runtime to and from JSON: a container or, as an API extension, a host process
+ * ({@code "Runtime":"process"} with a {@code ProcessSpec}), which is stored as a generic runtime.
  */
 final class RuntimeMember implements Shape.Member {
   static final String PROCESS_KIND = "process";
@@ -90,7 +90,7 @@ final class RuntimeMember implements Shape.Member {
     }
   }
 
-  /** Empty for other generic runtimes, and for a payload that does not parse. */
+  /** Unpacks the process spec. Returns empty for other generic runtimes or an invalid payload. */
   private static Optional<ProcessSpec> process(TaskSpec task) {
     try {
       return task.getGeneric().getPayload().is(ProcessSpec.class)
@@ -102,8 +102,8 @@ final class RuntimeMember implements Shape.Member {
   }
 
   /**
-   * The stock client prints {@code ContainerSpec.Image} of every task without looking whether there
-   * is one, and stock engines do not name the runtime of a container's task.
+   * Adapts a task's JSON for the docker CLI, which reads {@code ContainerSpec.Image} without a null
+   * check. Like Docker Engine, it omits {@code Runtime} for container tasks.
    */
   static final class AsShownOnTask implements Shape.Member {
     @Override

@@ -17,7 +17,10 @@ import java.util.Base64;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** JSON forms of single values. Every reader checks type and range and names the path. */
+/**
+ * Converts a scalar protobuf value to and from JSON. Reads check type and range, and errors give
+ * the JSON path.
+ */
 public record Scalar(
     Function<JsonIn, Object> reader, Function<Object, JsonNode> writer, Predicate<Object> emptiness)
     implements JsonType {
@@ -35,7 +38,7 @@ public record Scalar(
   public static final Scalar INT64 =
       new Scalar(in -> int64(in), Scalar::fromLong, v -> (Long) v == 0);
 
-  /** A whole number from 0: amounts of memory, processor, attempts. */
+  /** A non-negative 64-bit integer, such as an amount of memory or CPU. */
   public static final Scalar AMOUNT =
       new Scalar(in -> notNegative(in, int64(in)), Scalar::fromLong, v -> (Long) v == 0);
 
@@ -45,7 +48,7 @@ public record Scalar(
           v -> LongNode.valueOf((Integer) v),
           v -> (Integer) v == 0);
 
-  /** Retries and the like: 0 to 2³¹-1. */
+  /** A count, such as retries: 0 to 2³¹-1. */
   public static final Scalar COUNT =
       new Scalar(
           in -> (int) between(in, 0, Integer.MAX_VALUE),
@@ -88,11 +91,11 @@ public record Scalar(
           v -> LongNode.valueOf(Times.nanos((Duration) v)),
           v -> Times.nanos((Duration) v) == 0);
 
-  /** Nanoseconds, where 0 is a choice and absent means the default. */
+  /** Nanoseconds, where 0 is an explicit value and absent means the default. */
   public static final Scalar DURATION_OR_ABSENT =
       new Scalar(DURATION.reader, DURATION.writer, v -> false);
 
-  /** RFC 3339; never read, since times are the manager's. */
+  /** RFC 3339; output only, because managers set all timestamps. */
   public static final Scalar TIMESTAMP =
       new Scalar(
           in -> {
@@ -113,7 +116,7 @@ public record Scalar(
           v -> LongNode.valueOf(((Int64Value) v).getValue()),
           v -> false);
 
-  /** The usual JSON form of a field of this type. */
+  /** Returns the default JSON converter for the field's protobuf type. */
   static JsonType usual(FieldDescriptor field) {
     return switch (field.getType()) {
       case STRING -> STRING;
@@ -161,7 +164,7 @@ public record Scalar(
       throw in.expected("a string");
     }
     String text = in.node().textValue();
-    // A lone half of a surrogate pair has no UTF-8 form: it would change on its way to the manager.
+    // An unpaired surrogate has no UTF-8 encoding, so it would be corrupted in transit.
     if (text.codePoints()
         .anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
       throw in.bad("is not valid Unicode");
@@ -254,7 +257,7 @@ public record Scalar(
 
   private static JsonNode fromFloat(Object value) {
     float f = (Float) value;
-    // Through its shortest decimal form, so that 0.1f is 0.1 and not 0.10000000149.
+    // Use the shortest decimal form, so that 0.1f is 0.1 and not 0.10000000149.
     return f == Math.rint(f) && Math.abs(f) < Integer.MAX_VALUE
         ? LongNode.valueOf((long) f)
         : DoubleNode.valueOf(Double.parseDouble(Float.toString(f)));

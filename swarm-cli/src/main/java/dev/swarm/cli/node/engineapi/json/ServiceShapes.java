@@ -17,7 +17,7 @@ import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig;
 import docker.swarmkit.v1.UpdateStatus;
 
-/** JSON shapes of ServiceSpec, and of the service as users see it. */
+/** JSON mappings for services and their specs in the Engine API. */
 public final class ServiceShapes {
   private static final Shape REPLICATED =
       Shape.of(ReplicatedService.getDefaultInstance())
@@ -63,7 +63,7 @@ public final class ServiceShapes {
           .field("Ports", "ports", CommonShapes.PORT)
           .build();
 
-  /** What a client sends to create or update a service. */
+  /** The spec in a service create or update request. */
   public static final Shape SERVICE_SPEC =
       Shape.of(ServiceSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)
@@ -110,7 +110,7 @@ public final class ServiceShapes {
           .always("LastExecution", "last_execution")
           .build();
 
-  /** A service; only ever written. */
+  /** A service; output only. */
   public static final Shape SERVICE =
       Shape.of(Service.getDefaultInstance())
           .always("ID", "id")
@@ -141,8 +141,8 @@ public final class ServiceShapes {
   }
 
   /**
-   * Clients before 1.44 may put the networks beside the task template; old services have them
-   * there.
+   * Maps the deprecated top-level {@code Networks} field (before API 1.44, and in old services)
+   * into the task template.
    */
   private static final class LegacyNetworks implements Shape.Member {
     @Override

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * A message and its JSON object: a table of fields that serves reading and writing alike, so that
- * the two directions cannot drift apart. A name that is not in the message fails when the class
- * loads.
+ * A two-way mapping between a protobuf message and a JSON object. One list of fields drives both
+ * reading and writing, so the two cannot diverge. An unknown protobuf field name fails at class
+ * initialization.
  */
 public final class Shape implements JsonType {
 
-  /** One row of the table. */
+  /** One rule of a JSON mapping, which usually reads and writes a single field. */
   public interface Member {
     void read(JsonIn.Members in, Message.Builder into);
 
@@ -37,12 +37,15 @@ public final class Shape implements JsonType {
     return new Builder(prototype);
   }
 
-  /** The same for messages that are written again and again, as a spec is for each of its tasks. */
+  /**
+   * Returns this mapping with an output cache, for messages that are written repeatedly, such as
+   * task specs.
+   */
   Shape remembered() {
     return new Shape(prototype, List.of(new Remembered(this)));
   }
 
-  /** A new message with what the JSON says and defaults elsewhere. */
+  /** Parses JSON into a new message. Missing fields keep their defaults. */
   @Override
   public Message read(JsonIn in) {
     Message.Builder into = prototype.newBuilderForType();
@@ -55,7 +58,7 @@ public final class Shape implements JsonType {
     return type.cast(read(in));
   }
 
-  /** Lays what the JSON says over {@code into}; what it does not mention stays. */
+  /** Merges JSON into {@code into}. Fields that the JSON omits keep their values. */
   public void merge(JsonIn in, Message.Builder into) {
     JsonIn.Members object = in.members();
     merge(object, into);
@@ -86,7 +89,7 @@ public final class Shape implements JsonType {
     return false;
   }
 
-  /** Collects the rows, in the order in which they are written. */
+  /** Builds a JSON mapping. Fields are written in the order in which they are added. */
   public static final class Builder {
     private final Message prototype;
     private final Descriptor descriptor;
@@ -97,7 +100,7 @@ public final class Shape implements JsonType {
       this.descriptor = prototype.getDescriptorForType();
     }
 
-    /** Left out when empty. */
+    /** Adds a field that is omitted when empty. */
     public Builder field(String json, String proto) {
       return add(json, proto, usual(proto), Field.Absence.OMITTED);
     }
@@ -106,7 +109,7 @@ public final class Shape implements JsonType {
       return add(json, proto, type, Field.Absence.OMITTED);
     }
 
-    /** Written even when empty. */
+    /** Adds a field that is written even when empty. */
     public Builder always(String json, String proto) {
       return add(json, proto, usual(proto), Field.Absence.WRITTEN);
     }
@@ -115,17 +118,17 @@ public final class Shape implements JsonType {
       return add(json, proto, type, Field.Absence.WRITTEN);
     }
 
-    /** Written as null when absent. */
+    /** Adds a field that is written as null when absent. */
     public Builder orNull(String json, String proto, JsonType type) {
       return add(json, proto, type, Field.Absence.NULL);
     }
 
-    /** Written as {@code {}} when absent. */
+    /** Adds a field that is written as {@code {}} when absent. */
     public Builder orEmpty(String json, String proto, JsonType type) {
       return add(json, proto, type, Field.Absence.EMPTY_OBJECT);
     }
 
-    /** Must be in the JSON. */
+    /** Adds a field that clients must set. */
     public Builder required(String json, String proto) {
       always(json, proto);
       return check(
@@ -136,37 +139,40 @@ public final class Shape implements JsonType {
           });
     }
 
-    /** Taken from clients, never shown: keys. */
+    /** Adds an input-only field, such as a private key. */
     public Builder secret(String json, String proto, JsonType type) {
       members.add(new Field(json, find(proto), type, Field.Absence.NEVER_WRITTEN));
       return this;
     }
 
-    /** Makes the last row one that exists only from API version 1.{@code minor} on. */
+    /** Ignores the last added field in requests older than API version 1.{@code minor}. */
     public Builder since(int minor) {
       members.add(new Since(minor, members.removeLast()));
       return this;
     }
 
-    /** A message field whose own fields stand in this JSON object. */
+    /** Flattens a nested message's fields into this JSON object. */
     public Builder inline(String proto, Shape shape) {
       members.add(new Inline(find(proto), shape));
       return this;
     }
 
-    /** A JSON object whose fields belong to this message; {@code shape} is of the same message. */
+    /**
+     * Nests some of this message's fields in a JSON object. {@code shape} maps the same message
+     * type.
+     */
     public Builder group(String json, Shape shape) {
       members.add(new Group(json, shape));
       return this;
     }
 
-    /** Runs after the rows before it were read. */
+    /** Adds a step that runs after the preceding fields are read. */
     public Builder check(Check check) {
       members.add(check);
       return this;
     }
 
-    /** A row that only writes. */
+    /** Adds a custom output-only step. */
     public Builder written(BiConsumer<Message, ObjectNode> writer) {
       return member(new Written(writer));
     }
@@ -176,7 +182,7 @@ public final class Shape implements JsonType {
       return this;
     }
 
-    /** Names that clients may send and that mean nothing here. */
+    /** Accepts and ignores these JSON fields. */
     public Builder ignored(String... names) {
       return check(
           (in, into) -> {
@@ -209,7 +215,7 @@ public final class Shape implements JsonType {
     }
   }
 
-  /** A row that only reads: it may refuse, or set what depends on several fields. */
+  /** An input-only step of a JSON mapping, which validates fields or sets derived values. */
   @FunctionalInterface
   public interface Check extends Member {
     @Override
@@ -267,13 +273,12 @@ public final class Shape implements JsonType {
     }
   }
 
-  /** Whether {@code field} tells absent from empty by itself. */
+  /** Returns whether protobuf distinguishes unset from empty for {@code field}. */
   static boolean hasPresence(FieldDescriptor field) {
     return !field.isRepeated()
         && (field.getJavaType() == JavaType.MESSAGE || field.getContainingOneof() != null);
   }
 
-  /** For callers that hold a node rather than a message. */
   static JsonNode emptyObject() {
     return JsonNodeFactory.instance.objectNode();
   }

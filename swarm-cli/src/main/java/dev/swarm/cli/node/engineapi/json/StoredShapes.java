@@ -5,7 +5,7 @@ import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretSpec;
 
-/** JSON shapes of secrets and configs. A manager hands out a secret without its data. */
+/** JSON mappings for secrets and configs. Managers return secrets without their data. */
 public final class StoredShapes {
   public static final Shape SECRET_SPEC =
       Shape.of(SecretSpec.getDefaultInstance())
@@ -24,7 +24,7 @@ public final class StoredShapes {
           .since(37)
           .build();
 
-  /** A secret; only ever written. */
+  /** A secret; output only. */
   public static final Shape SECRET =
       Shape.of(Secret.getDefaultInstance())
           .always("ID", "id")
@@ -32,7 +32,7 @@ public final class StoredShapes {
           .always("Spec", "spec", SECRET_SPEC)
           .build();
 
-  /** A config; only ever written. */
+  /** A config; output only. */
   public static final Shape CONFIG =
       Shape.of(Config.getDefaultInstance())
           .always("ID", "id")

@@ -17,7 +17,7 @@ import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.TaskStatus;
 import docker.swarmkit.v1.VolumeAttachment;
 
-/** JSON shapes of TaskSpec, and of the task as users see it. */
+/** JSON mappings for tasks and their specs in the Engine API. */
 public final class TaskShapes {
   private static final Shape LIMITS =
       Shape.of(Resources.getDefaultInstance())
@@ -45,7 +45,7 @@ public final class TaskShapes {
 
   private static final Shape RESTART_POLICY =
       Shape.of(RestartPolicy.getDefaultInstance())
-          // The message's own zero is "none"; a policy that does not say is "any".
+          // The protobuf default is "none", but Docker's default is "any".
           .check((in, into) -> ((RestartPolicy.Builder) into).setCondition(RestartCondition.ANY))
           .member(new RestartConditionMember())
           .field("Delay", "delay", Scalar.DURATION_OR_ABSENT)
@@ -114,7 +114,7 @@ public final class TaskShapes {
                   .build())
           .build();
 
-  /** A task; only ever written. */
+  /** A task; output only. */
   public static final Shape TASK =
       Shape.of(Task.getDefaultInstance())
           .always("ID", "id")
@@ -162,7 +162,7 @@ public final class TaskShapes {
     }
   }
 
-  /** In JSON a limit among the others, in the message a field of the container. */
+  /** Maps {@code Resources.Limits.Pids} in JSON to the PID limit of the protobuf container spec. */
   private static final class PidsLimit implements Shape.Member {
     private static final int SINCE = 41;
 

@@ -21,19 +21,19 @@ public final class Times {
 
   private Times() {}
 
-  /**
-   * Fractions without trailing zeros. A time outside years 1 to 9999 counts as the nearest in it.
-   */
+  /** Formats a time without trailing zeros in the fraction, clamped to the years 1 to 9999. */
   public static String rfc3339(Timestamp time) {
     return TRIMMED.format(instant(time));
   }
 
-  /** Always nine digits of fraction, so that log lines align. */
+  /** Formats a time with nine fraction digits, so that log lines align. */
   public static String rfc3339Padded(Timestamp time) {
     return PADDED.format(instant(time));
   }
 
-  /** The nearest instant that has a four-digit year: a worker's clock may report anything. */
+  /**
+   * Converts a timestamp, clamped to four-digit years because a worker's clock may report anything.
+   */
   static Instant instant(Timestamp time) {
     long seconds = Math.clamp(time.getSeconds(), FIRST.getEpochSecond(), LAST.getEpochSecond());
     return Instant.ofEpochSecond(
@@ -47,7 +47,7 @@ public final class Times {
         .build();
   }
 
-  /** Saturates at what a 64-bit number of nanoseconds holds, about 292 years. */
+  /** Converts a duration to nanoseconds, saturating at about 292 years. */
   public static long nanos(Duration duration) {
     try {
       return Math.addExact(

@@ -1,6 +1,6 @@
 /**
- * The Docker Engine API's JSON and the swarm's messages, each pair described once and mapped both
- * ways.
+ * Two-way mappings ({@link Shape}) between the Docker Engine API's JSON and SwarmKit's protobuf
+ * messages.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.json;

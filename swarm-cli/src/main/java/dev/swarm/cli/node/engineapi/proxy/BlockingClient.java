@@ -6,7 +6,10 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
 
-/** A client's connection for threads that wait: one that reads and one that writes. */
+/**
+ * Provides blocking I/O on a client's asynchronous Jetty connection, for one reader thread and one
+ * writer thread.
+ */
 final class BlockingClient {
   private final EndPoint connection;
 
@@ -14,7 +17,7 @@ final class BlockingClient {
     this.connection = connection;
   }
 
-  /** Waits for bytes, left in {@code buffer} to be taken; false at the end of what is sent. */
+  /** Blocks until {@code buffer} holds bytes from the client. Returns false at end of input. */
   boolean receive(ByteBuffer buffer) throws IOException {
     while (true) {
       BufferUtil.clear(buffer);
@@ -29,7 +32,7 @@ final class BlockingClient {
     }
   }
 
-  /** Returns when the client's side has taken all of {@code bytes}. */
+  /** Writes all of {@code bytes} to the client, blocking as needed. */
   void deliver(ByteBuffer bytes) throws IOException {
     try (Blocker.Callback written = Blocker.callback()) {
       connection.write(written, bytes);

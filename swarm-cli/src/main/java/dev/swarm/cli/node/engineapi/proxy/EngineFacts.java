@@ -5,12 +5,12 @@ import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import java.util.Map;
 
 /**
- * Facts about an engine, from its own replies.
+ * The container engine's supported API versions, and its version and ping responses.
  *
- * @param apiMinorMin the oldest API version it speaks is 1.{@code apiMinorMin}
- * @param apiMinorMax the newest
- * @param version its reply to {@code GET /version}
- * @param ping the headers of its reply to {@code GET /_ping}, names in lower case
+ * @param apiMinorMin the engine's oldest minor API version
+ * @param apiMinorMax the engine's newest minor API version
+ * @param version the response to {@code GET /version}
+ * @param ping the response headers of {@code GET /_ping}, with lower-case names
  */
 public record EngineFacts(
     int apiMinorMin, int apiMinorMax, JsonNode version, Map<String, String> ping) {
@@ -18,7 +18,7 @@ public record EngineFacts(
     ping = Map.copyOf(ping);
   }
 
-  /** What an engine's two replies say; an engine that names no versions is taken to know ours. */
+  /** Parses the engine's responses. A missing API version defaults to the daemon's own limit. */
   static EngineFacts of(JsonNode version, Map<String, String> ping) {
     return new EngineFacts(
         minor(version.path("MinAPIVersion").asText(), ServerIdentity.API_MINOR_MIN),
@@ -36,9 +36,8 @@ public record EngineFacts(
   }
 
   /**
-   * The versions that a daemon in front of this engine advertises. The newest is the engine's, so
-   * that clients can use all of the engine's features. The swarm's routes answer a version that is
-   * newer than the daemon as they answer the daemon's newest.
+   * Returns the API versions to advertise. The newest is the engine's, so that clients can use all
+   * engine features. Swarm routes treat versions that the daemon does not know as its newest.
    */
   ServerIdentity limit(ServerIdentity own) {
     return own.withApi(

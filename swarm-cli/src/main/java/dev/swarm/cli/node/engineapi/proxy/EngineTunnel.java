@@ -21,14 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries a client's connection while it belongs to the engine: bytes go both ways as they come,
- * and each side's end of output is passed on without ending the other. So bodies of any size,
- * replies that trickle, and connections that leave HTTP altogether are all the same. Where request
- * and reply show where they end, the connection comes back after them: the next request may be
- * ours.
+ * Copies bytes in both directions between a client connection and the container engine, and
+ * propagates half-closes. Large bodies, streamed responses and protocol upgrades therefore need no
+ * special handling. If both the request and the response have a defined end, the connection then
+ * returns to the daemon's HTTP server.
  *
- * <p>Each direction has a thread that blocks, which also is the back pressure; between the end of a
- * request and the client's next word none is needed.
+ * <p>Each direction uses one blocking thread, which provides back pressure. No thread is needed to
+ * wait for client input after the request.
  */
 final class EngineTunnel extends AbstractConnection
     implements Connection.UpgradeTo, Connection.UpgradeFrom {
@@ -36,10 +35,10 @@ final class EngineTunnel extends AbstractConnection
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineTunnel.class);
 
-  /** After the engine's last byte the client has this long to send or to hang up. */
+  /** The client's idle timeout after the engine has closed its side. */
   private static final long LINGER_MILLIS = 30_000;
 
-  /** What a client may still send to an engine that no longer listens, before it is cut off. */
+  /** The most client bytes to discard after the engine has stopped reading. */
   private static final long DRAIN_BYTES_MAX = 8 << 20;
 
   private static final byte[] NO_REPLY =
@@ -57,8 +56,8 @@ final class EngineTunnel extends AbstractConnection
   private ByteBuffer late = BufferUtil.EMPTY_BUFFER;
 
   /**
-   * @param engine connected and blocking; closed by this
-   * @param then what has the client's connection after this exchange
+   * @param engine a connected, blocking channel, which the tunnel closes
+   * @param then creates the Jetty connection that reads the client's next request
    */
   EngineTunnel(
       EndPoint client,
@@ -85,13 +84,13 @@ final class EngineTunnel extends AbstractConnection
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** What the client sent after the head, already received. */
+  /** Accepts the bytes that Jetty has already read beyond the request headers. */
   @Override
   public void onUpgradeTo(ByteBuffer received) {
     early = received;
   }
 
-  /** What the client sent after the exchange. */
+  /** Returns the bytes of the client's next request that the tunnel has already read. */
   @Override
   public ByteBuffer onUpgradeFrom() {
     return late;
@@ -105,7 +104,7 @@ final class EngineTunnel extends AbstractConnection
     State state = passed.framed() ? request.read(passed.head().duplicate()) : State.ENDLESS;
     Direction toEngine = buffer -> toEngine(request, state, buffer);
     if (state == State.OVER) {
-      // Nothing to wait for, and to wake a thread takes longer than to send a head.
+      // The request is complete, and sending it is faster than waking a thread.
       run(toEngine);
     } else {
       getExecutor().execute(() -> run(toEngine));
@@ -127,8 +126,8 @@ final class EngineTunnel extends AbstractConnection
     try {
       direction.copy(buffer.getByteBuffer());
     } catch (IOException e) {
-      // Closed by ourselves, when the exchange was over; or one side is gone: the other must
-      // notice, whatever it was doing.
+      // A closed channel is expected after a completed exchange. Otherwise, one side has failed:
+      // close the tunnel so that the other side notices.
       if (!(e instanceof ClosedChannelException && successor.isOurs())) {
         LOG.debug("a proxied connection to the engine failed: {}", e.toString());
         getEndPoint().close(e);
@@ -184,7 +183,9 @@ final class EngineTunnel extends AbstractConnection
     }
   }
 
-  /** Sends on what comes as long as it comes. */
+  /**
+   * Forwards all client input to the engine, until the client ends it or the engine stops reading.
+   */
   private void sendAll(ByteBuffer first, boolean taken, ByteBuffer buffer) throws IOException {
     boolean takes = taken && send(first);
     while (takes && client.receive(buffer)) {
@@ -203,7 +204,9 @@ final class EngineTunnel extends AbstractConnection
     directionEnds();
   }
 
-  /** False if the engine takes no more; what it said before may still be on its way. */
+  /**
+   * Writes to the engine. Returns false if it has stopped reading; its response may still arrive.
+   */
   private boolean send(ByteBuffer bytes) {
     try {
       while (bytes.hasRemaining()) {
@@ -215,7 +218,10 @@ final class EngineTunnel extends AbstractConnection
     }
   }
 
-  /** So that a client which first sends everything comes to read why the engine refused it. */
+  /**
+   * Discards client input, so that a client that sends everything first can read the engine's
+   * error.
+   */
   private void drain(ByteBuffer buffer) throws IOException {
     long drained = 0;
     while (drained < DRAIN_BYTES_MAX && client.receive(buffer)) {
@@ -233,7 +239,7 @@ final class EngineTunnel extends AbstractConnection
     getEndPoint().close(cause);
   }
 
-  /** Whatever the client says after its request; this returns when there is nothing yet. */
+  /** Reads what the client sends after its request, without blocking. */
   private void hear(ByteBuffer buffer) throws IOException {
     BufferUtil.clear(buffer);
     int count = getEndPoint().fill(buffer);
@@ -277,7 +283,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Where the reply stands with {@code bytes}; an engine that says more than that is let say on.
+   * Parses more response bytes and returns the new state. If the response has no defined end, or
+   * data follows it, the engine keeps the connection.
    */
   private State next(MessageEnd reply, State before, ByteBuffer bytes) throws IOException {
     successor.engineSpeaks();

@@ -11,46 +11,49 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
 
 /**
- * The local engine behind this daemon: it answers everything that is not the swarm's. Calls block
- * and may be made from many threads.
+ * A client for the local container engine, which serves all non-swarm API requests. Thread-safe;
+ * calls block.
  */
 public interface InnerEngine {
   /** Called once, when the server has its connectors but has not started. */
   void startWith(Server server);
 
-  /** What the engine last said of itself; empty until it first answered. Takes seconds at most. */
+  /**
+   * Returns the engine's last reported version information, or empty if it has never answered.
+   * Blocks for seconds at most.
+   */
   Optional<EngineFacts> facts();
 
   /**
-   * The engine's reply to a GET.
+   * Sends a GET to the engine and returns the JSON response.
    *
-   * @param target path with its version prefix, and query, encoded
-   * @throws ApiRejection the engine's own refusal, or 503 if it cannot be reached or breaks off
+   * @param target the encoded path and query, including any version prefix
+   * @throws ApiRejection the engine's error, or 503 if the connection fails
    */
   JsonNode get(String target);
 
-  /** The engine's reply to a POST without a body; else as {@link #get}. */
+  /** Like {@link #get}, but sends a POST without a body. */
   JsonNode post(String target);
 
-  /** The engine's reply to a POST, missing if it has no body; else as {@link #get}. */
+  /** Like {@link #get}, but sends a POST. An empty response yields a missing node. */
   JsonNode post(String target, JsonNode body);
 
   /**
-   * A GET's reply that may go on for ever.
+   * Sends a GET and returns the response as a stream, which may never end.
    *
-   * @throws ApiRejection the engine's own refusal
-   * @throws IOException if the engine cannot be reached or breaks off, in a sentence for the user
+   * @throws ApiRejection the engine's error
+   * @throws IOException if the connection fails, with a message for the user
    */
   Streaming stream(String target) throws IOException;
 
   /**
-   * Answers requests that are not ours. It gets each request untouched, its version prefix included
-   * and nothing of its body read unless it is in {@link RequestHead#BODY}, and may take over the
-   * connection.
+   * Returns the handler that proxies requests to the engine, and may take over the connection. Each
+   * request keeps its version prefix, and its body is unread unless it is in {@link
+   * RequestHead#BODY}.
    */
   Handler passThrough();
 
-  /** A body as it comes; closing it, from any thread, aborts the request. */
+  /** A streamed response body from the engine. Closing it, from any thread, aborts the request. */
   interface Streaming extends Closeable {
     InputStream body();
   }

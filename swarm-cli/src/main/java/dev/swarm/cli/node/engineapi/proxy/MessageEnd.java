@@ -10,14 +10,14 @@ import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.HttpVersion;
 
-/** Finds the end of an HTTP message while its bytes pass by. For one thread. */
+/** Detects the end of an HTTP message by parsing its bytes as they are proxied. Not thread-safe. */
 final class MessageEnd {
-  /** What is known of the message. */
+  /** Whether an HTTP message is incomplete, is complete, or lasts until the connection closes. */
   enum State {
     UNDER_WAY,
-    /** It has ended, and the next one may begin. */
+    /** The message is complete, and another may follow. */
     OVER,
-    /** Only the end of the connection is its end, or it is no HTTP. */
+    /** The connection cannot carry another message, or the data is not HTTP. */
     ENDLESS
   }
 
@@ -45,15 +45,15 @@ final class MessageEnd {
   }
 
   /**
-   * The end of the last of all replies to one request, after those that only say to go on.
+   * Creates a detector for the final response to a request, skipping interim (1xx) responses.
    *
-   * @param toHead the request is a HEAD, so the reply has no body whatever it says
+   * @param toHead whether the request is a HEAD, whose response never has a body
    */
   static MessageEnd ofReply(boolean toHead) {
     return new MessageEnd(false, toHead);
   }
 
-  /** Reads on; once it is over, what is left in {@code bytes} comes after the message. */
+  /** Parses more bytes. Any bytes after the message's end remain in {@code bytes}. */
   State read(ByteBuffer bytes) {
     while (bytes.hasRemaining() && state == State.UNDER_WAY) {
       int before = bytes.remaining();
@@ -100,7 +100,7 @@ final class MessageEnd {
     @Override
     public void parsedHeader(HttpField field) {}
 
-    /** So the parser calls what is wrong in a body. */
+    /** Jetty's parser also calls this for a malformed body. */
     @Override
     public void earlyEOF() {
       state = State.ENDLESS;

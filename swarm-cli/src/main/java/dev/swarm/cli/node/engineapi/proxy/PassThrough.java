@@ -18,8 +18,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Hands a client's connection over to the engine: for one exchange if that shows where it ends,
- * else for the rest of its life.
+ * Proxies a request by tunnelling the client's connection to the container engine: for one exchange
+ * if that has a defined end, otherwise until the connection closes.
  */
 final class PassThrough extends Handler.Abstract {
   private final Path socket;
@@ -55,7 +55,7 @@ final class PassThrough extends Handler.Abstract {
     return true;
   }
 
-  /** What a client is told while nobody answers at {@code socket}. */
+  /** Returns the 503 error for an engine that cannot be reached at {@code socket}. */
   static ApiRejection gone(Path socket, IOException why) {
     return ApiRejection.unavailable(
         "the container engine cannot be reached at unix://"

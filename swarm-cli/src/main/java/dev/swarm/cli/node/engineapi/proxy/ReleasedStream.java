@@ -10,8 +10,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stream of a request whose connection another takes over as it is: when the request completes, no
- * reply of ours is sent and nothing of its body is read.
+ * Stops Jetty from reading the body of a request or sending a response, so that the tunnel to the
+ * container engine can take over the connection.
  */
 final class ReleasedStream implements HttpStream {
   private final HttpStream stream;

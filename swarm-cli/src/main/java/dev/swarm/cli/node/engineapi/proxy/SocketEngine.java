@@ -17,11 +17,16 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.component.LifeCycle;
 
-/** The engine that listens on a unix socket of this machine. */
+/**
+ * A client for the local container engine's unix socket. It caches the engine's version
+ * information.
+ */
 public final class SocketEngine implements InnerEngine {
   private static final Duration FACTS_PATIENCE = Duration.ofMillis(500);
 
-  /** Before anything is known a client would be told of versions that the engine may not speak. */
+  /**
+   * Longer, because until the first answer the daemon may advertise versions that the engine lacks.
+   */
   private static final Duration FIRST_PATIENCE = Duration.ofSeconds(5);
 
   private static final Duration FACTS_LAST = Duration.ofSeconds(10);
@@ -85,7 +90,9 @@ public final class SocketEngine implements InnerEngine {
     }
   }
 
-  /** While the engine restarts clients are told the versions that it had. */
+  /**
+   * Queries the engine again, and keeps the old values if it does not answer, as during a restart.
+   */
   private Known renewed(Optional<EngineFacts> old) {
     Optional<EngineFacts> asked = ask(old.isEmpty() ? firstWords : words);
     return asked.isPresent()

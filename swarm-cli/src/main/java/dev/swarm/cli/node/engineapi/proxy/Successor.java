@@ -4,20 +4,22 @@ import java.nio.ByteBuffer;
 import org.eclipse.jetty.util.BufferUtil;
 
 /**
- * Decides who reads a client's connection after a request to the engine: still the engine, if the
- * exchange leaves HTTP or lasts until somebody ends it, or we again. It is decided once; what the
- * client sends before that waits. For all threads.
+ * Decides whether the daemon or the container engine owns a client's connection after a proxied
+ * request. The engine keeps it after a protocol upgrade or a response without a defined end. The
+ * decision is final, and further client input is held until it is made. Thread-safe.
  */
 final class Successor {
-  /** What comes of it. */
+  /** Callbacks that hand a client's connection to its next owner, the daemon or the engine. */
   interface Ways {
-    /** Request and reply are over, and the engine is done with this connection. */
+    /**
+     * Called when the request and response are complete, and again if the client then disconnects.
+     */
     void exchangeEnds(boolean clientHasEnded);
 
-    /** The client's next request, or its beginning. Called once at most. */
+    /** Hands the start of the client's next request to the daemon. Called at most once. */
     void toUs(ByteBuffer first);
 
-    /** What the client says to the engine beyond its request. Called once at most. */
+    /** Hands the client's input after its request to the engine. Called at most once. */
     void toEngine(ByteBuffer first);
   }
 
@@ -38,7 +40,8 @@ final class Successor {
   private ByteBuffer waiting = BufferUtil.EMPTY_BUFFER;
 
   /**
-   * @param inputMayComeFirst what follows the request before the engine says a word is input for it
+   * @param inputMayComeFirst whether client bytes that arrive before any response belong to the
+   *     engine
    */
   Successor(boolean inputMayComeFirst, Ways ways) {
     this.inputMayComeFirst = inputMayComeFirst;
@@ -53,7 +56,9 @@ final class Successor {
     engineSpoke = true;
   }
 
-  /** The engine has the connection to its end; false if it is ours already. */
+  /**
+   * Gives the connection to the engine permanently. Returns false if the daemon already owns it.
+   */
   boolean isTheEngine() {
     synchronized (this) {
       if (whose == Whose.OURS) {
@@ -66,8 +71,8 @@ final class Successor {
   }
 
   /**
-   * The engine hangs up. True if the connection is the engine's to its end; false if it is ours, or
-   * will be as soon as the sender of the request comes to its next line.
+   * Handles the engine's end of output. Returns true if the engine keeps the connection, and false
+   * if the daemon owns it or will once the request's last write returns.
    */
   boolean engineEnds() {
     synchronized (this) {
@@ -78,12 +83,12 @@ final class Successor {
     return isTheEngine();
   }
 
-  /** What the engine is about to be sent is the last of the request. */
+  /** Records that the request's last bytes are about to be sent to the engine. */
   synchronized void requestEnds() {
     requestEnds = true;
   }
 
-  /** The engine was sent all of it, or takes no more. */
+  /** Records that the whole request was sent, or that the engine has stopped reading. */
   void requestIsOver() {
     synchronized (this) {
       requestOver = true;
@@ -91,7 +96,10 @@ final class Successor {
     endIfBothAreOver();
   }
 
-  /** All of it is delivered. True if the connection is ours now. */
+  /**
+   * Records that the whole response was delivered. Returns true if the daemon now owns the
+   * connection.
+   */
   boolean replyIsOver() {
     synchronized (this) {
       replyOver = true;
@@ -113,7 +121,7 @@ final class Successor {
     goOn();
   }
 
-  /** After its request; {@code bytes} are not used again by the caller. */
+  /** Handles client input after the request. The caller must not reuse {@code bytes}. */
   void clientSent(ByteBuffer bytes) {
     synchronized (this) {
       waiting = bytes;
@@ -124,7 +132,10 @@ final class Successor {
     goOn();
   }
 
-  /** After its request. True if the connection is not ours, so that the engine is to be told. */
+  /**
+   * Handles the client's end of input after the request. Returns true if it must be propagated to
+   * the engine.
+   */
   boolean clientEnds() {
     synchronized (this) {
       clientEnded = true;

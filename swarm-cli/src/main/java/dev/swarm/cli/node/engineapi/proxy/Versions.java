@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The API versions advertised to clients: up to the engine's newest, if there is an engine.
  *
- * @param own this machine with the versions that this program speaks
+ * @param own has the API versions that the daemon implements
  */
 public record Versions(ServerIdentity own, Optional<InnerEngine> engine) {
 

@@ -11,8 +11,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Answers in place of an inner engine where there is none: tells its paths from paths that nobody
- * has.
+ * Handles non-swarm requests if the daemon has no container engine: 503 for engine paths, 404 for
+ * unknown paths.
  */
 public final class WithoutEngine extends Handler.Abstract {
   private static final Set<String> ENGINE_PATHS =

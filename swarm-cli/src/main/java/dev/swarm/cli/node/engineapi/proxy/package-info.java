@@ -1,6 +1,6 @@
 /**
- * The engine behind the API: requests are passed through to it untouched; here are its facts, and
- * the answers where there is none.
+ * The proxy to the local container engine, API version negotiation, and the error responses of a
+ * daemon without an engine.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.proxy;

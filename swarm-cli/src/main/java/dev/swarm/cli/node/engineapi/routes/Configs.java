@@ -14,7 +14,7 @@ import docker.swarmkit.v1.Version;
 import java.util.List;
 import java.util.Set;
 
-/** The swarm's configs. */
+/** Lists, finds, creates, updates and removes swarm configs through the leader's control API. */
 record Configs(SwarmClient swarm) implements PayloadCalls<Config, ConfigSpec> {
   @Override
   public String noun() {

@@ -13,7 +13,7 @@ import java.util.Set;
  * must not see them as aliases, because its resolver would answer with local containers only.
  */
 final class EndpointAliases {
-  /** Followed by the alias's position. */
+  /** The option name's prefix; the alias's index follows it. */
   private static final String OPTION = "dev.swarm.alias.";
 
   private EndpointAliases() {}

@@ -4,8 +4,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * Queue of lines for one client, from several sources. A client that falls too far behind is cut
- * off: it must not believe that it has seen everything.
+ * A bounded queue of event lines for one client, from several sources. On overflow the stream ends,
+ * so that the client does not miss events unknowingly.
  */
 final class EventFeed {
   static final int LINES_MAX = 4096;
@@ -13,7 +13,7 @@ final class EventFeed {
 
   private final BlockingQueue<byte[]> lines = new LinkedBlockingQueue<>(LINES_MAX);
 
-  /** From any thread; never blocks. */
+  /** Queues a line without blocking. Thread-safe. */
   void offer(byte[] line) {
     if (!lines.offer(line)) {
       lines.clear();
@@ -21,7 +21,7 @@ final class EventFeed {
     }
   }
 
-  /** What was offered before still comes. */
+  /** Ends the stream after the queued lines, or discards them if the queue is full. */
   void end() {
     if (!lines.offer(END)) {
       lines.clear();
@@ -29,7 +29,7 @@ final class EventFeed {
     }
   }
 
-  /** Waits for the next line; an empty one is the end. */
+  /** Waits for the next line. An empty array marks the end of the stream. */
   byte[] next() throws InterruptedException {
     return lines.take();
   }

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Filter of the events that a client asked for, by the rules of the engine's own filters. */
+/** Applies a client's {@code /events} filters to swarm events, following Docker Engine's rules. */
 record EventFilter(QueryFilters filters) {
-  /** Filters that take an id or a name, or the beginning of one, of whatever the event is about. */
+  /** Filters that match a prefix of the ID or name of the event's object. */
   private static final List<String> BY_NAME =
       List.of(
           "config",

@@ -26,7 +26,9 @@ import java.util.function.Consumer;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/** Route {@code /events}: the engine's and the swarm's, as one stream. */
+/**
+ * Serves {@code /events} by merging the container engine's events and the swarm's into one stream.
+ */
 final class EventRoutes {
   private final SwarmEvents events;
   private final Optional<InnerEngine> engine;
@@ -43,9 +45,10 @@ final class EventRoutes {
   private record Line(long timeNano, byte[] bytes) {}
 
   /**
-   * What a client asked for.
+   * The filters and time range of an {@code /events} request.
    *
-   * @param now when it did so: what is before is asked of both sides' memory, and sorted
+   * @param now the request's time; earlier events come from the engine's and the swarm's history,
+   *     sorted
    */
   private record Wish(
       Exchange exchange,
@@ -68,7 +71,7 @@ final class EventRoutes {
           && until.filter(event.at()::isAfter).isEmpty();
     }
 
-    /** The engine's path for the past, or for the rest. */
+    /** Returns the engine's path and query for the events before {@code now}. */
     String past() {
       Instant end = until.filter(now::isAfter).orElse(now);
       return target(since, Optional.of(end));
@@ -204,13 +207,14 @@ final class EventRoutes {
   }
 
   /**
-   * When the engine's stream ends, all does: the client would not know that it misses something.
+   * Copies the engine's events to the feed, and then ends the feed so that the client misses none
+   * unknowingly.
    */
   private void copy(InnerEngine.Streaming reply, EventFeed feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));
     } catch (IOException e) {
-      // Aborted by us, or the engine ended: the same to the client.
+      // The daemon aborted the request or the engine stopped; either ends the stream.
     } finally {
       feed.end();
     }

@@ -17,8 +17,8 @@ import java.time.Instant;
 import java.util.Locale;
 
 /**
- * Route {@code /swarm/health}. A swarm without a quorum is an answer too, and no error: whoever
- * asks wants to know.
+ * Serves the cluster health report at {@code /swarm/health}. A lost quorum is part of the report,
+ * not an HTTP error.
  */
 final class HealthRoutes {
   private static final double NANOS_PER_MILLI = 1e6;

@@ -10,7 +10,7 @@ import dev.swarm.v1.ListInvitationsRequest;
 import dev.swarm.v1.RemoveInvitationRequest;
 import java.io.IOException;
 
-/** Routes under {@code /swarm/join-tokens}: those with limits. */
+/** Routes under {@code /swarm/join-tokens}, for join tokens with an expiry time or a use limit. */
 final class InvitationRoutes {
   private final SwarmClient swarm;
 

@@ -13,17 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * This machine's membership in a swarm, as the HTTP front needs it. Every method may be called from
- * many threads and may block; what cannot be done is thrown as {@link ApiRejection}.
+ * The local node's swarm operations that the API routes need, such as init, join and leave. Methods
+ * are thread-safe, may block, and report errors as {@link ApiRejection}.
  */
 public interface LocalMembership {
-  /** Where this node stands now; never blocks for long, as every ping asks it. */
+  /** Returns this node's status. Must be fast, because every ping calls it. */
   LocalNodeStatus status();
 
-  /**
-   * Where this node stands, for a call that only a manager answers: one that has just started is
-   * waited for a few seconds.
-   */
+  /** Like {@link #status}, but waits a few seconds for a manager that is starting. */
   default LocalNodeStatus managerStatus() {
     return status();
   }
@@ -39,11 +36,12 @@ public interface LocalMembership {
   }
 
   /**
-   * How the swarm is, with a leader or without; refused where this node is no manager that runs.
+   * Returns the cluster's health, even without a leader. Fails unless this node is a running
+   * manager.
    */
   HealthReport health();
 
-  /** What is wrong with this node's own part, each in a sentence; never blocks. */
+  /** Returns warning messages about this node. Never blocks. */
   default List<String> warnings() {
     return List.of();
   }
@@ -56,57 +54,59 @@ public interface LocalMembership {
   String init(InitRequest request);
 
   /**
-   * The swarm's state as it is now, with all that anybody was told before; refused where this node
-   * is no manager or nobody leads.
+   * Takes a backup that includes every acknowledged change. Fails if this node is not a manager or
+   * there is no leader.
    *
-   * @param key to seal it with; empty for a new one
+   * @param key the encryption key; empty to generate one
    */
   Backup backup(String key);
 
   /**
-   * Has a swarm go on from a backup, with this node as its only manager.
+   * Restores a swarm from a backup, with this node as its only manager.
    *
    * @return the node's id
    */
   String restore(RestoreRequest request);
 
-  /** Returns once this node is a member; on failure nothing has changed. */
+  /** Joins a swarm, and returns once this node is a member. */
   void join(JoinRequest request);
 
   /**
-   * Has this worker look for its own swarm's managers at {@code addresses} and at no others.
-   * Returns once one has taken it in.
+   * Reconnects this worker to its swarm through the managers at {@code addresses} only. Returns
+   * once a manager has accepted it.
    *
-   * @param token by which any node whose certificate has expired gets another one; empty without
+   * @param token a readmission token, for any node whose certificate has expired; otherwise empty
    */
   void rejoin(List<String> addresses, String token);
 
   /**
-   * Has this node be found at another address from now on. Returns once the managers know it.
+   * Changes this node's advertised address. Returns once the managers know it.
    *
-   * @param listen host:port to listen at as a manager; empty for where it listens now
+   * @param listen the manager's host:port; empty to keep the current one
    */
   void move(String advertise, String listen);
 
-  /** Stops this node's part in the swarm and forgets it; {@code force} skips the checks. */
+  /** Leaves the swarm and deletes the local swarm state. {@code force} skips the safety checks. */
   void leave(boolean force);
 
   /**
-   * A place on the swarm's network for a container of the local engine.
+   * Allocates an attachment to a swarm network for a standalone container.
    *
-   * @return nothing if the swarm has no such network
+   * @return empty if the swarm has no such network
    */
   Optional<ContainerAttachment> takePlace(AttachmentRequest request);
 
-  /** Gives a place back that no container has come to; as far as that works, for it expires too. */
+  /** Releases an unused network attachment. Best effort, because it also expires. */
   void returnPlace(ContainerAttachment place);
 
-  /** The key that unlocks managers after a restart, readable form; empty if auto-lock is off. */
+  /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */
   String unlockKey();
 
-  /** Returns once this manager's disk has the lock settings of that cluster version or later. */
+  /**
+   * Waits until this manager has stored the auto-lock settings of that cluster version or later.
+   */
   default void awaitKeysStored(long clusterVersion) {}
 
-  /** Unlocks this manager; a wrong key is a 401, a node that is not locked a 409. */
+  /** Unlocks this manager. Fails with 401 for a wrong key, and 409 if the node is not locked. */
   void unlock(String key);
 }

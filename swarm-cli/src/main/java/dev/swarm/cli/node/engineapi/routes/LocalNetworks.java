@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Networks of the local engine, some of which are this node's part of one of the swarm's. */
+/**
+ * Queries the local container engine's networks. A <i>local instance</i> is an engine network that
+ * implements a swarm network on this node.
+ */
 final class LocalNetworks {
   /** Length of the ids that clients print. A shorter prefix could be another network's name. */
   private static final int SHORT_ID = 12;
@@ -24,13 +27,16 @@ final class LocalNetworks {
     this.engine = engine;
   }
 
-  /** The id of the swarm's network that this one of the engine's stands for. */
+  /** Returns the swarm network's ID if {@code local} is a local instance of one. */
   static Optional<String> swarmId(JsonNode local) {
     String id = local.path("Labels").path(Network.ID_LABEL).asText();
     return id.isEmpty() ? Optional.empty() : Optional.of(id);
   }
 
-  /** A network as clients know it that stands for one of the swarm's. */
+  /**
+   * Gives a local instance its swarm network's ID, scope and driver. Returns other networks
+   * unchanged.
+   */
   static JsonNode asSwarms(JsonNode local) {
     Optional<String> id = swarmId(local);
     if (id.isEmpty()) {
@@ -44,7 +50,7 @@ final class LocalNetworks {
     return out;
   }
 
-  /** The engine's network of this name or id, its own or one that stands for the swarm's. */
+  /** Finds an engine network by its name, its engine ID or its swarm network's ID. */
   Optional<JsonNode> find(String name) {
     try {
       return Optional.of(engine.get("/networks/" + escaped(name)));
@@ -74,7 +80,7 @@ final class LocalNetworks {
         "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
   }
 
-  /** What stands for the swarm's network {@code id} here. */
+  /** Returns the local instance of the swarm network {@code id}, if there is one. */
   Optional<JsonNode> ofSwarm(String id) {
     JsonNode found = labelled(Network.ID_LABEL + "=" + id);
     return found.isEmpty()
@@ -86,7 +92,7 @@ final class LocalNetworks {
     return engine.get("/containers/" + escaped(name) + "/json");
   }
 
-  /** Takes a container off a network of the engine's. */
+  /** Disconnects a container from an engine network. */
   void disconnect(String network, String container) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", container);
     var _ = engine.post("/networks/" + escaped(network) + "/disconnect", body);

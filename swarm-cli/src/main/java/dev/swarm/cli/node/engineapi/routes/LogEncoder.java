@@ -13,14 +13,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Writes log messages as Docker's clients read them. */
+/** Encodes service log messages in Docker's raw or multiplexed log stream format. */
 record LogEncoder(Style style) {
   private static final String CONTEXT = "com.docker.swarm";
 
-  /** How the client wants its lines: details are the attributes, sorted, before each line. */
+  /**
+   * The client's log format options. {@code details} prefixes each line with its sorted attributes.
+   */
   record Style(boolean multiplexed, boolean timestamps, boolean details) {}
 
-  /** Empty for a message of no known stream. */
+  /** Encodes a message, or returns an empty array if it is neither stdout nor stderr. */
   byte[] frame(LogMessage message) {
     return switch (message.getStream()) {
       case LOG_STREAM_STDOUT -> frame(LogFrame.Stream.OUT, line(message));
@@ -29,7 +31,7 @@ record LogEncoder(Style style) {
     };
   }
 
-  /** What went wrong in the middle of a stream; clients print it and fail. */
+  /** Encodes an error that occurs mid-stream. Clients print it and fail. */
   byte[] error(String sentence) {
     return frame(
         LogFrame.Stream.SYSTEM_ERROR,
@@ -53,7 +55,9 @@ record LogEncoder(Style style) {
     return out.toByteArray();
   }
 
-  /** What the manager knows of the origin wins over attributes of the same name. */
+  /**
+   * Formats the attributes. The node, service and task IDs override attributes of the same name.
+   */
   private static String details(LogMessage message) {
     Map<String, String> attributes = new TreeMap<>();
     for (LogAttr attribute : message.getAttrsList()) {

@@ -15,16 +15,16 @@ import java.util.Iterator;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Passes logs on from the leader to one client, until they end, the client leaves or the leader
- * fails.
+ * Streams service logs from the leader to one client, until they end, the client disconnects or the
+ * leader fails.
  *
  * @param serving cancelled when the server stops
  */
 record LogRelay(LogsBlockingStub logs, SubscribeLogsRequest request, Context serving) {
   /**
-   * Writes every message as it comes.
+   * Writes each message as it arrives.
    *
-   * @throws IOException if the client went away
+   * @throws IOException if the client disconnected
    */
   void copy(Request client, LogEncoder frames, OutputStream out) throws IOException {
     Context.CancellableContext call = serving.withCancellation();
@@ -53,7 +53,7 @@ record LogRelay(LogsBlockingStub logs, SubscribeLogsRequest request, Context ser
       }
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.CANCELLED) {
-        // The status line is long gone: the stream itself carries the error.
+        // The HTTP status was already sent, so report the error in the stream.
         out.write(frames.error(GrpcErrors.rejection(e).sentence()));
       }
     }

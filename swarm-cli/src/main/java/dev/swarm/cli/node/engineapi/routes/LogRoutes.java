@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 
-/** Routes {@code /services/{id}/logs} and {@code /tasks/{id}/logs}. */
+/** Serves {@code /services/{id}/logs} and {@code /tasks/{id}/logs}. */
 final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
 
@@ -86,7 +86,7 @@ final class LogRoutes {
     return options.build();
   }
 
-  /** On the wire all lines are 0, and the last n are -n-1. */
+  /** Converts {@code tail} to SwarmKit's encoding: 0 for all lines, and -n-1 for the last n. */
   private static long tail(String lines) {
     if (lines.equals("all")) {
       return 0;
@@ -97,7 +97,7 @@ final class LogRoutes {
         return -count - 1L;
       }
     } catch (NumberFormatException e) {
-      // The sentence below says what is wrong.
+      // Reported by the exception below.
     }
     throw ApiRejection.badRequest(
         "tail value must be a positive integer or \"all\", got '" + lines + "'");

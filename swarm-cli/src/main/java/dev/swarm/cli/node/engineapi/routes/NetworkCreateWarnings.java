@@ -8,13 +8,15 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@code Warning} field of the reply that creates a swarm-scoped network. */
+/** Builds the {@code Warning} field of the response to creating a swarm-scoped network. */
 final class NetworkCreateWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(NetworkCreateWarnings.class);
 
   private NetworkCreateWarnings() {}
 
-  /** One warning per line. They are also logged, because the docker CLI does not print them. */
+  /**
+   * Returns the warnings, one per line, and logs them because the docker CLI does not print them.
+   */
   static String report(JsonIn.Members request, NetworkSpec spec) {
     List<String> warnings = new ArrayList<>(NetworkWarnings.of(spec));
     if (is(request, "EnableIPv4", false)) {

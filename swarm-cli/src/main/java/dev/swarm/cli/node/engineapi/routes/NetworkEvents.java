@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives the engine's events about a swarm network the swarm's id and driver. For one event stream
- * and one thread.
+ * Rewrites the container engine's events about a swarm network to use the swarm's network ID and
+ * driver. Each instance serves one event stream and is not thread-safe.
  */
 final class NetworkEvents {
   private final LocalNetworks networks;
 
-  /** By the engine's id. A destroyed network can no longer be looked up, so it is kept here. */
+  /** Networks by engine ID, cached because a destroyed network can no longer be looked up. */
   private final Map<String, JsonNode> known = new HashMap<>();
 
   NetworkEvents(LocalNetworks networks) {

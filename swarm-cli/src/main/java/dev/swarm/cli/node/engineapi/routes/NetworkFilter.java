@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which of the swarm's networks a client asked for. As in a stock engine a name is meant whole
- * here, while the engine's own networks are found by any part of theirs.
+ * Applies a client's network list filters to swarm networks. As in Docker Engine, a swarm network's
+ * name must match in full, whereas local networks match by substring.
  *
- * @param used ids of the networks that a service or a task is on, if that matters
+ * @param used IDs of the networks that services or tasks use; only set for the dangling filter
  */
 record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<String> used) {
   private static final Set<String> FILTERS =
@@ -32,7 +32,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
         filters, dangling, isManager && dangling.isPresent() ? used(swarm) : Set.of());
   }
 
-  /** None if both are asked for. */
+  /** Parses the {@code dangling} filter. Returns empty if it has neither value or both. */
   private static Optional<Boolean> dangling(List<String> asked) {
     Set<Boolean> wanted = new HashSet<>();
     for (String value : asked) {
@@ -105,7 +105,10 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     return rest;
   }
 
-  /** Applies the other filters, to an instance that has the swarm's id and driver. */
+  /**
+   * Applies the ID, driver and scope filters to a local instance that has the swarm's ID and
+   * driver.
+   */
   boolean admitsSwarmFields(JsonNode network) {
     return any("id", network.path("Id").asText()::startsWith)
         && any("driver", network.path("Driver").asText()::equals)

@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Route {@code /networks/prune}: the swarm's networks that nothing uses, and the engine's. */
+/**
+ * Serves {@code /networks/prune}, which removes unused swarm networks and unused local networks.
+ */
 final class NetworkPruning {
   private static final Set<String> FILTERS = Set.of("label", "label!", "until");
 
@@ -58,12 +60,15 @@ final class NetworkPruning {
       }
     }
     ObjectNode out = JsonNodeFactory.instance.objectNode();
-    // Clients know no networks as null, not as an empty list.
+    // Docker returns null instead of an empty list.
     out.set("NetworksDeleted", deleted.isEmpty() ? out.nullNode() : deleted);
     exchange.reply(200, out);
   }
 
-  /** What stands for the swarm's networks goes when the last of its containers does. */
+  /**
+   * Returns the engine's prune path. It excludes the local instances of swarm networks, which are
+   * removed with their last container.
+   */
   private static String target(Exchange exchange, QueryFilters filters) {
     List<String> excluded = new ArrayList<>(filters.get("label!"));
     excluded.add(dev.swarm.core.model.Network.ID_LABEL);
@@ -90,7 +95,7 @@ final class NetworkPruning {
         && (wanted.getValue().isEmpty() || wanted.getValue().equals(labels.get(wanted.getKey())));
   }
 
-  /** Whether it is gone; the leader alone knows what is in use. */
+  /** Removes a network. Returns false if the leader reports it as in use or not found. */
   private boolean remove(Network network) {
     try {
       var request = RemoveNetworkRequest.newBuilder().setNetworkId(network.getId()).build();
@@ -111,7 +116,7 @@ final class NetworkPruning {
     return values.stream().findFirst().map(this::time);
   }
 
-  /** A time, in seconds since 1970 or written out, or how long ago it was: {@code 1h30m}. */
+  /** Parses a Unix time, an RFC 3339 time, or a duration before now such as {@code 1h30m}. */
   private Instant time(String text) {
     try {
       if (text.matches("(?:\\d{1,6}[hms])+")) {

@@ -29,9 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Routes under {@code /networks}, as far as they are the swarm's. */
+/**
+ * Lists, inspects, creates and removes swarm networks under {@code /networks}. Requests for local
+ * networks go to the container engine.
+ */
 final class NetworkRoutes {
-  /** From API 1.44 on no client need ask for it. */
+  /** From API 1.44, names must be unique even without {@code CheckDuplicate}. */
   private static final int UNIQUE_NAMES_SINCE = 44;
 
   private static final int REMOVE_TRIES = 20;
@@ -53,9 +56,9 @@ final class NetworkRoutes {
     this.engine = engine;
   }
 
-  /** The swarm's networks, and those of the engine that are not the same ones. */
+  /** Lists the swarm's networks and the engine's, without duplicates. */
   void list(Exchange exchange) throws IOException {
-    // Elsewhere than on a manager the list holds the local networks alone.
+    // On other nodes than managers, only the engine's networks are listed.
     boolean isManager = node.status().controlAvailable();
     NetworkFilter filter = NetworkFilter.of(exchange, swarm, isManager);
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
@@ -83,7 +86,10 @@ final class NetworkRoutes {
     exchange.reply(200, out);
   }
 
-  /** The engine would filter its instances of swarm networks by their local id and driver. */
+  /**
+   * Lists the local instances of swarm networks, filtered by swarm ID and driver instead of the
+   * engine's.
+   */
   private List<JsonNode> swarmInstances(Exchange exchange, NetworkFilter filter) {
     String path = exchange.request().getHttpURI().getPath();
     return engine
@@ -100,13 +106,13 @@ final class NetworkRoutes {
     return swarm.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList();
   }
 
-  /** Whether it stands in the swarm for a network that every engine has by itself. */
+  /** Returns whether a swarm network represents a built-in engine network, such as {@code host}. */
   static boolean isPredefined(Network network) {
     return "true".equals(network.getSpec().getAnnotations().getLabelsMap().get(PREDEFINED_LABEL));
   }
 
   void inspect(Exchange exchange) throws IOException {
-    // What a client wants to know in more detail, we have told already.
+    // Validates the flag before any lookup.
     var _ = exchange.strictFlag("verbose");
     Optional<Network> found = find(exchange);
     if (found.isEmpty()) {
@@ -143,8 +149,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * The swarm's network that the path names; none if it is the engine's to answer, which also knows
-   * networks by the beginning of an id.
+   * Finds the swarm network that the path names. Returns empty if the engine must handle the
+   * request.
    */
   private Optional<Network> find(Exchange exchange) {
     String name = exchange.variable("id");
@@ -155,7 +161,7 @@ final class NetworkRoutes {
         || exchange.parameter("scope").filter(scope -> !scope.equals("swarm")).isPresent()) {
       return Optional.empty();
     }
-    // The engine's own bridge and host are meant by these names, unless the swarm's were asked for.
+    // "bridge" and "host" mean the engine's networks, unless the scope is swarm.
     boolean swarms = exchange.parameter("scope").isPresent();
     List<Network> all = all().stream().filter(network -> swarms || !isPredefined(network)).toList();
     return all.stream()
@@ -165,7 +171,7 @@ final class NetworkRoutes {
         .or(() -> byPrefix(all, name));
   }
 
-  /** The engine may have a network of that name too, unless one scope was asked for. */
+  /** Finds a swarm network by name. Without a scope, fails if a local network has the same name. */
   private Optional<Network> byName(List<Network> all, String name, boolean oneScope) {
     Optional<Network> found = all.stream().filter(network -> isNamed(network, name)).findFirst();
     if (found.isPresent() && !oneScope && engine.isPresent()) {
@@ -181,7 +187,7 @@ final class NetworkRoutes {
     return found;
   }
 
-  /** Whether a network of the engine's own has that name. */
+  /** Returns whether {@code local} has that name and is not an instance of a swarm network. */
   private static boolean isOwn(JsonNode local, String name) {
     return local.path("Name").asText().equals(name) && LocalNetworks.swarmId(local).isEmpty();
   }
@@ -190,7 +196,7 @@ final class NetworkRoutes {
     return network.getSpec().getAnnotations().getName().equals(name);
   }
 
-  /** Ids of the swarm's networks are never the beginning of an engine's, which are hexadecimal. */
+  /** Finds a swarm network by a unique ID prefix. Engine IDs, unlike swarm IDs, are hexadecimal. */
   private static Optional<Network> byPrefix(List<Network> all, String prefix) {
     List<Network> found =
         all.stream().filter(network -> network.getId().startsWith(prefix)).toList();
@@ -232,8 +238,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * The engine behind us is in no swarm, and says so of plugins that share their networks; a user
-   * whose node is in one would look for the wrong mistake.
+   * Creates a local network. For a global-scope plugin, the engine reports that it is not a swarm
+   * manager; that misleading error is replaced.
    */
   private void createLocal(Exchange exchange, String driver) throws IOException {
     if (engine.isEmpty()
@@ -255,7 +261,10 @@ final class NetworkRoutes {
     }
   }
 
-  /** A name is one network's, the swarm's or this engine's, where a client asks for that. */
+  /**
+   * Rejects a name that a swarm network uses or, for a new swarm network, that a local network
+   * uses.
+   */
   private void requireUnused(String name, boolean ours) throws ApiRejection {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
       return;
@@ -265,7 +274,7 @@ final class NetworkRoutes {
       used =
           node.status().controlAvailable() && all().stream().anyMatch(each -> isNamed(each, name));
     } catch (StatusRuntimeException e) {
-      // An engine's own network does not need the swarm.
+      // Creating a local network must work without a leader.
       if (ours) {
         throw e;
       }
@@ -280,7 +289,7 @@ final class NetworkRoutes {
     }
   }
 
-  /** Other networks live on one machine only and are an engine's. */
+  /** Returns whether a create request is for a swarm network rather than a local one. */
   private static boolean isSwarmScoped(JsonIn.Members in) {
     return text(in, "Driver").equals("overlay")
         || text(in, "Scope").equals("swarm")
@@ -305,7 +314,9 @@ final class NetworkRoutes {
     exchange.reply(204);
   }
 
-  /** The place of a container that was removed just before may be on its way back still. */
+  /**
+   * Removes a network, retrying briefly because a removed container's attachment may still exist.
+   */
   private void remove(RemoveNetworkRequest request) {
     for (int tries = 1; ; tries++) {
       try {

@@ -12,7 +12,10 @@ final class NetworkStatus {
 
   private NetworkStatus() {}
 
-  /** Adds nothing if the network has no subnets in the swarm, or if the leader is too old. */
+  /**
+   * Adds the field, unless the client or leader is too old or the network has no subnets in the
+   * swarm.
+   */
   static void add(ObjectNode network, int apiMinor, SwarmClient swarm) {
     if (apiMinor < SINCE_API_MINOR) {
       return;

@@ -16,7 +16,7 @@ import docker.swarmkit.v1.Version;
 import java.io.IOException;
 import java.util.Set;
 
-/** Routes under {@code /nodes}. */
+/** Lists, inspects, updates, readmits and removes nodes under {@code /nodes}. */
 final class NodeRoutes {
   private static final Set<String> FILTERS =
       Set.of("name", "id", "label", "role", "membership", "node.label");
@@ -64,7 +64,7 @@ final class NodeRoutes {
             UpdateNodeRequest.newBuilder()
                 .setNodeId(current.getId())
                 .setNodeVersion(Version.newBuilder().setIndex(version))
-                // JSON has no membership: an update must not take it away.
+                // The JSON has no membership field, so keep the current value.
                 .setSpec(spec.toBuilder().setMembership(current.getSpec().getMembership()))
                 .build());
     if (spec.getDesiredRole() != current.getSpec().getDesiredRole()) {

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Calls about secrets or about configs: all in which their routes differ.
+ * The operations that differ between secrets and configs, so that both can share one set of routes.
  *
- * @param <T> the object on the wire
+ * @param <T> the protobuf type of a secret or config
  * @param <S> its spec
  */
 interface PayloadCalls<T extends Message, S extends Message> {
   String noun();
 
-  /** Filters that a list may have. */
+  /** Returns the names of the supported list filters. */
   Set<String> filters();
 
   Shape shape();
@@ -27,7 +27,7 @@ interface PayloadCalls<T extends Message, S extends Message> {
 
   List<T> list(QueryFilters filters);
 
-  /** The one that a user means by {@code name}. */
+  /** Finds an object by ID, name or ID prefix. */
   T find(String name);
 
   String id(T object);

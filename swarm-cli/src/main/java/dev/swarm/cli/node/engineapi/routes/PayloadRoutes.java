@@ -8,7 +8,9 @@ import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
 
-/** Routes under {@code /secrets}, and those under {@code /configs}. */
+/**
+ * Lists, inspects, creates, updates and removes objects under {@code /secrets} or {@code /configs}.
+ */
 final class PayloadRoutes<T extends Message, S extends Message> {
   private final PayloadCalls<T, S> payloads;
 

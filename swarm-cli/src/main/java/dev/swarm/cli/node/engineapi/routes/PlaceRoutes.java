@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Routes for containers on the swarm's attachable networks: before the engine is asked to make or
- * connect one, the swarm gives it an attachment, and the request names that. What concerns other
- * networks is the engine's, untouched.
+ * Attaches standalone containers to attachable swarm networks. On container create and network
+ * connect, it allocates an attachment from the swarm and writes it into the request to the engine.
+ * Requests for other networks are proxied unchanged.
  */
 final class PlaceRoutes {
   private static final Set<String> ENGINES_OWN =
@@ -94,8 +94,8 @@ final class PlaceRoutes {
   }
 
   /**
-   * What the swarm gave goes back when nothing came of it. While it is unknown what the engine did,
-   * the place is left to expire.
+   * Runs {@code use}, and releases the attachments if it fails. After a 503 the outcome is unknown,
+   * so they are left to expire.
    */
   private JsonNode orGiveBack(List<ContainerAttachment> taken, Supplier<JsonNode> use) {
     try {
@@ -125,7 +125,10 @@ final class PlaceRoutes {
     }
   }
 
-  /** The body if this can concern the swarm at all; what is no JSON the engine shall refuse. */
+  /**
+   * Reads the body if this node is in a swarm and has an engine. Invalid JSON is left for the
+   * engine to reject.
+   */
   private Optional<ObjectNode> readIfMember(Exchange exchange) throws IOException {
     if (local.isEmpty() || node.status().state() != LocalNodeStatus.State.ACTIVE) {
       return Optional.empty();
@@ -139,8 +142,8 @@ final class PlaceRoutes {
   }
 
   /**
-   * A new place for a container to be connected. One that it waits with is given up first: the
-   * engine would keep what that one was described as.
+   * Returns the attachment for a connect request. A stopped container's endpoint with another
+   * address is disconnected first, because the engine would keep its old settings.
    */
   private Optional<ContainerAttachment> place(String network, ObjectNode request) {
     LocalNetworks networks = local.orElseThrow();
@@ -167,7 +170,9 @@ final class PlaceRoutes {
             network, named(container), asked, aliases(request.path("EndpointConfig"))));
   }
 
-  /** Others on the network find a container by its name, and many programs call it by its id. */
+  /**
+   * Resolves a container ID to the container's name, which other containers use for DNS lookups.
+   */
   private String named(String container) {
     return ID.matcher(container).matches()
         ? local.orElseThrow().container(container).path("Name").asText().replaceFirst("^/", "")
@@ -197,7 +202,10 @@ final class PlaceRoutes {
     return endpoint.path("IPAMConfig").path("IPv4Address").asText();
   }
 
-  /** Has the request name the place instead of the network as the client called it. */
+  /**
+   * Replaces the client's network reference in a create request with the attachment's network and
+   * address.
+   */
   private static void name(ObjectNode request, String network, ContainerAttachment place) {
     ObjectNode host = object(request, "HostConfig");
     if (host.path("NetworkMode").asText().equals(network)) {
@@ -211,8 +219,8 @@ final class PlaceRoutes {
   }
 
   /**
-   * Puts the container at its place. Aliases are the swarm's to know: the engine would answer them
-   * with its own containers alone.
+   * Sets the endpoint's address. If the swarm serves DNS, hides the aliases from the engine, which
+   * would resolve them to local containers only.
    */
   private static void fix(ObjectNode endpoint, ContainerAttachment place) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
@@ -224,8 +232,8 @@ final class PlaceRoutes {
   }
 
   /**
-   * Has the container ask the swarm for names. What its user named instead goes with its places, to
-   * be asked for all others.
+   * Points the container's DNS at the swarm's resolvers. The user's name servers are stored in the
+   * endpoints, as upstreams for other names.
    */
   private static void resolve(ObjectNode request, List<ContainerAttachment> places) {
     List<Ipv4> resolvers =
@@ -254,7 +262,7 @@ final class PlaceRoutes {
     return texts;
   }
 
-  /** The object of that name, which is made if it is missing or null. */
+  /** Returns the child object {@code name}, creating it if it is missing or null. */
   private static ObjectNode object(ObjectNode in, String name) {
     if (in.get(name) instanceof ObjectNode there) {
       return there;

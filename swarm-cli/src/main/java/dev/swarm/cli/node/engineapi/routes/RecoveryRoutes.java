@@ -21,13 +21,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * Routes {@code /swarm/backup} and {@code /swarm/restore}. A backup crosses the socket as the file
- * that it is; its key is in a header, as it must be in no log of paths.
+ * Serves {@code /swarm/backup} and {@code /swarm/restore}. The HTTP body is the backup file. Its
+ * key is in a header, so that it never appears in logged paths.
  */
 final class RecoveryRoutes {
   private static final String KEY = "Swarm-Backup-Key";
 
-  /** Far more than the state of a manager that runs. */
+  /** Far larger than any running manager's state. */
   private static final long BACKUP_BYTES_MAX = 4L << 30;
 
   private final LocalMembership node;
@@ -56,7 +56,7 @@ final class RecoveryRoutes {
         String id = node.restore(request(exchange, backup));
         exchange.reply(200, TextNode.valueOf(id));
       } catch (ApiRejection | SwarmException e) {
-        // Whoever is still sending hears nothing.
+        // Drain the upload: a client that is still sending would not read the error.
         backup.transferTo(OutputStream.nullOutputStream());
         throw e;
       }
@@ -74,7 +74,10 @@ final class RecoveryRoutes {
         backup);
   }
 
-  /** Whether the swarm holds still since it was restored, and what it will end after that. */
+  /**
+   * Reports whether the swarm is paused after a restore, and which unknown tasks it will stop on
+   * resuming.
+   */
   void describe(Exchange exchange) throws IOException {
     DescribeRestoreResponse said =
         swarm.recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());

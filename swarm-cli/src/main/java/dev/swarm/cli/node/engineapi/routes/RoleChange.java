@@ -12,7 +12,10 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Waits until a node has the role that was asked for, so that no client is told so before. */
+/**
+ * Waits for a node's promotion or demotion to take effect, so that the API does not report success
+ * early.
+ */
 final class RoleChange {
   private static final Duration WITHIN = Duration.ofSeconds(20);
   private static final Duration LOOK_EVERY = Duration.ofMillis(50);
@@ -26,11 +29,11 @@ final class RoleChange {
   }
 
   /**
-   * Returns when the node has the role, or when nobody can say so: it is not there to take it, or
-   * this node is the one that is no manager any more.
+   * Waits until the node has the role. Returns early if the node is not ready, is removed, gets
+   * another desired role, or is this node and was demoted.
    *
-   * @param before the node when the wish was taken
-   * @throws ApiRejection if it does not take the role in time; it goes on trying
+   * @param before the node before the update
+   * @throws ApiRejection on timeout; the role change continues in the background
    */
   void await(Node before, NodeRole wished) {
     if (hasRole(before, wished) || before.getStatus().getState() != NodeStatus.State.READY) {
@@ -58,9 +61,9 @@ final class RoleChange {
           swarm.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode();
       return now.getSpec().getDesiredRole() != wished || hasRole(now, wished);
     } catch (ApiRejection e) {
-      return wished == NodeRole.WORKER; // this node was the one
+      return wished == NodeRole.WORKER; // this node itself was demoted
     } catch (StatusRuntimeException e) {
-      // While another comes to lead nobody knows.
+      // The role is unknown during an election.
       return e.getStatus().getCode() == Status.Code.NOT_FOUND;
     }
   }

@@ -9,7 +9,10 @@ import io.grpc.Context;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Every route that is ours. */
+/**
+ * Defines all Engine API routes that the daemon handles instead of proxying to the container
+ * engine.
+ */
 public final class RouteTable {
   private static final int SECRETS_SINCE = 25;
   private static final int CONFIGS_SINCE = 30;
@@ -17,7 +20,7 @@ public final class RouteTable {
   private RouteTable() {}
 
   /**
-   * @param open addresses at which everybody is let in, for warnings
+   * @param open non-loopback addresses without TLS, for warnings
    * @param serving cancelled when the server stops
    */
   public static List<Route> of(
@@ -106,7 +109,10 @@ public final class RouteTable {
         Route.of("DELETE", "/networks/{id}", networks::remove));
   }
 
-  /** What the swarm does next is told from the very beginning. */
+  /**
+   * Starts the event watch right after {@code action}, so that a new swarm's first events are
+   * recorded.
+   */
   private static Route.Action watched(Route.Action action, SwarmEvents events) {
     return exchange -> {
       action.run(exchange);

@@ -14,7 +14,7 @@ import docker.swarmkit.v1.Version;
 import java.util.List;
 import java.util.Set;
 
-/** The swarm's secrets. */
+/** Lists, finds, creates, updates and removes swarm secrets through the leader's control API. */
 record Secrets(SwarmClient swarm) implements PayloadCalls<Secret, SecretSpec> {
   @Override
   public String noun() {
@@ -110,7 +110,7 @@ record Secrets(SwarmClient swarm) implements PayloadCalls<Secret, SecretSpec> {
     swarm.control().removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build());
   }
 
-  /** Managers leave the data out already; a secret is worth looking twice. */
+  /** Clears the secret's data as defence in depth; managers already omit it. */
   private static Secret withoutData(Secret secret) {
     return secret.toBuilder().setSpec(secret.getSpec().toBuilder().clearData()).build();
   }

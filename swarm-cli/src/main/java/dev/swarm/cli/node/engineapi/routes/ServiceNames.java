@@ -2,7 +2,7 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import java.util.List;
 
-/** Invents names for services whose user gave none, such as {@code calm-heron-3f9k}. */
+/** Generates names for unnamed services, such as {@code calm-heron-3f9k}. */
 final class ServiceNames {
   private static final List<String> MOODS =
       List.of(
@@ -17,7 +17,7 @@ final class ServiceNames {
   private ServiceNames() {}
 
   /**
-   * @param id fresh and random: it decides the name, and its end keeps names apart
+   * @param id a new random ID, which selects the words and supplies the suffix
    */
   static String draw(String id) {
     int choice = Math.floorMod(id.hashCode(), MOODS.size() * CREATURES.size());

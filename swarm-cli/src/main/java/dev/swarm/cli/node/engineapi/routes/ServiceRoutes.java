@@ -38,11 +38,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Routes under {@code /services}, logs excepted. */
+/** Lists, inspects, creates, updates and removes services under {@code /services}. */
 final class ServiceRoutes {
   private static final Set<String> FILTERS = Set.of("name", "id", "label", "mode", "runtime");
 
-  /** What users start themselves: containers, and our processes. */
+  /** The runtimes that are listed by default. */
   private static final List<String> RUNTIMES = List.of("container", "process");
 
   private static final String REGISTRY_AUTH = "X-Registry-Auth";
@@ -179,7 +179,10 @@ final class ServiceRoutes {
     return reply;
   }
 
-  /** Empty if the leader does not answer: the change is committed, so the request must succeed. */
+  /**
+   * Lists the nodes, or none if the leader fails: the change is committed, so the request must
+   * succeed.
+   */
   private List<Node> nodes() {
     try {
       return swarm
@@ -232,7 +235,10 @@ final class ServiceRoutes {
     }
   }
 
-  /** Credentials are never shown, so an update by someone who has none must not lose them. */
+  /**
+   * Keeps the stored registry credentials. The API never returns them, so clients cannot send them
+   * back.
+   */
   private static void keepAuth(ServiceSpec.Builder spec, Service current, boolean fromPrevious) {
     if (fromPrevious && !current.hasPreviousSpec()) {
       throw ApiRejection.badRequest("service does not have a previous spec");
@@ -244,7 +250,7 @@ final class ServiceRoutes {
     }
   }
 
-  /** Users name networks, the swarm refers to them by id. Returns the networks by id. */
+  /** Replaces the network names in the spec with IDs, and returns the networks by ID. */
   private Map<String, Network> resolveNetworks(ServiceSpec.Builder spec) {
     Map<String, Network> networks = new HashMap<>();
     for (NetworkAttachmentConfig.Builder network : spec.getTaskBuilder().getNetworksBuilderList()) {

@@ -34,8 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Calls the swarm's leader. Objects are found as users name them: by id, else by name, else by the
- * beginning of an id.
+ * A gRPC client for the swarm's leader. It looks up objects by ID, then by name, then by ID prefix.
  */
 final class SwarmClient {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
@@ -59,7 +58,7 @@ final class SwarmClient {
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** For a swarm that was restored from a backup, and nodes that were away for too long. */
+  /** Returns the stub for finishing a restore and readmitting nodes. */
   RecoveryBlockingStub recovery() {
     node.requireManager();
     return RecoveryGrpc.newBlockingStub(leader.get())
@@ -67,14 +66,17 @@ final class SwarmClient {
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** For join tokens with limits. */
+  /** Returns the stub for join tokens with an expiry time or a use limit. */
   InvitationsBlockingStub invitations() {
     node.requireManager();
     return InvitationsGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Without a deadline: a followed log ends when the client leaves. */
+  /**
+   * Returns the log stub. It has no deadline, because a followed log lasts until the client
+   * disconnects.
+   */
   LogsBlockingStub logs() {
     node.requireManager();
     return LogsGrpc.newBlockingStub(leader.get());
@@ -84,7 +86,7 @@ final class SwarmClient {
     return cluster(clusters());
   }
 
-  /** The cluster, and what its leader says besides. */
+  /** Returns the cluster together with the leader's list of quarantined objects. */
   ListClustersResponse clusters() {
     return control().listClusters(ListClustersRequest.getDefaultInstance());
   }
@@ -111,7 +113,7 @@ final class SwarmClient {
   }
 
   /**
-   * @param insertDefaults the spec with every default that applies
+   * @param insertDefaults whether to fill in the spec's default values
    */
   Service service(String name, boolean insertDefaults) {
     Service found =
@@ -173,7 +175,7 @@ final class SwarmClient {
         .getNetworksList();
   }
 
-  /** The one object that a user means by {@code name}. */
+  /** Finds an object by ID, name or ID prefix. Fails with 404 for no match, and 400 for several. */
   static <T> T one(
       String kind,
       String name,

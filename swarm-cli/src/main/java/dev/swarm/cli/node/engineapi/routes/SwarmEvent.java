@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Something that happened to an object of the swarm.
+ * An {@code /events} entry for a change to a swarm object.
  *
- * @param type as in {@code service}
+ * @param type such as {@code service}
  * @param action {@code create}, {@code update} or {@code remove}
- * @param id of the object
- * @param attributes its name, and what an update changed as {@code replicas.old} and {@code .new}
- * @param labels the object's, for filters only
+ * @param id the object's ID
+ * @param attributes its name, and changed values such as {@code replicas.old} and {@code
+ *     replicas.new}
+ * @param labels the object's labels, used only for filtering
  */
 record SwarmEvent(
     String type,

@@ -15,18 +15,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Converts the leader's changes to the events that clients know. */
+/** Converts changes from the leader's watch stream to Docker events. */
 public final class SwarmEventReader {
   private final Clock clock;
 
   /**
-   * @param clock tells when something was removed, which the change does not
+   * @param clock supplies the time of removals, which the watch stream lacks
    */
   public SwarmEventReader(Clock clock) {
     this.clock = clock;
   }
 
-  /** Empty for a change that clients are not told of. */
+  /** Returns the event for a change, or empty if the change is not reported. */
   Optional<SwarmEvent> read(WatchMessage.Event change) {
     var now = change.getObject();
     var old = change.getOldObject();
@@ -62,7 +62,7 @@ public final class SwarmEventReader {
     };
   }
 
-  /** Told after a change of leader: events right before this one may be missing. */
+  /** Returns the event that marks a restarted watch: events just before it may be missing. */
   SwarmEvent resumed() {
     return new SwarmEvent("daemon", "resume", "", Map.of(), Map.of(), clock.now());
   }
@@ -166,7 +166,9 @@ public final class SwarmEventReader {
     }
   }
 
-  /** Of a task's changes only steps of its life are told. */
+  /**
+   * Converts a task change. Updates are reported only if the state, desired state or node changed.
+   */
   private Optional<SwarmEvent> task(WatchMessage.Event change, Task now, Task old) {
     Map<String, String> attributes = new HashMap<>();
     if (change.hasOldObject()) {

@@ -21,12 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The swarm's events while this node is a manager: the last ones, and those to come. Watches the
- * leader all the time, so that the last ones are there when a client asks; events between a change
- * of leader and the watch of the new one are lost, and a {@code resume} event says so.
+ * Buffers recent swarm events and delivers new ones to subscribers, while this node is a manager.
+ * It watches the leader continuously, so that history is available on request. Events during a
+ * leader change are lost, and a {@code resume} event marks the gap.
  */
 public final class SwarmEvents {
-  /** Of tasks, and of everything else: many tasks must not push the one service out. */
+  /**
+   * The size of each buffer. Task events have their own, so that they cannot evict other events.
+   */
   public static final int KEPT_MAX = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(SwarmEvents.class);
@@ -53,7 +55,7 @@ public final class SwarmEvents {
   private boolean interrupted;
 
   /**
-   * @param serving ends everything when it is cancelled
+   * @param serving stops the watch and its retries when cancelled
    */
   public SwarmEvents(
       LocalMembership node,
@@ -68,7 +70,7 @@ public final class SwarmEvents {
     this.scheduler = scheduler;
   }
 
-  /** Makes sure that the leader is watched if this node is a manager; looks again by itself. */
+  /** Starts watching the leader if this node is a manager; otherwise schedules a retry. */
   public void attend() {
     Channel channel;
     synchronized (this) {
@@ -122,7 +124,7 @@ public final class SwarmEvents {
     @Override
     public void onNext(WatchMessage message) {
       if (!began) {
-        // The leader's first message says that it watches.
+        // The leader's first message confirms that the watch is established.
         began = true;
         resumed();
       }
@@ -169,10 +171,10 @@ public final class SwarmEvents {
   }
 
   /**
-   * Adds a follower, who hears of every event after those returned, one at a time, and must be
-   * quick.
+   * Subscribes to all events after those returned. The subscriber is called serially and must be
+   * fast.
    *
-   * @return the last events, oldest first
+   * @return the buffered events, oldest first
    */
   synchronized List<SwarmEvent> follow(Consumer<SwarmEvent> follower) {
     followers.add(follower);

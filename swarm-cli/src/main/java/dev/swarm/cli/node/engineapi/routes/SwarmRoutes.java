@@ -24,7 +24,10 @@ import docker.swarmkit.v1.Version;
 import java.io.IOException;
 import java.util.List;
 
-/** Routes under {@code /swarm}: this node's membership, and the cluster's settings. */
+/**
+ * Routes under {@code /swarm} for this node's membership (init, join, leave, unlock) and the
+ * cluster's settings.
+ */
 final class SwarmRoutes {
   private static final String CLUSTER_NAME = "default";
   private static final EnumNames AVAILABILITIES =
@@ -50,7 +53,7 @@ final class SwarmRoutes {
     AddressRules.requirePool(pool, subnetSize);
     int dataPathPort = number(in, "DataPathPort", Scalar.COUNT);
     AddressRules.requireDataPathPort(dataPathPort);
-    // Read once now, so that a mistake is found before anything has happened.
+    // Parse the spec now, so that an invalid one fails before anything changes.
     var _ = settings(in, ClusterSpec.getDefaultInstance());
     String id =
         node.init(
@@ -82,7 +85,7 @@ final class SwarmRoutes {
     return named(spec);
   }
 
-  /** Clients send zero for what their user did not say, and no log could work with it. */
+  /** Keeps the previous Raft settings for fields that are zero, which clients send for "unset". */
   private static void keepUnsaid(ClusterSpec.Builder spec, RaftConfig before) {
     RaftConfig.Builder raft = spec.getRaftBuilder();
     if (raft.getElectionTick() == 0) {
@@ -96,7 +99,7 @@ final class SwarmRoutes {
     }
   }
 
-  /** Whoever asks for a shorter period gets the shortest, and sees it in {@code /info}. */
+  /** Raises a heartbeat period that is too short to the minimum, which {@code /info} then shows. */
   private static void liftHeartbeat(ClusterSpec.Builder spec) {
     long nanos = Times.nanos(spec.getDispatcher().getHeartbeatPeriod());
     if (nanos > 0 && nanos < Defaults.HEARTBEAT_MIN.toNanos()) {

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Routes {@code /_ping}, {@code /version} and {@code /info}. */
+/** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
   private final Versions versions;
   private final LocalMembership node;
@@ -33,7 +33,7 @@ final class SystemRoutes {
   private final List<String> open;
 
   /**
-   * @param open addresses, host and port, at which everybody is let in
+   * @param open the host:port of each non-loopback address without TLS
    */
   SystemRoutes(
       Versions versions,
@@ -66,7 +66,7 @@ final class SystemRoutes {
     versions.facts().ifPresent(facts -> copyHeaders(facts, exchange));
   }
 
-  /** Clients choose how to build, and for which platform, by these. */
+  /** Copies the engine's ping headers from which clients choose a builder and a platform. */
   private static void copyHeaders(EngineFacts facts, Exchange exchange) {
     for (String name : List.of("Builder-Version", "Docker-Experimental", "Ostype")) {
       String value = facts.ping().get(name.toLowerCase(Locale.ROOT));
@@ -84,7 +84,10 @@ final class SystemRoutes {
     return state + (status.manager() ? "/manager" : "/worker");
   }
 
-  /** The engine's reply, with this program among its components, or this program alone. */
+  /**
+   * Returns the engine's version with Swarm added as a component, or only Swarm's without an
+   * engine.
+   */
   void version(Exchange exchange) throws IOException {
     ServerIdentity advertised = versions.advertised();
     ObjectNode out =
@@ -138,7 +141,7 @@ final class SystemRoutes {
     swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
     node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
     if (!ours.isEmpty()) {
-      // An engine that warns of nothing says null.
+      // An engine without warnings returns null.
       ArrayNode warnings =
           out.path("Warnings") instanceof ArrayNode own ? own : out.putArray("Warnings");
       ours.forEach(warnings::add);
@@ -161,7 +164,9 @@ final class SystemRoutes {
         "the container engine returned no system information (GET /info)");
   }
 
-  /** Enough of an engine's info that clients which expect one can print it. */
+  /**
+   * Builds a minimal {@code /info} response that clients can print, for a daemon without an engine.
+   */
   private ObjectNode bareInfo(LocalNodeStatus status) {
     ServerIdentity identity = versions.advertised();
     ObjectNode out = JsonNodeFactory.instance.objectNode();

@@ -11,12 +11,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** Routes under {@code /tasks}, logs excepted. */
+/** Lists and inspects tasks under {@code /tasks}. */
 final class TaskRoutes {
   private static final Set<String> FILTERS =
       Set.of("name", "id", "label", "service", "node", "desired-state", "runtime", "_up-to-date");
 
-  /** Tasks that belong to services, not the attachments of plain containers to networks. */
+  /**
+   * The runtimes that are listed by default. Network attachments of standalone containers are
+   * excluded.
+   */
   private static final List<String> RUNTIMES = List.of("container", "process", "");
 
   private final SwarmClient swarm;

@@ -1,6 +1,6 @@
 /**
- * Routes that this program answers itself, a class for each kind of object, and the interface to
- * its node.
+ * The Engine API routes that the daemon handles itself, one class per object kind, and their
+ * interface to the local node.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.routes;

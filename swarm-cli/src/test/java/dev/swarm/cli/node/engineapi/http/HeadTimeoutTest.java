@@ -70,7 +70,7 @@ class HeadTimeoutTest {
       slow.getOutputStream().write("GET / HT".getBytes(StandardCharsets.US_ASCII));
       assertEquals(-1, silent.getInputStream().read(), "nothing was asked");
       while (slow.getInputStream().read() >= 0) {
-        // It is told why, and ended.
+        // Skip the error response, until the server closes the connection.
       }
       answer.countDown();
       var in = new InputStreamReader(asking.getInputStream(), StandardCharsets.US_ASCII);

@@ -21,24 +21,22 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * The engine's JSON decoder takes null for any field as if it were absent, an empty list as none
- * and an empty object as one with defaults; so clients send all of these. Another kind of value
- * than the field's it refuses. Here each field of each body, as its shape writes it, is made each
- * of these.
+ * Tests that every request field is parsed as by Docker's JSON decoder: null and an empty list mean
+ * absent, an empty object means defaults, and a value of the wrong type is rejected.
  */
 class AbsentNullEmptyTest {
   private static final int SEEDS = 12;
   private static final JsonNodeFactory MAKE = JsonNodeFactory.instance;
 
-  /** Objects whose names are the user's own. */
+  /** JSON objects with arbitrary keys. */
   private static final Set<String> MAPS =
       Set.of("Labels", "Options", "DriverOpts", "Sysctls", "AuxiliaryAddresses");
 
-  /** What means nothing when it is empty, to the engine too: it asks what to run, or whose. */
+  /** Objects that must not be empty, as in Docker Engine. */
   private static final Set<String> NOT_EMPTY =
       Set.of("TaskTemplate", "ProcessSpec", "CredentialSpec");
 
-  /** A body, full, and what reads it. */
+  /** A fully populated JSON request body and the mapping that parses it. */
   private record Body(Shape shape, ObjectNode json) {
     Body changed(Place place, Consumer<ObjectNode> change) {
       ObjectNode copy = json.deepCopy();
@@ -46,7 +44,7 @@ class AbsentNullEmptyTest {
       return new Body(shape, copy);
     }
 
-    /** The message, or why there is none. */
+    /** Returns the parsed message, or the error text. */
     Object read() {
       try {
         return shape.read(JsonIn.body(json, 99));
@@ -61,10 +59,10 @@ class AbsentNullEmptyTest {
   }
 
   /**
-   * A field.
+   * One field of a JSON request body, with its location.
    *
-   * @param parent a pointer to the object that it is in
-   * @param inMap whether that object is the user's own
+   * @param parent the JSON pointer of the enclosing object
+   * @param inMap whether that object has arbitrary keys
    */
   private record Place(String parent, String name, JsonNode value, boolean inMap) {
     @Override
@@ -169,7 +167,7 @@ class AbsentNullEmptyTest {
                     place,
                     in -> {
                       in.putObject(place.name());
-                      in.remove("SwapBytes"); // it needs a limit of memory beside it
+                      in.remove("SwapBytes"); // requires a memory limit
                     });
             assertEquals("", empty.refused(), place::toString);
           }

@@ -15,7 +15,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Whatever a client sends is either understood or refused in one sentence. */
+/** Tests that arbitrary JSON is either parsed or rejected with an "invalid request" error. */
 class ArbitraryJsonProperties {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final List<Shape> SHAPES =
@@ -27,7 +27,7 @@ class ArbitraryJsonProperties {
           StoredShapes.CONFIG_SPEC,
           NetworkShapes.CREATE);
 
-  /** A good spec with one value in it replaced by anything. */
+  /** Replaces one value in a valid spec with a random one. */
   @Property(tries = 1000)
   void aDamagedSpecIsReadOrRefused(@ForAll long seed) {
     Random random = new Random(seed);
@@ -45,7 +45,7 @@ class ArbitraryJsonProperties {
   private static void readOrRefused(Shape shape, JsonNode json) {
     try {
       var message = shape.read(JsonIn.body(json, 99));
-      // What was taken can be shown again.
+      // Any accepted message must be writable as JSON.
       var _ = MAPPER.writeValueAsString(shape.write(message));
     } catch (BadJson e) {
       assertTrue(String.valueOf(e.getMessage()).startsWith("invalid request: "));

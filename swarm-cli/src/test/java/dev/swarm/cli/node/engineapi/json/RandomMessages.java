@@ -20,17 +20,20 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Draws messages that the API could have made: every field takes part, within its own bounds. */
+/**
+ * Generates random protobuf messages that the Engine API's JSON can represent, with each field in
+ * its valid range.
+ */
 public final class RandomMessages {
-  /** What JSON has no place for, and why. */
+  /** Fields that have no JSON form. */
   static final Set<String> WITHOUT_JSON =
       Set.of(
-          "Annotations.indices", // managers' own
+          "Annotations.indices", // internal to managers
           "ServiceSpec.networks", // deprecated: read into the task
-          "TaskSpec.resource_references", // no such thing in the Engine API
-          "TaskSpec.attachment", // only managers make those
+          "TaskSpec.resource_references", // not in the Engine API
+          "TaskSpec.attachment", // only managers create these
           "ContainerSpec.pull_options", // credentials are never shown
-          "NetworkAttachmentConfig.addresses"); // only attachments of plain containers
+          "NetworkAttachmentConfig.addresses"); // only for standalone containers
 
   private static final Set<String> FROM_ZERO =
       Set.of(
@@ -54,27 +57,27 @@ public final class RandomMessages {
     this.density = density;
   }
 
-  /** A service that could have been asked for. */
+  /** Returns a random service spec that a client could have sent. */
   public ServiceSpec serviceSpec() {
     ServiceSpec.Builder spec =
         ((ServiceSpec) message(ServiceSpec.getDefaultInstance())).toBuilder();
     if (spec.getModeCase() == ServiceSpec.ModeCase.MODE_NOT_SET) {
       spec.getGlobalBuilder();
     }
-    // JSON has no place for the difference between no annotations and empty ones.
+    // JSON cannot distinguish absent annotations from empty ones.
     var _ = spec.getAnnotationsBuilder();
     consistent(spec.getTaskBuilder());
     for (PortConfig.Builder port :
         spec.hasEndpoint()
             ? spec.getEndpointBuilder().getPortsBuilderList()
             : List.<PortConfig.Builder>of()) {
-      // Where it is not named, it is the published one.
+      // A target port of 0 would be read back as the published port.
       port.setTargetPort(Math.max(1, port.getTargetPort()));
     }
     return spec.build();
   }
 
-  /** Limits that JSON keeps in one object are spread over two messages. */
+  /** Makes a task spec representable in JSON, where one object holds the limits of two messages. */
   private static void consistent(TaskSpec.Builder task) {
     if (task.getRuntimeCase() == TaskSpec.RuntimeCase.RUNTIME_NOT_SET) {
       task.getContainerBuilder().setImage("busybox");
@@ -195,7 +198,7 @@ public final class RandomMessages {
     return text.toString();
   }
 
-  /** For laws that speak of containers alone. */
+  /** Returns a random container spec. */
   ContainerSpec containerSpec() {
     return (ContainerSpec) message(ContainerSpec.getDefaultInstance());
   }

@@ -38,7 +38,7 @@ class ServiceSpecProperties {
             ServiceShapes.SERVICE_SPEC.write(ServiceShapes.SERVICE_SPEC.read(again))));
   }
 
-  /** A field that is added to the message and forgotten here would be lost without a word. */
+  /** A new protobuf field without a JSON mapping would be dropped silently. */
   @Example
   void noFieldOfAContainerIsForgotten() throws JsonProcessingException {
     ContainerSpec full = new RandomMessages(1, 1).containerSpec();

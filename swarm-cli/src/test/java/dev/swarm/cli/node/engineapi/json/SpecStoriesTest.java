@@ -58,7 +58,6 @@ class SpecStoriesTest {
             .getNetworksCount());
   }
 
-  /** It was left out without a word. */
   @Test
   void aLimitOfProcessesNeedsAContainer() {
     String process =

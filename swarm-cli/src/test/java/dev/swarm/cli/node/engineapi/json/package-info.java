@@ -1,4 +1,4 @@
-/** Laws of the mapping between JSON and messages. */
+/** Tests of the mappings between JSON and protobuf messages. */
 @NullMarked
 package dev.swarm.cli.node.engineapi.json;
 

@@ -9,7 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MessageEndTest {
-  /** However the bytes are cut, the message ends at the bar, or with its connection. */
+  /**
+   * "|" marks the message's end; without one, it lasts until the connection closes. "_" is CRLF.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '!',

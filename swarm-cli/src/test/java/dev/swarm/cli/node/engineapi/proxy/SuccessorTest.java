@@ -36,7 +36,10 @@ class SuccessorTest {
         });
   }
 
-  /** The letters: request over, reply over, engine's for good, engine speaks, client says, ends. */
+  /**
+   * Events: q request sent, p response delivered, e engine takes over, s engine sends, c client
+   * sends, l client leaves.
+   */
   @ParameterizedTest
   @CsvSource({
     "qpc, 'ends,us x', false",
