@@ -122,7 +122,7 @@ class ApiFuzzProperties {
   }
 
   @Property(tries = 400)
-  void anyBodyIsTakenOrRefused(@ForAll long seed) throws IOException {
+  void fuzzedBodyIsAcceptedOrRejectedWithACause(@ForAll long seed) throws IOException {
     FuzzedBody body = FuzzedBody.draw(new Random(seed));
     RawClient.Reply reply =
         CLIENT.send(
@@ -143,7 +143,7 @@ class ApiFuzzProperties {
   }
 
   @Property(tries = 400)
-  void anyBytesAreAnswered(@ForAll long seed) throws IOException {
+  void fuzzedHttpNeverCausesAnInternalError(@ForAll long seed) throws IOException {
     byte[] request = FuzzedHttp.draw(new Random(seed));
     String text = reply(CLIENT, request);
     assertFalse(text.contains("HTTP/1.1 500"), text);
@@ -162,7 +162,7 @@ class ApiFuzzProperties {
   }
 
   @Property(tries = 400)
-  void anyBytesMayGoThroughToTheEngine(@ForAll long seed) throws IOException {
+  void fuzzedHttpThroughTheProxyNeverCausesAnInternalError(@ForAll long seed) throws IOException {
     String text = reply(FRONT.client, FuzzedHttp.draw(new Random(seed)));
     assertFalse(text.contains("HTTP/1.1 500"), text);
     requireServing(FRONT.client);

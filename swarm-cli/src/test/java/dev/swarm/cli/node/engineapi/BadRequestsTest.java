@@ -192,7 +192,7 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @MethodSource("ours")
-  void saysWhatIsWrong(Row row) throws IOException {
+  void invalidRequestReturnsExpectedStatusAndMessage(Row row) throws IOException {
     String spec = "{\"Name\":\"taken\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"b\"}}}";
     assertEquals(201, client.post("/services/create", spec).status());
     byte[] body = row.body().getBytes(StandardCharsets.UTF_8);
@@ -217,7 +217,7 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @MethodSource("theEngines")
-  void theEnginesAnswerComesThrough(Row row) throws Exception {
+  void engineErrorIsForwardedUnchanged(Row row) throws Exception {
     Path place = Files.createDirectory(directory.resolve("front"));
     try (Front front = new Front(place);
         SocketChannel asking =
@@ -242,7 +242,7 @@ class BadRequestsTest {
 
   /** Every operation in docs/compatibility.md must have a test case here. */
   @Test
-  void noOperationIsMissing() throws IOException {
+  void everyDocumentedOperationHasAnInvalidRequestCase() throws IOException {
     Path table =
         Stream.of("docs/compatibility.md", "../docs/compatibility.md")
             .map(Path::of)

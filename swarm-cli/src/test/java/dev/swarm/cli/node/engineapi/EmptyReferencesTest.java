@@ -86,7 +86,7 @@ class EmptyReferencesTest {
 
   @ParameterizedTest
   @MethodSource("namingOperations")
-  void aPathThatNamesNothingIsRefused(String operation) throws IOException {
+  void blankIdInPathIsRejected(String operation) throws IOException {
     Map<String, JsonNode> before = objects();
     String method = operation.substring(0, operation.indexOf(' '));
     byte[] body = LABELLED.getBytes(StandardCharsets.UTF_8);
@@ -105,14 +105,14 @@ class EmptyReferencesTest {
 
   /** As in Docker, {@code /networks/} lists the networks. */
   @Test
-  void networksWithASlashAreAllOfThem() throws IOException {
+  void networksPathWithTrailingSlashListsAllNetworks() throws IOException {
     assertEquals(client.get("/networks").json(), client.get("/networks/").json());
     assertEquals(400, client.get("/networks/%20").status());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"service", "node"})
-  void aFilterForTheTasksOfNothingIsRefused(String of) throws IOException {
+  void taskFilterWithBlankServiceOrNodeIsRejected(String of) throws IOException {
     for (String name : List.of("", " ")) {
       RawClient.Reply reply =
           client.get(
@@ -124,7 +124,7 @@ class EmptyReferencesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " "})
-  void aServiceOnANetworkOfNoNameIsRefused(String name) throws IOException {
+  void serviceWithBlankNetworkNameIsRejected(String name) throws IOException {
     RawClient.Reply reply =
         client.post(
             "/services/create",
@@ -136,7 +136,7 @@ class EmptyReferencesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "\\t"})
-  void nothingIsNamedEmpty(String name) throws IOException {
+  void creatingAnObjectWithBlankNameIsRejected(String name) throws IOException {
     Map<String, JsonNode> before = objects();
     Map<String, String> bodies =
         Map.of(
@@ -161,7 +161,7 @@ class EmptyReferencesTest {
   /** Calls the gRPC API directly, without the HTTP path checks. */
   @ParameterizedTest
   @MethodSource("calls")
-  void aCallThatNamesNothingIsRefused(MethodDescriptor<Message, Message> call) throws IOException {
+  void grpcCallWithBlankIdIsRejected(MethodDescriptor<Message, Message> call) throws IOException {
     Map<String, JsonNode> before = objects();
     for (String name : List.of("", " ", "\t \n")) {
       Message.Builder request = prototype(call).toBuilder();

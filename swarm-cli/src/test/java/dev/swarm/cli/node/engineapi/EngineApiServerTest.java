@@ -84,7 +84,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void pingSaysWhatThisIs() throws IOException {
+  void pingReturnsVersionAndSwarmStatusHeaders() throws IOException {
     RawClient.Reply reply = client.get("/_ping");
     assertEquals(200, reply.status());
     assertEquals("OK", reply.text());
@@ -101,7 +101,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void thisMachineIsKnown() throws IOException {
+  void serverIdentityReportsHostMemoryNameAndApiVersion() throws IOException {
     ServerIdentity machine = ServerIdentity.ofThisMachine("0.1.0");
     assertTrue(machine.memoryBytes() > 1 << 20);
     assertFalse(machine.hostname().isEmpty());
@@ -109,7 +109,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void versionAndInfoAreThere() throws IOException {
+  void versionAndInfoReportApiVersionAndSwarmState() throws IOException {
     assertEquals("1.47", client.get("/version").json().path("ApiVersion").textValue());
     var swarm = client.get("/v1.41/info").json().path("Swarm");
     assertEquals("active", swarm.path("LocalNodeState").textValue());
@@ -121,7 +121,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void aServiceIsCreatedListedAndInspected() throws IOException {
+  void createdServiceCanBeListedAndInspected() throws IOException {
     RawClient.Reply created = client.post("/v1.47/services/create", WEB);
     assertEquals(201, created.status(), created::text);
     assertEquals("id-of-web", created.json().path("ID").textValue());
@@ -138,7 +138,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void aProcessIsAGenericRuntime() throws IOException {
+  void processServiceIsStoredAsGenericRuntime() throws IOException {
     String spec =
         "{\"Name\":\"p\",\"TaskTemplate\":{\"Runtime\":\"process\","
             + "\"ProcessSpec\":{\"Command\":[\"sleep\",\"1\"],\"StopGracePeriod\":5}}}";
@@ -153,7 +153,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void aServiceWithoutANameGetsOne() throws IOException {
+  void unnamedServiceGetsAGeneratedName() throws IOException {
     RawClient.Reply reply = client.post("/services/create", WEB.replace("\"Name\":\"web\",", ""));
     assertEquals(201, reply.status());
     String name = leader.last(CreateServiceRequest.class).getSpec().getAnnotations().getName();
@@ -161,7 +161,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void networksAreResolvedAndMustExist() throws IOException {
+  void serviceNetworkNamesResolveToIdsOrReturn404() throws IOException {
     Network.Builder network = Network.newBuilder().setId("net1");
     network.getSpecBuilder().getAnnotationsBuilder().setName("front");
     leader.networks.put("net1", network.build());
@@ -182,7 +182,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void registryCredentialsTravelAndStay() throws IOException {
+  void registryCredentialsSurviveUpdatesAndAreNeverReturned() throws IOException {
     byte[] web = WEB.getBytes(StandardCharsets.UTF_8);
     String json = "Content-Type: application/json\r\n";
     assertEquals(
@@ -204,7 +204,7 @@ class EngineApiServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "{}", "{\"name\":null}", "{\"name\":[null]}", "{\"name\":{}}"})
-  void filtersOfNothingAreNone(String filters) throws Exception {
+  void nullOrEmptyFiltersAreIgnored(String filters) throws Exception {
     String query = "?filters=" + URLEncoder.encode(filters, StandardCharsets.UTF_8);
     for (String list : List.of("/services", "/nodes", "/networks", "/secrets", "/configs")) {
       assertEquals(client.get(list).text(), client.get(list + query).text(), list);
@@ -242,8 +242,8 @@ class EngineApiServerTest {
         "GET  | /services/x/logs?stdout=1&since=noon | 400 | invalid value for \"since\": 'noon' is"
             + " not a Unix time, seconds.nanoseconds",
       })
-  void badRequestsSayWhy(String method, String path, int status, String message)
-      throws IOException {
+  void invalidPathOrQueryReturnsDescriptiveError(
+      String method, String path, int status, String message) throws IOException {
     RawClient.Reply reply = client.send(method, path, "", new byte[0]);
     assertEquals(message, reply.message());
     assertEquals(status, reply.status());
@@ -286,7 +286,8 @@ class EngineApiServerTest {
         "/networks/create | {\"Name\":\"host\",\"Driver\":\"overlay\"} | 403 | host is a"
             + " pre-defined network and cannot be created",
       })
-  void badBodiesSayWhy(String path, String body, int status, String message) throws IOException {
+  void invalidBodyReturnsDescriptiveError(String path, String body, int status, String message)
+      throws IOException {
     RawClient.Reply reply = client.post(path, body);
     assertEquals(message, reply.message());
     assertEquals(status, reply.status());
@@ -294,7 +295,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void bodiesAreBounded() throws IOException {
+  void oversizedBodyReturns413() throws IOException {
     RawClient.Reply reply = client.post("/services/create", " ".repeat(Body.BYTES_MAX + 1));
     assertEquals(413, reply.status());
     assertTrue(reply.message().startsWith("the request body is larger than 4 MiB"));
@@ -308,7 +309,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void bodiesAreText() throws IOException {
+  void invalidUtf8OrContentTypeIsRejected() throws IOException {
     byte[] latin = "{\"Name\":\"caf\u00e9\"}".getBytes(StandardCharsets.ISO_8859_1);
     RawClient.Reply reply =
         client.send("POST", "/services/create", "Content-Type: application/json\r\n", latin);
@@ -320,14 +321,14 @@ class EngineApiServerTest {
   }
 
   @Test
-  void deepBodiesAreRefused() throws IOException {
+  void deeplyNestedJsonIsRejected() throws IOException {
     assertEquals(400, client.post("/services/create", "[".repeat(100_000)).status());
     assertEquals(200, client.get("/_ping").status());
   }
 
   @ParameterizedTest
   @CsvSource({"GARBAGE", "GET /%zz HTTP/1.0", "GET /a/%2e%2e/b HTTP/1.0", "GET / HTTP/9.9"})
-  void whatIsNotHttpGetsAMessageToo(String line) throws IOException {
+  void malformedHttpGetsAJsonErrorMessage(String line) throws IOException {
     RawClient.Reply reply =
         client.exchange((line + "\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.UTF_8));
     assertTrue(reply.status() >= 400 && reply.status() <= 505, reply::text);
@@ -336,7 +337,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void theLeadersRefusalsArriveWithTheirStatus() throws IOException {
+  void leaderErrorsAreMappedToHttpStatuses() throws IOException {
     assertEquals(201, client.post("/services/create", WEB).status());
     RawClient.Reply twice = client.post("/services/create", WEB);
     assertEquals(409, twice.status());
@@ -349,7 +350,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void aWorkerSaysSoInWordsThatTheCliKnows() throws IOException {
+  void nonManagerReturnsDockersNotAManagerError() throws IOException {
     node.status = FakeNode.WORKER;
     RawClient.Reply worker = client.get("/nodes");
     assertEquals(503, worker.status());
@@ -363,7 +364,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void initCarriesWhatTheUserAskedFor() throws IOException {
+  void initPassesRequestedSettingsToTheNode() throws IOException {
     node.status = LocalNodeStatus.inactive();
     RawClient.Reply reply =
         client.post(
@@ -390,7 +391,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void joinAndLeaveReachTheNode() throws IOException {
+  void joinAndLeaveRequestsAreForwardedToTheNode() throws IOException {
     assertEquals(
         200,
         client
@@ -404,7 +405,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void clusterSettingsKeepWhatIsNotMentioned() throws IOException {
+  void swarmUpdateKeepsOmittedSettings() throws IOException {
     var cluster = leader.cluster.toBuilder();
     cluster.getSpecBuilder().getRaftBuilder().setSnapshotInterval(9);
     cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker("SWMTKN-1-w");
@@ -425,7 +426,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void nodesAreFoundByNameAndUpdated() throws IOException {
+  void nodeListForwardsRoleFilterToTheLeader() throws IOException {
     Node.Builder worker = Node.newBuilder().setId("w1");
     worker.getDescriptionBuilder().setHostname("alpha");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
@@ -437,7 +438,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void logsComeInFrames() throws IOException {
+  void serviceLogsUseMultiplexedFrames() throws IOException {
     assertEquals(201, client.post("/services/create", WEB).status());
     RawClient.Reply reply = client.get("/services/web/logs?stdout=1&stderr=1&tail=5&since=12.5");
     assertEquals("application/vnd.docker.multiplexed-stream", reply.headers().get("content-type"));
@@ -466,7 +467,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void aFollowerThatLeavesIsNoticed() throws Exception {
+  void clientDisconnectCancelsLogSubscription() throws Exception {
     assertEquals(201, client.post("/services/create", WEB).status());
     SocketChannel channel = client.open();
     RawClient.writeAll(
@@ -483,7 +484,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void socketsAreGuardedAndStaleOnesReplaced() throws IOException {
+  void socketHasMode0660AndOnlyStaleSocketsAreReplaced() throws IOException {
     assertEquals(
         "rw-rw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(client.socket())));
     IOException taken = assertThrows(IOException.class, () -> startOn(client.socket()));
@@ -507,7 +508,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void updatesOfNodesKeepTheirMembership() throws IOException {
+  void nodeUpdateKeepsMembership() throws IOException {
     Node.Builder worker = Node.newBuilder().setId("w1");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
     leader.nodes.put("w1", worker.build());

@@ -106,7 +106,7 @@ class EventsTest {
   }
 
   @Test
-  void thePastOfBothSidesIsSorted() throws Exception {
+  void pastEngineAndSwarmEventsAreMergedInTimeOrder() throws Exception {
     happen(created(service("web", 1, 1)), updated(service("web", 3, 3), service("web", 1, 1)));
     List<JsonNode> events = past("", CONTAINER_AT_2);
     assertEquals(
@@ -144,7 +144,8 @@ class EventsTest {
         "{\"type\":[\"service\"],\"event\":[\"create\"]} | 1",
         "{\"type\":[\"service\",\"node\"]}             | 2",
       })
-  void filtersHoldForTheSwarmToo(String filters, int count) throws Exception {
+  void filtersApplyToSwarmEventsAndAreForwardedToTheEngine(String filters, int count)
+      throws Exception {
     happen(created(service("web", 1, 1)), updated(service("web", 3, 3), service("web", 1, 1)));
     String query = "filters=" + URLEncoder.encode(filters, StandardCharsets.UTF_8);
     assertEquals(count, past(query, "").size());
@@ -155,7 +156,7 @@ class EventsTest {
   }
 
   @Test
-  void bothSidesAreFollowed() throws Exception {
+  void liveStreamIncludesEngineAndSwarmEvents() throws Exception {
     try (SocketChannel client = front.send("GET /events HTTP/1.0\nHost: x")) {
       FakeEngine.Call call = front.engine.next();
       call.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -174,7 +175,7 @@ class EventsTest {
   }
 
   @Test
-  void aClientThatLeavesEndsTheEnginesStream() throws Exception {
+  void clientDisconnectClosesTheEngineEventStream() throws Exception {
     SocketChannel client = front.send("GET /events HTTP/1.0\nHost: x");
     try (FakeEngine.Call call = front.engine.next()) {
       call.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -185,7 +186,7 @@ class EventsTest {
   }
 
   @Test
-  void untilEndsTheStreamAndBadTimesAreRefused() throws Exception {
+  void invalidQueryReturns400AndStoppedEngineReturns503() throws Exception {
     assertEquals(400, front.client.get("/events?since=yesterday").status());
     assertEquals(400, front.client.get("/events?since=20&until=10").status());
     assertEquals(400, front.client.get("/events?filters=x").status());
@@ -194,7 +195,7 @@ class EventsTest {
   }
 
   @Test
-  void nodesAndTasksTellWhatChanged() throws Exception {
+  void nodeAndTaskEventsIncludeOldAndNewValues() throws Exception {
     Node.Builder node = Node.newBuilder().setId("n1");
     node.getDescriptionBuilder().setHostname("host");
     node.getMetaBuilder().setUpdatedAt(at(4));
@@ -237,7 +238,7 @@ class EventsTest {
   }
 
   @Test
-  void manyTasksDoNotPushAServiceOut() throws Exception {
+  void taskEventsDoNotEvictServiceEvents() throws Exception {
     happen(created(service("web", 1, 1)));
     Task.Builder task = Task.newBuilder().setId("t1");
     for (int i = 0; i < 2 * SwarmEvents.KEPT_MAX; i++) {
@@ -251,7 +252,7 @@ class EventsTest {
   }
 
   @Test
-  void aWatchThatEndsIsBegunAnew() throws Exception {
+  void failedLeaderWatchIsRestarted() throws Exception {
     leader.onError(Status.RESOURCE_EXHAUSTED.asRuntimeException());
     leader = front.leader.watchers.take();
     happen(created(service("web", 1, 1)));

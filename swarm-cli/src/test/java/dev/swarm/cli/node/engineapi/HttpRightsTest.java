@@ -135,7 +135,7 @@ class HttpRightsTest {
   }
 
   @Test
-  void everyOperationHasARow() throws IOException {
+  void everyOperationIsClassifiedAsManagerOnlyOrLocal() throws IOException {
     try (Front front = new Front(directory)) {
       Set<String> rows = new TreeSet<>(THROUGH_MANAGERS);
       rows.addAll(OF_THE_MACHINE);
@@ -145,7 +145,7 @@ class HttpRightsTest {
   }
 
   @Test
-  void aNodeThatIsNoManagerAsksTheSwarmNothing() throws IOException {
+  void nonManagerRejectsClusterOperationsWithoutCallingTheLeader() throws IOException {
     List<LocalNodeStatus> nodes =
         List.of(
             FakeNode.WORKER,
@@ -174,7 +174,7 @@ class HttpRightsTest {
   }
 
   @Test
-  void theSocketsUserOnAManagerIsLetInToEverything() throws IOException {
+  void socketClientOnAManagerMayCallEveryClusterOperation() throws IOException {
     Map<String, String> refused = new TreeMap<>();
     try (Front front = new Front(directory)) {
       for (String operation : THROUGH_MANAGERS) {
@@ -193,7 +193,7 @@ class HttpRightsTest {
   }
 
   @Test
-  void withoutACertificateNothingAtAllIsToBeHadOverTcp() throws Exception {
+  void tlsClientWithoutCertificateGetsNoResponse() throws Exception {
     TlsFiles files = files("own");
     Map<String, String> answered = new TreeMap<>();
     try (Front front =

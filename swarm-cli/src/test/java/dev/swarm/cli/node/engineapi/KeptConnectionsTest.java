@@ -86,8 +86,8 @@ class KeptConnectionsTest {
         "POST /session           | Connection: Upgrade\\nUpgrade: h2c"
             + " | 404 Not Found\\nTransfer-Encoding: chunked | 2\\n{}\\n0\\n\\n",
       })
-  void theConnectionComesBack(String line, String request, String head, String body)
-      throws Exception {
+  void connectionIsReusableAfterAProxiedRequest(
+      String line, String request, String head, String body) throws Exception {
     String rest = body == null ? "" : body.replace("\\n", "\r\n");
     String reply = "HTTP/1.1 " + head.strip().replace("\\n", "\r\n") + "\r\n\r\n" + rest;
     String sent = request == null ? "" : "\r\n" + request.strip().replace("\\n", "\r\n");
@@ -120,7 +120,8 @@ class KeptConnectionsTest {
         "GET /volumes HTTP/1.1 | X-A: b            | 200 OK",
       })
   @SuppressWarnings("try") // it is closed twice
-  void whereEitherSideSaysSoItEnds(String line, String header, String head) throws Exception {
+  void connectionClosesIfEitherSideDisablesKeepAlive(String line, String header, String head)
+      throws Exception {
     try (SocketChannel client =
             front.send(line.strip() + "\nHost: x\n" + header.strip().replace("Host: x", "X: y"));
         FakeEngine.Call call = front.engine.next()) {
@@ -137,7 +138,7 @@ class KeptConnectionsTest {
 
   /** The engine never sees "close", because the daemon sends only {@code Connection: Upgrade}. */
   @Test
-  void aDeclinedUpgradeOfAClientThatWantsNoMoreEndsIt() throws Exception {
+  void declinedUpgradeWithConnectionCloseEndsTheConnection() throws Exception {
     try (SocketChannel client =
             front.send(
                 "POST /exec/x/start HTTP/1.1\nHost: x\nConnection: Upgrade, close\n"
@@ -149,7 +150,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void requestsThatCameTooEarlyWaitForTheirTurn() throws Exception {
+  void pipelinedRequestsAreAnsweredInOrder() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(client, VOLUMES + PING + VOLUMES + VOLUMES + PING);
       answer(client, REPLY);
@@ -166,7 +167,7 @@ class KeptConnectionsTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 3, 7 << 10, 20 << 10})
-  void manyThatCameTooEarlyWaitForTheirTurn(int bodyBytes) throws Exception {
+  void pipelinedRequestsLargerThanTheBufferAreAllAnswered(int bodyBytes) throws Exception {
     int pings = 2000;
     try (SocketChannel client = front.client.open()) {
       Front.write(client, "POST /build HTTP/1.1\r\nHost: x\r\nContent-Length: " + bodyBytes);
@@ -189,7 +190,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void whoWaitsToBeToldToGoOnIsTold() throws Exception {
+  void expect100ContinueIsProxiedInBothDirections() throws Exception {
     try (SocketChannel client =
         front.send("POST /build HTTP/1.1\nHost: x\nExpect: 100-continue\nContent-Length: 4")) {
       try (FakeEngine.Call call = front.engine.next()) {
@@ -206,7 +207,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void aBodyOfAnySizeEndsWhereItEnds() throws Exception {
+  void requestAfterLargeChunkedBodyIsRoutedSeparately() throws Exception {
     int chunks = 320;
     String chunk = "10000\r\n" + "0123456789abcdef".repeat(1 << 12) + "\r\n";
     try (SocketChannel client =
@@ -235,7 +236,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void whoReadsSlowlyLosesNothingAndGoesOn() throws Exception {
+  void slowClientGetsWholeResponseAndCanReuseTheConnection() throws Exception {
     int parts = 200;
     String part = "0123456789abcdef".repeat(1 << 12);
     String head = "HTTP/1.1 200 OK\r\nContent-Length: " + parts * part.length() + "\r\n\r\n";
@@ -263,7 +264,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void aReplyBeforeTheRequestIsOverLeavesItToItsEnd() throws Exception {
+  void requestBodyIsFullyForwardedAfterAnEarlyResponse() throws Exception {
     try (SocketChannel client = front.send("POST /build HTTP/1.1\nHost: x\nContent-Length: 4");
         FakeEngine.Call call = front.engine.next()) {
       Front.write(client, "bo");
@@ -277,7 +278,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void whoSaysNoMoreGetsItsReplyAndTheEnd() throws Exception {
+  void halfClosedClientGetsResponseThenEof() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(client, VOLUMES);
       client.shutdownOutput();
@@ -291,7 +292,7 @@ class KeptConnectionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "Content-Length: 9\r\n", "Transfer-Encoding: chunked\r\n"})
-  void theEngineSeesThatAClientHasLeft(String framing) throws Exception {
+  void clientDisconnectIsPropagatedToTheEngine(String framing) throws Exception {
     SocketChannel client = front.client.open();
     String method = framing.isEmpty() ? "GET" : "POST";
     Front.write(client, method + " /wait HTTP/1.1\r\nHost: x\r\n" + framing + "\r\n");
@@ -308,7 +309,8 @@ class KeptConnectionsTest {
     "'Transfer-Encoding: chunked', '4\r\nhalf\r\n0\r\n'",
     "'Content-Len', ''",
   })
-  void anEngineThatBreaksOffBreaksOffTheReply(String framing, String half) throws Exception {
+  void truncatedEngineResponseClosesTheClientConnection(String framing, String half)
+      throws Exception {
     String cut = "HTTP/1.1 200 OK\r\n" + framing + (half.isEmpty() ? "" : "\r\n\r\n") + half;
     try (SocketChannel client = front.client.open()) {
       Front.write(client, VOLUMES + PING);
@@ -320,7 +322,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void whatIsSaidBeforeAnUpgradeWaitsForIt() throws Exception {
+  void bytesSentBeforeAnUpgradeAreForwardedAfterIt() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(
           client,
@@ -341,7 +343,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void anEngineThatSaysMoreThanItsReplyKeepsTheConnection() throws Exception {
+  void extraDataAfterResponseLeavesTheConnectionWithTheEngine() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(client, VOLUMES);
       try (FakeEngine.Call call = front.engine.next()) {
@@ -355,7 +357,7 @@ class KeptConnectionsTest {
   }
 
   @Test
-  void aKeptConnectionMayEndWithoutAnotherRequest() throws Exception {
+  void idleKeepAliveConnectionClosesOnClientEof() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(client, VOLUMES);
       answer(client, REPLY);

@@ -50,7 +50,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void versionsAreThoseThatBothSpeak() throws IOException {
+  void advertisedApiVersionsAreSupportedByDaemonAndEngine() throws IOException {
     RawClient.Reply ping = front.client.get("/_ping");
     assertEquals("1.41", ping.headers().get("api-version"));
     assertEquals("1", ping.headers().get("builder-version"));
@@ -66,7 +66,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void whatTheLeaderDoesNotLookAfterIsWarnedOfOnEveryManager() throws IOException {
+  void infoWarnsAboutQuarantinedObjects() throws IOException {
     assertTrue(front.client.get("/info").json().path("Warnings").isMissingNode());
     front.leader.setAside = List.of("slot 3 of service web");
     JsonNode info = front.client.get("/info").json();
@@ -76,7 +76,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void theEngineIsNotAskedForEveryPing() throws IOException {
+  void engineVersionIsCachedAcrossPings() throws IOException {
     for (int i = 0; i < 20; i++) {
       assertEquals(200, front.client.get("/_ping").status());
     }
@@ -84,7 +84,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void infoHasBothSides() throws IOException {
+  void infoCombinesEngineAndSwarmData() throws IOException {
     JsonNode info = front.client.get("/v1.40/info").json();
     assertEquals("e", info.path("Name").textValue());
     assertEquals("active", info.at("/Swarm/LocalNodeState").textValue());
@@ -92,7 +92,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void networksAreListedOnce() throws IOException {
+  void networkKnownToEngineAndSwarmIsListedOnce() throws IOException {
     JsonNode list = front.client.get("/v1.41/networks?filters=").json();
     assertEquals(List.of("swarmnet", "aa"), list.findValuesAsText("Id"));
     front.node.status = FakeNode.WORKER;
@@ -101,7 +101,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void aNetworkThatAServiceIsOnIsNotDangling() throws IOException {
+  void networkUsedByAServiceIsNotDangling() throws IOException {
     front.engine.json.put("/networks?", "[]");
     String dangling = "/v1.41/networks?filters=%7B%22dangling%22:%5B%22";
     assertEquals(1, front.client.get(dangling + "true%22%5D%7D").json().size());
@@ -115,7 +115,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void aServiceOnAnEnginesOwnNetworkIsToldSo() throws IOException {
+  void serviceOnALocalNetworkIsRejected() throws IOException {
     front.engine.json.put("/networks/local", "{\"Name\":\"local\"}");
     RawClient.Reply reply =
         front.client.post(
@@ -132,7 +132,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void eachNetworkIsAnsweredByItsOwner() throws Exception {
+  void swarmNetworkRequestsAreServedAndLocalOnesProxied() throws Exception {
     String label = "\"Labels\":{\"dev.swarm.network.id\":\"swarmnet\"}";
     assertTrue(answered("back", "[{\"Name\":\"bridge\"}]", "{}").contains("\"Name\":\"back\""));
     assertTrue(
@@ -174,7 +174,7 @@ class MergedRepliesTest {
   }
 
   @Test
-  void bothSidesArePruned() throws Exception {
+  void pruneRemovesUnusedLocalAndSwarmNetworks() throws Exception {
     front.leader.networksInUse.add("used");
     for (String name : List.of("used", "ingress", "labelled")) {
       Network.Builder network = Network.newBuilder().setId(name);

@@ -77,7 +77,7 @@ class NetworkStatusTest {
   }
 
   @Test
-  void onlyTheIpRangeIsAvailable() throws IOException {
+  void onlyAddressesInTheIpRangeCountAsAvailable() throws IOException {
     createNetwork(
         "{'Subnet': '10.7.0.0/24', 'IPRange': '10.7.0.16/28', 'Gateway': '10.7.0.1',"
             + " 'AuxiliaryAddresses': {'router': '10.7.0.20'}}");
@@ -86,7 +86,7 @@ class NetworkStatusTest {
   }
 
   @Test
-  void availableAddressesSaturate() throws IOException {
+  void availableCountOfHugeIpv6SubnetSaturatesAtUint64Max() throws IOException {
     createNetwork("{'Subnet': '10.7.0.0/24'}, {'Subnet': 'fd00::/48'}");
 
     assertEquals(

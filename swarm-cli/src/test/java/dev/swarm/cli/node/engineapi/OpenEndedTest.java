@@ -15,7 +15,7 @@ class OpenEndedTest {
   @TempDir Path directory;
 
   @Test
-  void silentEventsOutlastTheConnectionsThatNobodyUses() throws Exception {
+  void idleEventStreamSurvivesTheIdleConnectionTimeout() throws Exception {
     try (Front front = new Front(directory);
         SocketChannel client = front.send("GET /events HTTP/1.0\nHost: x");
         FakeEngine.Call call = front.engine.next()) {
@@ -31,7 +31,7 @@ class OpenEndedTest {
   }
 
   @Test
-  void aCallMayTakeLongerThanAnUnusedConnectionIsKept() throws Exception {
+  void slowEngineCallSurvivesTheIdleConnectionTimeout() throws Exception {
     try (Front front = new Front(directory)) {
       Thread slow =
           Thread.ofVirtual()
@@ -52,7 +52,7 @@ class OpenEndedTest {
   }
 
   @Test
-  void hundredsMayFollowAtOnce() throws Exception {
+  void serverStaysResponsiveWithHundredsOfLogStreams() throws Exception {
     List<SocketChannel> clients = new ArrayList<>();
     List<FakeEngine.Call> calls = new ArrayList<>();
     try (Front front = new Front(directory)) {
@@ -72,7 +72,7 @@ class OpenEndedTest {
   }
 
   @Test
-  void aClientThatReadsSlowlyLosesNothing() throws Exception {
+  void slowClientReceivesTheWholeLogStream() throws Exception {
     int parts = 200;
     String part = "0123456789abcdef".repeat(1 << 12);
     try (Front front = new Front(directory);

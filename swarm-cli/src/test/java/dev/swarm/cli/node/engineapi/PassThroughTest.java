@@ -39,7 +39,7 @@ class PassThroughTest {
         "/containers/x/attach/ws?stream=1",
         "/nothing//that/./anybody/knows"
       })
-  void pathsArriveAsTheyWereWritten(String path) throws Exception {
+  void pathsAndHeadersReachTheEngineUnchanged(String path) throws Exception {
     front.engine.reply("/networks?", "[]");
     try (SocketChannel client = front.send("GET " + path + " HTTP/1.1\nHost: docker\nX-A: b c");
         FakeEngine.Call call = front.engine.next()) {
@@ -55,7 +55,7 @@ class PassThroughTest {
   }
 
   @Test
-  void bodiesStreamBothWaysAndNothingIsHeldBack() throws Exception {
+  void bodiesStreamInBothDirectionsWithoutBuffering() throws Exception {
     try (SocketChannel client =
             front.send("POST /v1.41/build HTTP/1.1\nHost: x\nTransfer-Encoding: chunked");
         FakeEngine.Call call = front.engine.next()) {
@@ -72,7 +72,7 @@ class PassThroughTest {
   }
 
   @Test
-  void whatCameWithTheHeadArrivesToo() throws Exception {
+  void bodyBytesSentWithTheHeadersAreForwarded() throws Exception {
     try (SocketChannel client = front.client.open()) {
       Front.write(
           client, "POST /images/load HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nimage-");
@@ -85,7 +85,7 @@ class PassThroughTest {
   }
 
   @Test
-  void moreThanAnyBufferFlows() throws Exception {
+  void largeRequestBodyIsForwardedCompletely() throws Exception {
     int bytes = 20 << 20;
     try (SocketChannel client =
             front.send("POST /images/load HTTP/1.1\nHost: x\nContent-Length: " + bytes);
@@ -118,7 +118,7 @@ class PassThroughTest {
         "Connection: Upgrade\\nUpgrade: h2c | 101 UPGRADED",
         "Content-Type: text/plain           | 200 OK",
       })
-  void hijackedConnectionsHalfClose(String headers, String status) throws Exception {
+  void hijackedConnectionSupportsHalfClose(String headers, String status) throws Exception {
     try (SocketChannel client =
             front.send(
                 "POST /v1.41/containers/x/attach?stdin=1 HTTP/1.1\nHost: x\nContent-Length: 0\n"
@@ -141,7 +141,7 @@ class PassThroughTest {
   }
 
   @Test
-  void theEngineMayEndItsOutputFirst() throws Exception {
+  void clientCanStillSendAfterTheEngineHalfCloses() throws Exception {
     try (SocketChannel client =
             front.send("POST /exec/x/start HTTP/1.1\nHost: x\nConnection: Upgrade\nUpgrade: tcp");
         FakeEngine.Call call = front.engine.next()) {
@@ -156,7 +156,7 @@ class PassThroughTest {
   }
 
   @Test
-  void aClientThatLeavesEndsTheRequest() throws Exception {
+  void clientDisconnectEndsTheProxiedRequest() throws Exception {
     SocketChannel client = front.send("GET /containers/x/logs?follow=1 HTTP/1.1\nHost: x");
     try (FakeEngine.Call call = front.engine.next()) {
       call.write("HTTP/1.1 200 OK\r\n\r\nline");
@@ -167,7 +167,7 @@ class PassThroughTest {
   }
 
   @Test
-  void anEngineThatRefusesEarlyIsHeard() throws Exception {
+  void engineErrorDuringUploadReachesTheClient() throws Exception {
     try (SocketChannel client =
         front.send("POST /build HTTP/1.1\nHost: x\nContent-Length: 8000000")) {
       FakeEngine.Call call = front.engine.next();
@@ -181,7 +181,7 @@ class PassThroughTest {
   }
 
   @Test
-  void anEngineThatIsGoneOrSilentIs503() throws Exception {
+  void engineThatIsDownOrClosesWithoutResponseCauses503() throws Exception {
     Thread silent =
         Thread.ofVirtual()
             .start(
@@ -205,7 +205,7 @@ class PassThroughTest {
   }
 
   @Test
-  void whatIsServedIsWhatIsTold() throws Exception {
+  void apiVersionAboveTheAdvertisedMaximumIsRejected() throws Exception {
     assertEquals("1.41", front.client.get("/_ping").headers().get("api-version"));
     assertEquals(200, front.client.get("/v1.41/services").status());
     RawClient.Reply newer = front.client.get("/v1.42/services");
@@ -214,7 +214,7 @@ class PassThroughTest {
   }
 
   @Test
-  void oursAreNeverPassedOn() throws Exception {
+  void swarmRoutesAreNeverProxiedToTheEngine() throws Exception {
     assertEquals(404, front.client.get("/v1.41/services/web").status());
     assertTrue(front.engine.heads.stream().noneMatch(head -> head.contains("/services")));
   }

@@ -42,7 +42,7 @@ class PlacesTest {
   }
 
   @Test
-  void aContainerIsMadeWithThePlaceThatTheSwarmGives() throws Exception {
+  void containerIsCreatedWithTheSwarmAllocatedAttachment() throws Exception {
     String body =
         "{\"Image\":\"b\",\"HostConfig\":{\"NetworkMode\":\"attachable\"},\"NetworkingConfig\":"
             + "{\"EndpointsConfig\":{\"attachable\":{\"NetworkID\":\"n\",\"Aliases\":[\"a\"]}}}}";
@@ -71,7 +71,7 @@ class PlacesTest {
   }
 
   @Test
-  void aPlaceGoesBackWhenTheEngineMakesNoContainer() throws Exception {
+  void failedContainerCreateReleasesTheAttachment() throws Exception {
     String body = "{\"Image\":\"b\",\"HostConfig\":{\"NetworkMode\":\"attachable\"}}";
     try (SocketChannel client = post("/containers/create", body)) {
       refuse();
@@ -86,7 +86,7 @@ class PlacesTest {
   }
 
   @Test
-  void anAddressMayBeAskedFor() throws Exception {
+  void requestedIpAddressIsUsedForTheAttachment() throws Exception {
     String body =
         "{\"HostConfig\":null,\"NetworkingConfig\":{\"EndpointsConfig\":"
             + "{\"attachable\":{\"IPAMConfig\":{\"IPv4Address\":\"10.0.1.99\"}}}}}";
@@ -106,7 +106,7 @@ class PlacesTest {
   }
 
   @Test
-  void whatIsTheEnginesGoesThereAsItCame() throws Exception {
+  void createWithoutSwarmNetworkIsProxiedUnchanged() throws Exception {
     for (String body :
         new String[] {
           "{\"Image\": \"b\"}",
@@ -140,7 +140,7 @@ class PlacesTest {
   }
 
   @Test
-  void aRunningContainerIsConnectedOnce() throws Exception {
+  void secondConnectOfARunningContainerIsRejected() throws Exception {
     String body = "{\"Container\":\"c\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
     try (SocketChannel client = post("/v1.41/networks/attachable/connect", body)) {
       reply(200, STAND_IN);
@@ -165,7 +165,7 @@ class PlacesTest {
   }
 
   @Test
-  void aContainerThatWaitsIsConnectedAnewAsItIsDescribedNow() throws Exception {
+  void stoppedContainerIsReconnectedWithNewEndpointSettings() throws Exception {
     String body = "{\"Container\":\"c\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
     try (SocketChannel client = post("/networks/attachable/connect", body)) {
       reply(200, STAND_IN);
@@ -189,7 +189,7 @@ class PlacesTest {
   }
 
   @Test
-  void aDisconnectNamesTheNetworkAsTheEngineKnowsIt() throws Exception {
+  void disconnectUsesTheEnginesLocalNetworkName() throws Exception {
     try (SocketChannel client =
         post("/v1.41/networks/attachable/disconnect", "{\"Container\":\"c\"}")) {
       refuse();

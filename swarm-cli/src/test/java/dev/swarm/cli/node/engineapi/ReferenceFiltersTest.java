@@ -106,7 +106,8 @@ class ReferenceFiltersTest {
     "networks, scope,         swarm,     local",
     "networks, type,          custom,    builtin",
   })
-  void finds(String kind, String filter, String fitting, String other) throws IOException {
+  void filterIncludesMatchingObjectsAndExcludesOthers(
+      String kind, String filter, String fitting, String other) throws IOException {
     JsonNode all = list(kind, "{}");
     String id = all.get(0).path(kind.equals("networks") ? "Id" : "ID").textValue();
     String value = fitting.equals("ID") ? id : fitting;
@@ -118,7 +119,7 @@ class ReferenceFiltersTest {
   /** These filters must name an existing object, so there is no non-matching case. */
   @ParameterizedTest
   @CsvSource({"service, web", "node, ID"})
-  void tasksAreFoundByWhoseTheyAre(String filter, String name) throws IOException {
+  void tasksCanBeFilteredByServiceOrNode(String filter, String name) throws IOException {
     String value = name.equals("ID") ? leader.nodeId() : name;
     int expected = filter.equals("service") ? 1 : 0; // nothing runs on the node
     assertEquals(expected, list("tasks", "{\"%s\":[\"%s\"]}".formatted(filter, value)).size());

@@ -34,7 +34,7 @@ final class TaskSocketRoutesTest {
   }
 
   @Test
-  void dockerRoutesAreServed() throws IOException {
+  void taskSocketServesDockerSwarmRoutes() throws IOException {
     try (Front front = new Front(directory)) {
       for (String path : List.of("/services", "/tasks", "/nodes")) {
         RawClient.Reply reply = front.task.get("/v1.41" + path);
@@ -45,7 +45,7 @@ final class TaskSocketRoutesTest {
   }
 
   @Test
-  void extensionsAreLeftToTheEngineOnEveryRequestOfAConnection() throws Exception {
+  void taskSocketProxiesExtensionRoutesEvenOnAReusedConnection() throws Exception {
     Set<String> extensions = documentedExtensions();
     assertTrue(extensions.contains("POST /swarm/backup"), extensions::toString);
     try (Front front = new Front(directory);

@@ -71,7 +71,7 @@ class TlsTest {
   }
 
   @Test
-  void hijackedConnectionsHalfCloseUnderTlsToo() throws Exception {
+  void hijackedTlsConnectionSupportsHalfClose() throws Exception {
     TlsFiles files = files("own");
     try (Front front = new Front(directory, List.of(loopback(files)));
         SSLSocket client = connect(files, front.server.tcpPorts().getFirst())) {
@@ -90,7 +90,7 @@ class TlsTest {
   }
 
   @Test
-  void connectionsComeBackFromTheEngineUnderTlsToo() throws Exception {
+  void tlsConnectionIsReusableAfterAProxiedRequest() throws Exception {
     TlsFiles files = files("own");
     String reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
     try (Front front = new Front(directory, List.of(loopback(files)));
@@ -121,7 +121,7 @@ class TlsTest {
   }
 
   @Test
-  void strangersAreNotLetIn() throws Exception {
+  void clientCertificateFromAnotherCaIsRejected() throws Exception {
     TlsFiles files = files("own");
     TlsFiles others = files("other");
     TlsFiles stranger = new TlsFiles(files.ca(), others.cert(), others.key());
@@ -152,7 +152,7 @@ class TlsTest {
   }
 
   @Test
-  void filesThatAreMissingAreNamed() throws Exception {
+  void errorForMissingTlsFileNamesTheFile() throws Exception {
     TlsFiles files = files("own");
     Path missing = directory.resolve("missing.pem");
     IOException refusal =

@@ -102,7 +102,7 @@ final class SocketMountsTest {
   }
 
   @Test
-  void runningContainerReachesEachNewDaemon() throws Exception {
+  void runningContainerCanConnectAfterEachDaemonRestart() throws Exception {
     FakeEngine engine = opened(new FakeEngine(socket.engine()));
     ServerSocketChannel daemon = listen(socket.path());
     Process container = container(socket.path());
@@ -166,7 +166,7 @@ final class SocketMountsTest {
   }
 
   @Test
-  void liveSocketAtTheMountPointIsLeftAlone() throws Exception {
+  void liveSocketAtTheMountPointIsNotReplaced() throws Exception {
     FakeEngine engine = opened(new FakeEngine(socket.engine()));
     listen(socket.path());
     Process container = container(socket.engine());

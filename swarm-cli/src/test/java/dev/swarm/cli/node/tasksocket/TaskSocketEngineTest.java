@@ -91,7 +91,7 @@ final class TaskSocketEngineTest {
   }
 
   @Test
-  void containerLabelOptsOut() {
+  void optOutLabelKeepsTheEngineSocketMount() {
     Task.Builder task = mounting("/var/run/docker.sock").toBuilder();
     task.getSpecBuilder().getContainerBuilder().putLabels("dev.swarm.task-socket", "false");
     assertEquals(task.build(), prepared(task.build()));

@@ -59,7 +59,7 @@ class HeadTimeoutTest {
   }
 
   @Test
-  void whoAsksWaitsAsLongAsItTakesAndWhoDoesNotIsEnded() throws Exception {
+  void idleTimeoutClosesOnlyConnectionsWithoutACompleteRequest() throws Exception {
     try (Socket asking = connect();
         Socket silent = connect();
         Socket slow = connect()) {

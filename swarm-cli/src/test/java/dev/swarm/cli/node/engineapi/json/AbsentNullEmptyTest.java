@@ -128,7 +128,7 @@ class AbsentNullEmptyTest {
   }
 
   @Test
-  void nullIsAsGoodAsAbsent() {
+  void nullFieldIsTreatedAsAbsent() {
     Set<String> seen = new TreeSet<>();
     everywhere(
         (body, place) -> {
@@ -144,7 +144,7 @@ class AbsentNullEmptyTest {
   }
 
   @Test
-  void anEmptyListIsNone() {
+  void emptyListIsTreatedAsAbsent() {
     everywhere(
         (body, place) -> {
           if (place.value().isArray()) {
@@ -158,7 +158,7 @@ class AbsentNullEmptyTest {
   }
 
   @Test
-  void anEmptyObjectIsTaken() {
+  void emptyObjectIsAccepted() {
     everywhere(
         (body, place) -> {
           if (place.value().isObject() && !NOT_EMPTY.contains(place.name())) {
@@ -175,7 +175,7 @@ class AbsentNullEmptyTest {
   }
 
   @Test
-  void anotherKindOfValueIsRefusedByItsName() {
+  void wrongValueTypeIsRejectedWithTheFieldName() {
     everywhere(
         (body, place) -> {
           for (JsonNode wrong : others(place.value())) {

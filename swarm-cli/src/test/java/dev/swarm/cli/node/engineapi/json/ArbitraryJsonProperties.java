@@ -29,7 +29,7 @@ class ArbitraryJsonProperties {
 
   /** Replaces one value in a valid spec with a random one. */
   @Property(tries = 1000)
-  void aDamagedSpecIsReadOrRefused(@ForAll long seed) {
+  void mutatedServiceSpecIsParsedOrRejectedCleanly(@ForAll long seed) {
     Random random = new Random(seed);
     ObjectNode spec = ServiceShapes.SERVICE_SPEC.write(new RandomMessages(seed, 0.8).serviceSpec());
     damage(random, spec);
@@ -37,7 +37,7 @@ class ArbitraryJsonProperties {
   }
 
   @Property(tries = 500)
-  void anythingIsReadOrRefused(@ForAll long seed) {
+  void randomJsonIsParsedOrRejectedCleanly(@ForAll long seed) {
     JsonNode anything = anything(new Random(seed), 3);
     SHAPES.forEach(shape -> readOrRefused(shape, anything));
   }

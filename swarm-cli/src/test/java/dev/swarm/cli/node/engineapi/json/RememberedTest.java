@@ -11,7 +11,7 @@ class RememberedTest {
   private final Shape remembered = plain.remembered();
 
   @Test
-  void whatOneCallerDoesToItsJsonNoOtherSees() {
+  void modifyingReturnedJsonDoesNotAffectTheCache() {
     Annotations web = Annotations.newBuilder().setName("web").putLabels("a", "b").build();
     ObjectNode first = remembered.write(web);
     first.remove("Name");

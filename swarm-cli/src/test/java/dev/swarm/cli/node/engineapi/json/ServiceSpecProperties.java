@@ -21,7 +21,7 @@ class ServiceSpecProperties {
   private static final int NEWEST = 99;
 
   @Property(tries = 300)
-  void everyFieldSurvivesTheWayOutAndBack(@ForAll long seed) throws JsonProcessingException {
+  void serviceSpecSurvivesJsonRoundTrip(@ForAll long seed) throws JsonProcessingException {
     ServiceSpec spec = new RandomMessages(seed, 0.6).serviceSpec();
     JsonIn json = throughText(ServiceShapes.SERVICE_SPEC.write(spec));
     assertEquals(spec, ServiceShapes.SERVICE_SPEC.read(json));
@@ -29,7 +29,8 @@ class ServiceSpecProperties {
   }
 
   @Property(tries = 50)
-  void jsonIsStable(@ForAll long seed) throws JsonProcessingException {
+  void jsonIsUnchangedAfterParsingAndWritingAgain(@ForAll long seed)
+      throws JsonProcessingException {
     JsonNode first = ServiceShapes.SERVICE_SPEC.write(new RandomMessages(seed, 1).serviceSpec());
     JsonIn again = throughText(first);
     assertEquals(
@@ -40,7 +41,7 @@ class ServiceSpecProperties {
 
   /** A new protobuf field without a JSON mapping would be dropped silently. */
   @Example
-  void noFieldOfAContainerIsForgotten() throws JsonProcessingException {
+  void everyContainerSpecFieldHasAJsonMapping() throws JsonProcessingException {
     ContainerSpec full = new RandomMessages(1, 1).containerSpec();
     Set<String> lost = new TreeSet<>();
     for (FieldDescriptor field : ContainerSpec.getDescriptor().getFields()) {
@@ -55,7 +56,7 @@ class ServiceSpecProperties {
   }
 
   @Example
-  void credentialsAreNeverShown() {
+  void registryCredentialsAreOmittedFromJson() {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getTaskBuilder()
         .getContainerBuilder()

@@ -41,7 +41,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void nullIsAsGoodAsAbsent() {
+  void nullFieldsAndListElementsAreTreatedAsAbsent() {
     ServiceSpec spec =
         service(
             "{\"Name\":\"web\",\"Labels\":null,\"Networks\":null,\"EndpointSpec\":null,\"Mode\":null,"
@@ -59,7 +59,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void aLimitOfProcessesNeedsAContainer() {
+  void pidsLimitOnAProcessTaskIsRejected() {
     String process =
         "{\"TaskTemplate\":{\"Runtime\":\"process\",\"ProcessSpec\":{\"Command\":[\"a\"]},"
             + "\"Resources\":{\"Limits\":{\"Pids\":%d}}}}";
@@ -70,7 +70,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void aPortThatIsNotNamedIsTheOnePublished() {
+  void targetPortDefaultsToPublishedPort() {
     ServiceSpec spec =
         service(
             "{\"TaskTemplate\":{\"ContainerSpec\":{}},\"EndpointSpec\":{\"Ports\":["
@@ -81,7 +81,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void defaultsAreThoseOfTheEngine() {
+  void omittedFieldsGetDockersDefaults() {
     ServiceSpec spec =
         service("{\"TaskTemplate\":{\"ContainerSpec\":{},\"RestartPolicy\":{}}}", 47);
     assertEquals(1, spec.getReplicated().getReplicas());
@@ -126,7 +126,7 @@ class SpecStoriesTest {
         "\"Runtime\":\"process\",\"ProcessSpec\":{} | TaskTemplate.ProcessSpec.Command: must"
             + " contain the executable to run",
       })
-  void aWrongFieldIsNamed(String fields, String expected) {
+  void invalidTaskFieldIsReportedWithItsPath(String fields, String expected) {
     BadJson bad = assertThrows(BadJson.class, () -> withTask(fields));
     assertEquals("invalid request: " + expected, bad.getMessage());
   }
@@ -151,7 +151,7 @@ class SpecStoriesTest {
         "{\"TaskTemplate\":{\"ContainerSpec\":{}},\"EndpointSpec\":{\"Ports\":[{\"TargetPort\":70000}]}}"
             + " | EndpointSpec.Ports[0].TargetPort: 70000 is not between 0 and 65535",
       })
-  void aWrongSpecIsNamed(String json, String expected) {
+  void invalidServiceSpecIsReportedWithPathAndCause(String json, String expected) {
     BadJson bad = assertThrows(BadJson.class, () -> service(json, 47));
     assertEquals("invalid request: " + expected, bad.getMessage());
   }
@@ -164,7 +164,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void namesMatchInAnyCase() {
+  void fieldNamesAreCaseInsensitive() {
     assertEquals(
         "busybox",
         service("{\"tasktemplate\":{\"containerspec\":{\"IMAGE\":\"busybox\"}}}", 47)
@@ -174,7 +174,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void oldVersionsDoNotKnowNewFields() {
+  void olderApiVersionsIgnoreNewerFields() {
     String json =
         "{\"TaskTemplate\":{\"ContainerSpec\":{\"Sysctls\":{\"a\":\"b\"}},"
             + "\"Resources\":{\"Limits\":{\"Pids\":9}}},\"Networks\":[{\"Target\":\"n\"}]}";
@@ -189,7 +189,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void aNodeWithoutRoleIsNotDemoted() {
+  void nodeSpecWithoutRoleIsRejected() {
     BadJson bad =
         assertThrows(
             BadJson.class,
@@ -200,7 +200,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void clusterSettingsAreMerged() {
+  void partialClusterSpecIsMergedIntoExistingSettings() {
     ClusterSpec.Builder spec = ClusterSpec.newBuilder();
     spec.getRaftBuilder().setSnapshotInterval(10_000).setHeartbeatTick(1);
     ClusterShapes.CLUSTER_SPEC.merge(
@@ -212,7 +212,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void aTaskLooksAsTheEngineShowsIt() {
+  void taskJsonMatchesDockersFormat() {
     Task.Builder task = Task.newBuilder().setId("t1").setSlot(2).setDesiredState(TaskState.RUNNING);
     task.getStatusBuilder()
         .setState(TaskState.STARTING)
@@ -234,7 +234,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void anyGenericTaskCanBeShown() {
+  void genericTaskWithEmptyPayloadIsWrittenAsJson() {
     Task.Builder task = Task.newBuilder();
     task.getSpecBuilder()
         .getGenericBuilder()
@@ -247,7 +247,7 @@ class SpecStoriesTest {
   }
 
   @Test
-  void anyTimeOfAWorkerCanBeShown() {
+  void timestampsAreClampedAndPaddedWhenFormatted() {
     assertEquals(
         "9999-12-31T23:59:59Z",
         Times.rfc3339(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE).build()));

@@ -41,7 +41,7 @@ class MessageEndTest {
         "reply!HTTP/1.0 200 OK_Content-Length: 2__{}",
         "reply!SSH-2.0-x_more",
       })
-  void itEndsWhereItEnds(String kind, String text) {
+  void messageEndIsDetectedHoweverTheBytesAreSplit(String kind, String text) {
     String lines = text.replace("_", "\r\n");
     int end = lines.indexOf('|');
     byte[] bytes = lines.replace("|", "").getBytes(StandardCharsets.US_ASCII);

@@ -59,7 +59,8 @@ class SuccessorTest {
     "q, '', false",
     "p, '', false",
   })
-  void itIsDecidedOnce(String order, String outcome, boolean inputMayComeFirst) {
+  void connectionOwnerIsDecidedOnceForEachEventOrder(
+      String order, String outcome, boolean inputMayComeFirst) {
     Successor successor = successor(inputMayComeFirst);
     for (int i = 0; i < order.length(); i++) {
       char event = order.charAt(i);
@@ -79,7 +80,7 @@ class SuccessorTest {
   }
 
   @Test
-  void aReplyAloneDoesNotGiveItBack() {
+  void daemonRegainsConnectionOnlyAfterRequestAndResponseEnd() {
     Successor successor = successor(false);
     assertFalse(successor.replyIsOver());
     successor.requestIsOver();
@@ -87,7 +88,7 @@ class SuccessorTest {
   }
 
   @Test
-  void anEngineThatHangsUpEndsOnlyWhatIsItsOwn() {
+  void engineEofEndsTheConnectionOnlyIfTheEngineOwnsIt() {
     Successor ours = successor(false);
     ours.requestEnds();
     assertFalse(ours.replyIsOver());
