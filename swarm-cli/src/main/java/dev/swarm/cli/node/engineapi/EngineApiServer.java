@@ -193,12 +193,10 @@ public final class EngineApiServer implements AutoCloseable {
     server.setRequestLog(answered);
   }
 
-  /** Returns the method and path pattern of every route. */
   List<String> operations() {
     return routes.stream().map(EngineApiServer::operation).toList();
   }
 
-  /** The operations that the task socket does not serve. */
   List<String> extensions() {
     return routes.stream().filter(Route::isExtension).map(EngineApiServer::operation).toList();
   }

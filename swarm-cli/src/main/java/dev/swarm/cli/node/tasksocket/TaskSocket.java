@@ -66,7 +66,6 @@ public record TaskSocket(Path path, Path engine) {
     Files.deleteIfExists(path);
   }
 
-  /** Deletes the socket and its directory. */
   public void delete() throws IOException {
     Files.deleteIfExists(path);
     Files.deleteIfExists(directory());

@@ -143,7 +143,6 @@ class BadRequestsTest {
       return operation.substring(0, operation.indexOf(' '));
     }
 
-    /** Returns the path with its JSON filters URL-encoded. */
     String path() {
       return target.replace("{", "%7B").replace("}", "%7D").replace("\"", "%22");
     }
@@ -240,7 +239,6 @@ class BadRequestsTest {
     }
   }
 
-  /** Every operation in docs/compatibility.md must have a test case here. */
   @Test
   void everyDocumentedOperationHasAnInvalidRequestCase() throws IOException {
     Path table =

@@ -47,7 +47,6 @@ class EmptyReferencesTest {
   private EngineApiServer server;
   private RawClient client;
 
-  /** Creates a swarm with one object of each kind. */
   @BeforeEach
   void start() throws IOException {
     leader = new RealLeader(directory.toString());
@@ -158,7 +157,6 @@ class EmptyReferencesTest {
         .filter(method -> !references(prototype(method).getDescriptorForType()).isEmpty());
   }
 
-  /** Calls the gRPC API directly, without the HTTP path checks. */
   @ParameterizedTest
   @MethodSource("calls")
   void grpcCallWithBlankIdIsRejected(MethodDescriptor<Message, Message> call) throws IOException {

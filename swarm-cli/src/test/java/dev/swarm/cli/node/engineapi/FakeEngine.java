@@ -30,7 +30,6 @@ public final class FakeEngine implements AutoCloseable {
   /** Idle connections that the API server has closed. */
   final BlockingQueue<SocketChannel> letGo = new LinkedBlockingQueue<>();
 
-  /** Whether to honour {@code Connection: close}, as most engines do. */
   volatile boolean hangsUp;
 
   private final List<SocketChannel> accepted = new CopyOnWriteArrayList<>();
@@ -44,7 +43,6 @@ public final class FakeEngine implements AutoCloseable {
       return FakeEngine.read(channel, bytes);
     }
 
-    /** Reads until end of input. */
     String readAll() throws IOException {
       return FakeEngine.readAll(channel);
     }
@@ -71,7 +69,6 @@ public final class FakeEngine implements AutoCloseable {
     Thread.ofVirtual().start(this::accept);
   }
 
-  /** Answers GETs whose path starts with {@code prefix}. */
   public void reply(String prefix, String body) {
     json.put(prefix, body);
   }
@@ -143,7 +140,6 @@ public final class FakeEngine implements AutoCloseable {
     return head.toString();
   }
 
-  /** Reads {@code bytes} bytes, or fewer at end of input. */
   static String read(SocketChannel channel, int bytes) throws IOException {
     ByteBuffer in = ByteBuffer.allocate(bytes);
     while (in.hasRemaining() && channel.read(in) >= 0) {

@@ -97,7 +97,6 @@ final class FakeLeader implements AutoCloseable {
     return channel;
   }
 
-  /** Returns the latest request of this type. */
   <T> T last(Class<T> type) {
     Map<Boolean, T> last = new LinkedHashMap<>();
     for (Object request : requests) {

@@ -112,7 +112,6 @@ final class FakeNode implements LocalMembership {
   /** The only swarm network on which this fake grants attachments. */
   static final String ATTACHABLE = "attachable";
 
-  /** The attachment requests received. */
   final BlockingQueue<AttachmentRequest> asked = new LinkedBlockingQueue<>();
 
   @Override

@@ -55,7 +55,6 @@ final class Front implements AutoCloseable {
     RawClient.writeAll(channel, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Stops the engine and deletes its socket. */
   void stopEngine() throws IOException {
     engine.close();
     Files.deleteIfExists(engine.socket());

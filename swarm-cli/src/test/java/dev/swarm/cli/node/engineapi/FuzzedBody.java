@@ -143,7 +143,6 @@ record FuzzedBody(String target, byte[] bytes) {
     }
   }
 
-  /** Replaces a random part of the JSON with a random value. */
   private static void damage(Random random, JsonNode node) {
     if (node instanceof ObjectNode object && !object.isEmpty()) {
       List<String> names = object.properties().stream().map(Map.Entry::getKey).toList();

@@ -36,7 +36,6 @@ class KeptConnectionsTest {
     front.close();
   }
 
-  /** Asserts that the daemon itself answers the connection's next request. */
   private static void assertOurs(SocketChannel client) throws IOException {
     Front.write(client, PING);
     assertPong(client);

@@ -110,7 +110,6 @@ final class RealLeader implements AutoCloseable {
     return channel;
   }
 
-  /** Returns the ID of the cluster's only node. */
   String nodeId() {
     return nodeId;
   }

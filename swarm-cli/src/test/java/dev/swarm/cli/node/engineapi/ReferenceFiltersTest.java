@@ -31,7 +31,6 @@ class ReferenceFiltersTest {
   private static EngineApiServer server;
   private static RawClient client;
 
-  /** Creates a swarm with one object of each kind. */
   @BeforeAll
   static void start() throws IOException {
     leader = new RealLeader(directory.toString());

@@ -24,7 +24,6 @@ final class TaskSocketRoutesTest {
 
   @TempDir Path directory;
 
-  /** The operations that the compatibility page lists as extensions. */
   private static Set<String> documentedExtensions() throws IOException {
     return new TreeSet<>(
         Files.readAllLines(Path.of("../docs/compatibility.md")).stream()

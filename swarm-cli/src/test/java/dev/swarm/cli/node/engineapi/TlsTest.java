@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsTest {
   @TempDir Path directory;
 
-  /** Creates a new CA and a certificate and key that it issued. */
   private TlsFiles files(String name) throws IOException {
     NodeIdentity identity =
         ClusterBootstrap.create(

@@ -27,7 +27,6 @@ public final class ApiRejection extends RuntimeException {
     return new ApiRejection(404, sentence);
   }
 
-  /** Returns a 400 error for a missing name or ID of a {@code kind}, such as {@code service}. */
   public static ApiRejection unnamed(String kind) {
     return badRequest("the name or id of the %s is missing".formatted(kind));
   }

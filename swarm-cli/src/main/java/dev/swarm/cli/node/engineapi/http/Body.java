@@ -51,7 +51,6 @@ public final class Body {
     return read(request, bytes(request));
   }
 
-  /** Reads the whole request body, which must not have been read yet. */
   static byte[] bytes(Request request) throws IOException {
     if (request.getLength() > BYTES_MAX) {
       throw tooLarge();
@@ -99,7 +98,6 @@ public final class Body {
         413, "the request body is larger than " + (bytesMax >> 20) + " MiB, the maximum size");
   }
 
-  /** Parses a body that was already read into {@code bytes}. */
   static JsonNode read(Request request, byte[] bytes) {
     if (bytes.length == 0) {
       return JsonNodeFactory.instance.objectNode();
@@ -115,7 +113,6 @@ public final class Body {
     return line;
   }
 
-  /** Parses one JSON value, such as a query parameter. */
   public static JsonNode parse(String text) {
     try (JsonParser parser = MAPPER.createParser(text)) {
       JsonNode node = MAPPER.readTree(parser);

@@ -20,9 +20,6 @@ public final class ClientWatch {
   private Scheduler.Task next = () -> false;
   private boolean stopped;
 
-  /**
-   * @param left runs once, when the client has disconnected
-   */
   public ClientWatch(Request client, Runnable left) {
     this.connection = client.getConnectionMetaData().getConnection().getEndPoint();
     this.scheduler = client.getComponents().getScheduler();

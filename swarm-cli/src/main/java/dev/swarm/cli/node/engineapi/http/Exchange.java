@@ -80,12 +80,10 @@ public final class Exchange {
     return passedOn;
   }
 
-  /** Returns the request's minor API version, such as 41 for 1.41. */
   public int apiMinor() {
     return apiMinor;
   }
 
-  /** Returns the value of the path variable {@code name}. */
   public String variable(String name) {
     String value = variables.get(name);
     if (value == null) {
@@ -95,7 +93,6 @@ public final class Exchange {
     return value;
   }
 
-  /** Returns a query parameter, unless it is absent or empty. */
   public Optional<String> parameter(String name) {
     return Optional.ofNullable(query.getValue(name)).filter(value -> !value.isEmpty());
   }
@@ -174,12 +171,10 @@ public final class Exchange {
     return Body.stream(request, bytesMax);
   }
 
-  /** Returns the JSON body that was read earlier. */
   public JsonNode bodyRead() {
     return Body.read(request, read.orElseThrow());
   }
 
-  /** Reads the JSON body into a protobuf message of {@code type}. */
   public <M extends Message> M body(Shape shape, Class<M> type) throws IOException {
     JsonIn in = body();
     M message = shape.readAs(type, in);

@@ -39,7 +39,6 @@ public record QueryFilters(Map<String, List<String>> values) {
     return filters;
   }
 
-  /** Parses the request's filters without checking their names. */
   public static QueryFilters of(Exchange exchange) {
     return exchange
         .parameter("filters")

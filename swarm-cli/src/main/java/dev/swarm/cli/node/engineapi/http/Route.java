@@ -16,7 +16,6 @@ import java.util.Optional;
 public record Route(
     String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
 
-  /** The request attribute that holds the matched route. */
   public static final String OF_REQUEST = Route.class.getName();
 
   /** Handles one HTTP request that matched a route. */
@@ -34,7 +33,6 @@ public record Route(
     return new Route(method, of(method, path, action).pattern, 0, true, action);
   }
 
-  /** Returns the path pattern, such as {@code /services/{id}}. */
   public String path() {
     return "/" + String.join("/", pattern);
   }
@@ -55,7 +53,6 @@ public record Route(
     return new Route(method, pattern, minor, isExtension, action);
   }
 
-  /** Returns the path variables if the request matches this route. */
   Optional<Map<String, String>> match(String requestMethod, List<String> path) {
     if (!method.equals(requestMethod) || path.size() != pattern.size()) {
       return Optional.empty();

@@ -55,7 +55,6 @@ public record ServerIdentity(
     };
   }
 
-  /** Returns the total memory, or 0 if it is not listed. */
   private static long memoryBytes(List<String> meminfo) {
     return meminfo.stream()
         .filter(line -> line.startsWith("MemTotal:"))
@@ -64,7 +63,6 @@ public record ServerIdentity(
         .orElse(0);
   }
 
-  /** Returns a copy with a different range of API versions. */
   public ServerIdentity withApi(int minorMin, int minorMax) {
     return new ServerIdentity(program, minorMin, minorMax, hostname, arch, processors, memoryBytes);
   }

@@ -72,7 +72,6 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
     }
   }
 
-  /** Registers these files with {@code connector}, for {@link #reload}. */
   public void keepFor(ServerConnector connector) {
     connector.addBean(this);
   }

@@ -13,9 +13,6 @@ public final class UnixTime {
 
   private UnixTime() {}
 
-  /**
-   * @param parameter the query parameter's name, for the error message
-   */
   public static Instant parse(String parameter, String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {

@@ -8,7 +8,6 @@ public final class BadJson extends RuntimeException {
     super(message);
   }
 
-  /** Creates an error for the field at {@code path}, or for the whole body if the path is empty. */
   static BadJson at(String path, String what) {
     return new BadJson("invalid request: " + (path.isEmpty() ? "" : path + ": ") + what);
   }

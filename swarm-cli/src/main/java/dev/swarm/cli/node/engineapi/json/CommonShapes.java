@@ -79,7 +79,6 @@ final class CommonShapes {
           .check(CommonShapes::targetByDefault)
           .build();
 
-  /** Defaults the target port to the published port. */
   private static void targetByDefault(JsonIn.Members in, Message.Builder port) {
     FieldDescriptor target =
         port.getDescriptorForType().findFieldByNumber(PortConfig.TARGET_PORT_FIELD_NUMBER);

@@ -23,23 +23,19 @@ public final class EnumNames implements JsonType {
     }
   }
 
-  /** Creates a mapping to lower-case names with hyphens. */
   public static EnumNames of(EnumDescriptor type) {
     return new EnumNames(type, name -> name.replace('_', '-'));
   }
 
-  /** Creates a mapping to lower-case names with underscores. */
   static EnumNames withUnderscores(EnumDescriptor type) {
     return new EnumNames(type, name -> name);
   }
 
-  /** Creates a mapping to lower-case names without {@code prefix}. */
   static EnumNames without(String prefix, EnumDescriptor type) {
     return new EnumNames(
         type, name -> name.startsWith(prefix) ? name.substring(prefix.length()) : name);
   }
 
-  /** Finds a value by name, ignoring case. */
   public Optional<EnumValueDescriptor> find(String name) {
     return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
   }
@@ -49,7 +45,6 @@ public final class EnumNames implements JsonType {
     return byNumber.getOrDefault(number, "unknown-" + number);
   }
 
-  /** Returns all names, comma-separated, for error messages. */
   public String choices() {
     return String.join(", ", byName.keySet());
   }

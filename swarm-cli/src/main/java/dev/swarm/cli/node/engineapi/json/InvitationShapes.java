@@ -5,7 +5,6 @@ import dev.swarm.v1.Invitation;
 
 /** JSON mappings for join tokens with an expiry time or a use limit. */
 public final class InvitationShapes {
-  /** The request to create a token. */
   public static final Shape REQUEST =
       Shape.of(CreateInvitationRequest.getDefaultInstance())
           .field("ExpiresAfter", "expires_after")

@@ -72,7 +72,6 @@ public final class NetworkShapes {
                   .build())
           .build();
 
-  /** The request to create a network. */
   public static final Shape CREATE =
       Shape.of(NetworkSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)
@@ -88,7 +87,6 @@ public final class NetworkShapes {
 
   private NetworkShapes() {}
 
-  /** Returns a network in the format of {@code /networks}. */
   public static ObjectNode resource(Network network) {
     NetworkSpec spec = network.getSpec();
     ObjectNode out = JsonNodeFactory.instance.objectNode();

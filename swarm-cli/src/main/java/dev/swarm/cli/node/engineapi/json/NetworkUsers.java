@@ -32,7 +32,6 @@ public final class NetworkUsers {
     nodes.forEach(node -> this.nodes.put(node.getId(), node));
   }
 
-  /** Adds {@code Peers} and {@code Services} to the network's JSON. */
   public static void add(
       ObjectNode out, Network network, List<Service> services, List<Task> tasks, List<Node> nodes) {
     NetworkUsers users = new NetworkUsers(network, services, nodes);
@@ -128,7 +127,6 @@ public final class NetworkUsers {
     return node.getDescription().getHostname();
   }
 
-  /** Returns the node's data path address, or else its node address. */
   private static String address(Node node) {
     String dataPath = node.getDescription().getDataPathAddr();
     return dataPath.isEmpty() ? node.getStatus().getAddr() : dataPath;

@@ -13,7 +13,6 @@ import docker.swarmkit.v1.Topology;
 
 /** JSON mappings for nodes and their specs in the Engine API. */
 public final class NodeShapes {
-  /** The spec in a node update request. */
   public static final Shape NODE_SPEC =
       Shape.of(NodeSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)

@@ -13,7 +13,6 @@ final class Remembered implements Shape.Member {
   /** Measured in serialized message bytes; the cached JSON takes about ten times as much. */
   private static final int BYTES_MAX = 512 << 10;
 
-  /** The weight added to each entry. */
   private static final int ENTRY_BYTES = 256;
 
   private final Shape shape;

@@ -34,7 +34,6 @@ public record Scalar(
   public static final Scalar BOOL =
       new Scalar(Scalar::bool, v -> BooleanNode.valueOf((Boolean) v), v -> !(Boolean) v);
 
-  /** A whole number that may be negative. */
   public static final Scalar INT64 =
       new Scalar(in -> int64(in), Scalar::fromLong, v -> (Long) v == 0);
 
@@ -73,7 +72,6 @@ public record Scalar(
   public static final Scalar FLOAT =
       new Scalar(Scalar::float32, Scalar::fromFloat, v -> (Float) v == 0);
 
-  /** Bytes, as base64. */
   public static final Scalar BASE64 =
       new Scalar(Scalar::base64, Scalar::toBase64, v -> ((ByteString) v).isEmpty());
 
@@ -116,7 +114,6 @@ public record Scalar(
           v -> LongNode.valueOf(((Int64Value) v).getValue()),
           v -> false);
 
-  /** Returns the default JSON converter for the field's protobuf type. */
   static JsonType usual(FieldDescriptor field) {
     return switch (field.getType()) {
       case STRING -> STRING;

@@ -63,7 +63,6 @@ public final class ServiceShapes {
           .field("Ports", "ports", CommonShapes.PORT)
           .build();
 
-  /** The spec in a service create or update request. */
   public static final Shape SERVICE_SPEC =
       Shape.of(ServiceSpec.getDefaultInstance())
           .inline("annotations", CommonShapes.ANNOTATIONS)

@@ -53,7 +53,6 @@ public final class Shape implements JsonType {
     return into.build();
   }
 
-  /** As {@link #read}, for a message of a known class. */
   public <M extends Message> M readAs(Class<M> type, JsonIn in) {
     return type.cast(read(in));
   }
@@ -128,7 +127,6 @@ public final class Shape implements JsonType {
       return add(json, proto, type, Field.Absence.EMPTY_OBJECT);
     }
 
-    /** Adds a field that clients must set. */
     public Builder required(String json, String proto) {
       always(json, proto);
       return check(
@@ -172,7 +170,6 @@ public final class Shape implements JsonType {
       return this;
     }
 
-    /** Adds a custom output-only step. */
     public Builder written(BiConsumer<Message, ObjectNode> writer) {
       return member(new Written(writer));
     }
@@ -182,7 +179,6 @@ public final class Shape implements JsonType {
       return this;
     }
 
-    /** Accepts and ignores these JSON fields. */
     public Builder ignored(String... names) {
       return check(
           (in, into) -> {
@@ -273,7 +269,6 @@ public final class Shape implements JsonType {
     }
   }
 
-  /** Returns whether protobuf distinguishes unset from empty for {@code field}. */
   static boolean hasPresence(FieldDescriptor field) {
     return !field.isRepeated()
         && (field.getJavaType() == JavaType.MESSAGE || field.getContainingOneof() != null);

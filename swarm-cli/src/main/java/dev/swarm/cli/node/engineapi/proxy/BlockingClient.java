@@ -32,7 +32,6 @@ final class BlockingClient {
     }
   }
 
-  /** Writes all of {@code bytes} to the client, blocking as needed. */
   void deliver(ByteBuffer bytes) throws IOException {
     try (Blocker.Callback written = Blocker.callback()) {
       connection.write(written, bytes);

@@ -32,7 +32,6 @@ public interface InnerEngine {
    */
   JsonNode get(String target);
 
-  /** Like {@link #get}, but sends a POST without a body. */
   JsonNode post(String target);
 
   /** Like {@link #get}, but sends a POST. An empty response yields a missing node. */

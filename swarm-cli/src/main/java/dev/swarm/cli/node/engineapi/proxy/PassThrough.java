@@ -55,7 +55,6 @@ final class PassThrough extends Handler.Abstract {
     return true;
   }
 
-  /** Returns the 503 error for an engine that cannot be reached at {@code socket}. */
   static ApiRejection gone(Path socket, IOException why) {
     return ApiRejection.unavailable(
         "the container engine cannot be reached at unix://"

@@ -80,7 +80,6 @@ final class LocalNetworks {
         "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
   }
 
-  /** Returns the local instance of the swarm network {@code id}, if there is one. */
   Optional<JsonNode> ofSwarm(String id) {
     JsonNode found = labelled(Network.ID_LABEL + "=" + id);
     return found.isEmpty()
@@ -92,7 +91,6 @@ final class LocalNetworks {
     return engine.get("/containers/" + escaped(name) + "/json");
   }
 
-  /** Disconnects a container from an engine network. */
   void disconnect(String network, String container) {
     ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", container);
     var _ = engine.post("/networks/" + escaped(network) + "/disconnect", body);

@@ -19,9 +19,6 @@ final class NetworkIds {
 
   private final Map<String, String> swarmIds = new LinkedHashMap<>();
 
-  /**
-   * @param instances the engine's instances of swarm networks
-   */
   NetworkIds(List<JsonNode> instances) {
     for (JsonNode local : instances) {
       LocalNetworks.swarmId(local).ifPresent(id -> swarmIds.put(local.path("Id").asText(), id));

@@ -112,7 +112,6 @@ final class NetworkRoutes {
   }
 
   void inspect(Exchange exchange) throws IOException {
-    // Validates the flag before any lookup.
     var _ = exchange.strictFlag("verbose");
     Optional<Network> found = find(exchange);
     if (found.isEmpty()) {
@@ -187,7 +186,6 @@ final class NetworkRoutes {
     return found;
   }
 
-  /** Returns whether {@code local} has that name and is not an instance of a swarm network. */
   private static boolean isOwn(JsonNode local, String name) {
     return local.path("Name").asText().equals(name) && LocalNetworks.swarmId(local).isEmpty();
   }
@@ -289,7 +287,6 @@ final class NetworkRoutes {
     }
   }
 
-  /** Returns whether a create request is for a swarm network rather than a local one. */
   private static boolean isSwarmScoped(JsonIn.Members in) {
     return text(in, "Driver").equals("overlay")
         || text(in, "Scope").equals("swarm")

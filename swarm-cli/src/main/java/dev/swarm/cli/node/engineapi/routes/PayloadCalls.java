@@ -16,7 +16,6 @@ import java.util.Set;
 interface PayloadCalls<T extends Message, S extends Message> {
   String noun();
 
-  /** Returns the names of the supported list filters. */
   Set<String> filters();
 
   Shape shape();
@@ -27,7 +26,6 @@ interface PayloadCalls<T extends Message, S extends Message> {
 
   List<T> list(QueryFilters filters);
 
-  /** Finds an object by ID, name or ID prefix. */
   T find(String name);
 
   String id(T object);

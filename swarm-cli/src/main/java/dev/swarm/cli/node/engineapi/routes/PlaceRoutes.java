@@ -262,7 +262,6 @@ final class PlaceRoutes {
     return texts;
   }
 
-  /** Returns the child object {@code name}, creating it if it is missing or null. */
   private static ObjectNode object(ObjectNode in, String name) {
     if (in.get(name) instanceof ObjectNode there) {
       return there;

@@ -58,7 +58,6 @@ final class SwarmClient {
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** Returns the stub for finishing a restore and readmitting nodes. */
   RecoveryBlockingStub recovery() {
     node.requireManager();
     return RecoveryGrpc.newBlockingStub(leader.get())
@@ -66,7 +65,6 @@ final class SwarmClient {
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** Returns the stub for join tokens with an expiry time or a use limit. */
   InvitationsBlockingStub invitations() {
     node.requireManager();
     return InvitationsGrpc.newBlockingStub(leader.get())
@@ -112,9 +110,6 @@ final class SwarmClient {
         .getNodesList();
   }
 
-  /**
-   * @param insertDefaults whether to fill in the spec's default values
-   */
   Service service(String name, boolean insertDefaults) {
     Service found =
         one(

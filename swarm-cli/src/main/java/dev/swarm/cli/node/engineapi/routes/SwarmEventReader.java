@@ -26,7 +26,6 @@ public final class SwarmEventReader {
     this.clock = clock;
   }
 
-  /** Returns the event for a change, or empty if the change is not reported. */
   Optional<SwarmEvent> read(WatchMessage.Event change) {
     var now = change.getObject();
     var old = change.getOldObject();

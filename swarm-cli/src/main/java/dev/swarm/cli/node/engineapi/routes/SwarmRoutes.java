@@ -99,7 +99,6 @@ final class SwarmRoutes {
     }
   }
 
-  /** Raises a heartbeat period that is too short to the minimum, which {@code /info} then shows. */
   private static void liftHeartbeat(ClusterSpec.Builder spec) {
     long nanos = Times.nanos(spec.getDispatcher().getHeartbeatPeriod());
     if (nanos > 0 && nanos < Defaults.HEARTBEAT_MIN.toNanos()) {

@@ -27,7 +27,6 @@ class ArbitraryJsonProperties {
           StoredShapes.CONFIG_SPEC,
           NetworkShapes.CREATE);
 
-  /** Replaces one value in a valid spec with a random one. */
   @Property(tries = 1000)
   void mutatedServiceSpecIsParsedOrRejectedCleanly(@ForAll long seed) {
     Random random = new Random(seed);

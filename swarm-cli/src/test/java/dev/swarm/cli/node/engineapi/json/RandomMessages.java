@@ -57,7 +57,6 @@ public final class RandomMessages {
     this.density = density;
   }
 
-  /** Returns a random service spec that a client could have sent. */
   public ServiceSpec serviceSpec() {
     ServiceSpec.Builder spec =
         ((ServiceSpec) message(ServiceSpec.getDefaultInstance())).toBuilder();
@@ -198,7 +197,6 @@ public final class RandomMessages {
     return text.toString();
   }
 
-  /** Returns a random container spec. */
   ContainerSpec containerSpec() {
     return (ContainerSpec) message(ContainerSpec.getDefaultInstance());
   }
