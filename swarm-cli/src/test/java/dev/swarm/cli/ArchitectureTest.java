@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The arrows between modules and packages, and the few places that touch time, chance and threads.
+ * Enforces the allowed dependencies between packages, and limits which classes may use clocks,
+ * randomness and threads directly.
  */
 class ArchitectureTest {
   private static final JavaClasses CLASSES =
@@ -43,7 +44,7 @@ class ArchitectureTest {
               "dev.swarm.node",
               "dev.swarm.cli");
 
-  /** Packages of core, and those among them that each may use besides itself. */
+  /** For each core package, the other core packages that it may use. */
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
           Map.entry("constraint", Set.of()),
@@ -114,7 +115,7 @@ class ArchitectureTest {
           Map.entry("text", Set.of()),
           Map.entry("pki", Set.of("port")));
 
-  /** A package for each kind of object in core's control, and those that it may use besides. */
+  /** For each subpackage of core.control, the sibling packages that it may use. */
   private static final Map<String, Set<String>> CONTROL =
       Map.of(
           "service", Set.of("task"),
@@ -125,7 +126,7 @@ class ArchitectureTest {
           "secret", Set.of(),
           "config", Set.of());
 
-  /** What is on the client's class path: the program but the node's half. */
+  /** The packages on the client's class path: all of dev.swarm.cli except cli.node. */
   private static final String[] LIGHT = {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
@@ -136,18 +137,18 @@ class ArchitectureTest {
   };
 
   /**
-   * The adapters of the ports for time, chance and threads, and the composition roots. Whoever else
-   * wants one of those is given it.
+   * The classes that may use clocks, randomness and threads directly: adapters and composition
+   * roots. All other classes have them injected.
    */
   private static final List<String> FREE =
       List.of(
           // adapters
           "dev.swarm.host.SystemClock",
           "dev.swarm.host.ThreadEventLoop",
-          "dev.swarm.manager.raft.ApplyLoop", // the log's one thread
+          "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
-          "dev.swarm.worker.engine.docker.EngineApi", // a call that hangs is broken off
+          "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the pages name is there: classes, members, packages, files and each other's headings. */
+/**
+ * Checks that the classes, members, packages, files and headings named in the Markdown docs exist.
+ */
 class DocsTest {
   private static final Path ROOT = root();
 
@@ -48,7 +50,7 @@ class DocsTest {
 
   /** A file that declares a name. */
   private record Source(String directory, String text) {
-    /** Whether it is in a package of which {@code qualifier}, as in {@code model.}, is the end. */
+    /** Returns whether the file's package ends with {@code qualifier}, such as {@code model.}. */
     boolean isIn(String qualifier) {
       return ("." + directory + ".").endsWith("." + qualifier);
     }
@@ -174,7 +176,7 @@ class DocsTest {
             .anyMatch(line -> anchor(line).equals(parts[1]));
   }
 
-  /** A heading's anchor, as the usual viewers make it. */
+  /** Returns a heading's anchor, as common Markdown renderers generate it. */
   private static String anchor(String heading) {
     return heading
         .replaceFirst("^#+ ", "")

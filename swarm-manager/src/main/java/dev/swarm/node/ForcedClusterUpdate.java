@@ -15,7 +15,9 @@ import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Applies the other options of {@code init --force-new-cluster} to the continuing cluster. */
+/**
+ * Applies the settings, address pools and availability given with {@code init --force-new-cluster}.
+ */
 final class ForcedClusterUpdate {
   private static final int CALL_SECONDS_MAX = 10;
   private static final int TRIES_MAX = 5;
@@ -83,7 +85,7 @@ final class ForcedClusterUpdate {
     }
   }
 
-  /** Clients send "active" by default, so that value must not undo a drain. */
+  /** Sets the availability unless it is "active": that client default must not undo a drain. */
   private static void availability(
       Manager manager, NodeSpec.Availability availability, String nodeId) {
     if (availability != NodeSpec.Availability.ACTIVE) {

@@ -65,7 +65,7 @@ final class LocalManager implements ManagerRole {
     demotion = new DemotionInterceptor(node.renewCertificate());
   }
 
-  /** The manager role of a membership that a {@link SwarmNode} started. */
+  /** Returns the local manager of a membership that a {@link SwarmNode} started. */
   static LocalManager of(Membership membership) {
     return (LocalManager) membership.manager();
   }
@@ -97,8 +97,9 @@ final class LocalManager implements ManagerRole {
   }
 
   /**
-   * A failure is retried in the background, so that the agent can start. Only a single manager
-   * waits for the election: other managers may start later, or may have demoted this one.
+   * Starts the manager after a restart. A failure is retried in the background, so that the agent
+   * can start. Waits for the election only if there is no other manager: others may start later, or
+   * may have demoted this one.
    */
   private void resume() {
     try {
@@ -184,7 +185,7 @@ final class LocalManager implements ManagerRole {
     return running().filter(Manager::leads).map(own -> own.link(nodeId()));
   }
 
-  /** The leader soon rejects the calls that a manager with a pending demotion forwards. */
+  /** Returns false during a demotion, because the leader will soon reject forwarded calls. */
   @Override
   public boolean forwardsToLeader() {
     return running()

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Number of managers in a swarm, for one of them that is about to leave.
+ * The numbers of reachable and of all managers, used to warn a manager that is about to leave.
  *
- * @param reachable those that answer the leader, this one included
+ * @param reachable the managers that the leader can reach, including this one
  */
 record ManagerCount(int reachable, int all) {
   private static final int SECONDS_MAX = 3;
 
-  /** Asks the leader; empty if there is none. */
+  /** Fetches the counts from the leader. Returns empty if the request fails. */
   static Optional<ManagerCount> ask(Channel leader) {
     try {
       List<ManagerStatus> managers =

@@ -59,7 +59,9 @@ final class SelfDemotion {
     }
   }
 
-  /** The leader rejects the calls of a worker, so a rejection also ends the wait. */
+  /**
+   * Returns whether the node is a worker. Throws if the leader rejects the call, ending the wait.
+   */
   private static boolean isWorker(ControlGrpc.ControlBlockingStub control, String nodeId) {
     try {
       return get(control, nodeId).getRole() != NodeRole.MANAGER;

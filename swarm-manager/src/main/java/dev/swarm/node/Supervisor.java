@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one component running while it is wanted. The supervisor checks the desired state after
- * each notification, after the component ends and after a failure. It takes one step at a time, on
- * a thread that may block. Thread-safe.
+ * Starts or stops one component, such as the local manager, to match its desired state, and
+ * restarts it with exponential backoff after a failure. Takes one step at a time, on a thread that
+ * may block. Thread-safe.
  */
 final class Supervisor<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
@@ -47,13 +47,15 @@ final class Supervisor<T> implements AutoCloseable {
     /** Removes the data of a component that is no longer wanted. */
     void clear() throws IOException;
 
-    /** The instance was dismissed. The owner must find out whether it is still wanted. */
+    /**
+     * Called when an instance has ended normally. The owner must check whether it is still wanted.
+     */
     void dismissed();
 
-    /** An instance started or stopped. */
+    /** Called when an instance has started or stopped. */
     void changed();
 
-    /** An instance failed or did not start. The supervisor retries after {@code pause}. */
+    /** Called when an instance has failed or did not start. A retry follows after {@code pause}. */
     void failed(String why, Duration pause);
   }
 
@@ -67,16 +69,16 @@ final class Supervisor<T> implements AutoCloseable {
   private Optional<Thread> thread = Optional.empty(); // guarded by this
   private boolean busy; // guarded by this
   private boolean checkAgain; // guarded by this
-  private boolean overtaken; // guarded by this; the step under way is not wanted any more
-  private boolean remains; // guarded by this; there may be something to clear
+  private boolean overtaken; // guarded by this; the current step was cancelled
+  private boolean remains; // guarded by this; there may be data to clear
   private boolean endedBefore; // guarded by this
   private boolean closed; // guarded by this
   private Duration retry = RETRIES.first(); // guarded by this
   private Cancellable timer = () -> {}; // guarded by this
 
   /**
-   * @param loop for pauses
-   * @param blocking where steps are taken
+   * @param loop schedules retries
+   * @param blocking runs the steps
    */
   Supervisor(Component<T> component, EventLoop loop, Executor blocking) {
     this.component = component;
@@ -219,7 +221,7 @@ final class Supervisor<T> implements AutoCloseable {
   private void ended(T what, @Nullable Throwable failure) {
     synchronized (this) {
       if (closed || !running.equals(Optional.of(what))) {
-        return; // it was stopped here
+        return; // the supervisor stopped this instance
       }
       running = Optional.empty();
       over.add(what);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three embedded managers. The first runs in its own JVM, so that it can be killed. */
+/** Tests failover among three embedded managers. The leader runs in a separate JVM to be killed. */
 class LeaderLossTest {
   private final EmbeddedNodes nodes;
 

@@ -19,18 +19,19 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
 /**
- * Whatever ends, fails or is wished, and whenever: in the end it runs exactly where it is wanted.
+ * Checks that after any sequence of failures and desired-state changes, the supervised component
+ * eventually runs if and only if it is wanted.
  */
 class SupervisorProperties {
   enum Event {
     WANTED,
     UNWANTED,
-    /** The one that runs is told to go, and the one who knows says so a while later. */
+    /** The instance ends normally, and the owner confirms the desired state later. */
     TOLD_TO_GO,
     FAILS,
     NEXT_START_FAILS,
     NEXT_START_THROWS,
-    /** The events that follow fall into the next start, stop or clearing. */
+    /** The following events occur during the next start, stop or clear. */
     DURING_NEXT_STEP,
     STEP,
     TIME
@@ -53,7 +54,7 @@ class SupervisorProperties {
     assertEquals(List.of(), world.alive);
   }
 
-  /** One that runs, as long as nobody ends it. */
+  /** A running instance of the component. */
   private static final class One {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
   }

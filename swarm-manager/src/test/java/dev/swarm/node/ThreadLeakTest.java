@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs nodes in a fresh JVM, where every remaining thread can be attributed to them. */
+/** Checks that closed nodes leak no threads, in a fresh JVM that runs nothing else. */
 class ThreadLeakTest {
   @Test
   void closedNodesLeaveNoThreadsAndNoSystemProperties(@TempDir Path directory) throws Exception {

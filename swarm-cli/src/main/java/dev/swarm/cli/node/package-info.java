@@ -1,7 +1,4 @@
-/**
- * The half of the program that is a node: the daemon, the Engine API in front of it, its log, and
- * the demo.
- */
+/** The server side of the {@code swarm} binary: the daemon, Engine API, dashboard and demo. */
 @NullMarked
 package dev.swarm.cli.node;
 

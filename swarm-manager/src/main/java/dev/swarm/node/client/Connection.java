@@ -62,7 +62,7 @@ final class Connection {
     Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
     Status failure = Status.DEADLINE_EXCEEDED;
     for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
-      // A caller that is itself serving an RPC must not pass on that RPC's cancellation.
+      // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
       Context callers = Context.ROOT.attach();
       try {
         return request.apply(

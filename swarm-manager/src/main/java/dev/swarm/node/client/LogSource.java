@@ -29,7 +29,7 @@ final class LogSource
 
   private record Origin(String taskId, boolean stderr) {}
 
-  /** The newest timestamp of an origin, and the number of delivered lines that have it. */
+  /** The newest timestamp of a task's stream, and the number of delivered lines that have it. */
   private record Position(Instant time, int lines) {}
 
   private final LogSelector selector;
@@ -39,7 +39,9 @@ final class LogSource
   private final Map<Origin, Position> toSkip = new HashMap<>();
   private boolean requested;
 
-  /** Older lines of an origin that has delivered nothing were outside the requested tail. */
+  /**
+   * In a stream that has delivered nothing, lines before this time are outside the requested tail.
+   */
   private Instant tailStart = Instant.MIN;
 
   LogSource(LogSelector selector, LogQuery query, Instant openedAt) {

@@ -82,7 +82,7 @@ public final class Secrets extends SwarmObjects<Secret> {
             control.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
   }
 
-  /** Managers never return the data, but they reject an update whose data differs. */
+  /** Compares the data by sending it in an update, which managers reject if the data differs. */
   private boolean hasData(Secret secret, ByteString data) {
     try {
       var _ = write(secret.getId(), spec -> spec.setData(data));

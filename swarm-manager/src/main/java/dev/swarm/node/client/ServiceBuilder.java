@@ -279,7 +279,9 @@ public final class ServiceBuilder {
     return put(env, name + "=" + value, other -> other.split("=", 2)[0].equals(name));
   }
 
-  /** Replaces in place, because a different order would restart the service's tasks. */
+  /**
+   * Replaces matching elements or appends. Keeps the order, as a change would restart the tasks.
+   */
   private static <T> List<T> put(List<T> list, T element, Predicate<T> replaced) {
     return list.stream().anyMatch(replaced)
         ? list.stream().map(other -> replaced.test(other) ? element : other).toList()

@@ -172,7 +172,7 @@ public final class Services extends SwarmObjects<Service> {
                     .getService()));
   }
 
-  /** Managers require both the name and the ID of each secret and config. */
+  /** Fills in missing secret and config IDs, because managers require both the name and the ID. */
   private ServiceSpec resolveReferences(ServiceSpec spec) {
     if (!spec.getTask().hasContainer()) {
       return spec;

@@ -47,7 +47,7 @@ final class Wait {
     }
   }
 
-  /** The last poll starts at the deadline, and needs time to find out what is wrong. */
+  /** Returns the time left, but at least 5 s, so that the last poll can still fetch the reason. */
   private static Duration pollTimeout(Deadline deadline) {
     return Duration.ofSeconds(Math.max(5, deadline.timeRemaining(TimeUnit.SECONDS)));
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client on a follower, in a cluster of three managers over mutual TLS. */
+/** Tests a client on a follower while the leader of three managers stops. */
 class LeaderFailureTest {
   private final List<SwarmNode> managers = new ArrayList<>();
 

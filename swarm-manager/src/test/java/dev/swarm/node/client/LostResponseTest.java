@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A write whose outcome is unknown, as after a leader change, takes effect exactly once. */
+/** Tests that a write takes effect exactly once if its response is lost, as in a leader change. */
 class LostResponseTest {
   private static final byte[] DATA = {1, 2, 3};
 

@@ -28,7 +28,7 @@ class RolloutTest {
     swarm.close();
   }
 
-  /** Repeats a wait without a timeout until its explanation contains {@code expected}. */
+  /** Repeats a short wait until its timeout message contains {@code expected}. */
   private static String explanation(Rollout rollout, String expected) {
     Deadline deadline = Connection.after(PATIENCE);
     while (true) {

@@ -29,14 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a machine that is in no swarm found one with its peers, or join the one that any of them is
- * in. Once it has been in a swarm it only answers others: whoever leaves one has left it.
+ * Forms a swarm automatically: joins the swarm of any configured peer, or else runs a Paxos
+ * election of the peer that initializes one. A machine that has left its swarm does not rejoin, and
+ * only answers its peers.
  */
 public final class Bootstrap implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final int PAUSE_MILLIS_MIN = 500;
 
-  /** Of different lengths, so that two machines do not overtake each other for ever. */
+  /** Pauses are random, so that two machines do not keep preempting each other's ballots. */
   private static final int PAUSE_MILLIS_MAX = 2000;
 
   private final BootstrapOptions options;
@@ -67,10 +68,10 @@ public final class Bootstrap implements Closeable {
   }
 
   /**
-   * @param file what this machine must not forget
-   * @param fresh its name if it has none yet
-   * @param blocking a thread for each call; closed with this
-   * @param random of which nobody can guess what comes next
+   * @param file stores the election state
+   * @param fresh the machine ID to use if the file does not exist yet
+   * @param blocking runs each call on its own thread; shut down by {@link #close}
+   * @param random must be cryptographically secure
    */
   public static Bootstrap start(
       BootstrapOptions options,
@@ -122,7 +123,7 @@ public final class Bootstrap implements Closeable {
       case REFUSED -> node.forgetRefusal();
       case OUTSIDE -> {
         if (memory.isSettled()) {
-          memory.setCandidate(false); // it has left
+          memory.setCandidate(false); // the node has left its swarm
         } else {
           look();
         }
@@ -130,7 +131,7 @@ public final class Bootstrap implements Closeable {
     }
   }
 
-  /** Has the managers make one of this machine, as one of those that the swarm was to have. */
+  /** Asks the peers to promote this node, if it joined as a worker but should be a manager. */
   private void becomeManager() throws IOException {
     Optional<String> worker = node.worker();
     if (!memory.isCandidate() || worker.isEmpty()) {
@@ -204,7 +205,7 @@ public final class Bootstrap implements Closeable {
     }
   }
 
-  /** All answers to one question. */
+  /** The peers' responses to one request, and the resulting election state. */
   private record Round(Try result, Map<HostPort, BootstrapAnswer> answers) {
     String missing(List<HostPort> peers) {
       return String.join(
@@ -212,7 +213,7 @@ public final class Bootstrap implements Closeable {
           peers.stream().filter(peer -> !answers.containsKey(peer)).map(HostPort::host).toList());
     }
 
-    /** Where a machine is; a machine that lost its disk is not the one that it was. */
+    /** Returns the host of a machine ID. A machine that has lost its disk has a new ID. */
     String place(String machine) {
       return answers.entrySet().stream()
           .filter(each -> each.getValue().getMachine().equals(machine))
@@ -251,7 +252,7 @@ public final class Bootstrap implements Closeable {
     }
   }
 
-  /** The address at which this machine heard itself; not one that only it can reach. */
+  /** Returns the peer address at which this machine reached itself; empty if none or loopback. */
   private String advertise(Round round) throws UnknownHostException {
     for (Map.Entry<HostPort, BootstrapAnswer> each : round.answers().entrySet()) {
       if (each.getValue().getMachine().equals(memory.machine())) {
@@ -262,7 +263,7 @@ public final class Bootstrap implements Closeable {
     return "";
   }
 
-  /** Each thing once: most are so for a while. */
+  /** Logs a message unless it repeats the previous one. */
   private void say(String what) {
     if (!what.equals(said)) {
       LOG.info(what);

@@ -11,8 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * One question to one machine, on a connection of its own. The machine first sends a challenge; the
- * question is sealed with it, and the answer with both, so that neither fits another call.
+ * Sends one encrypted bootstrap request to a peer, on a new connection. To prevent replay, the
+ * request is bound to a random challenge from the peer, and the response to the challenge and the
+ * request.
  */
 final class BootstrapCall {
   private static final int PATIENCE_MILLIS = 3000;

@@ -5,16 +5,16 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * What a machine is told that is to found a swarm with others.
+ * The settings with which several machines form a swarm automatically.
  *
- * @param expect how many of the peers must take part: more than half of them
- * @param peers where they are, this machine too; the same on all of them
- * @param secret theirs
- * @param listen where this machine answers
+ * @param expect the number of peers that must take part; more than half of them
+ * @param peers the addresses of all peers, including this machine; identical on every peer
+ * @param secret the secret that the peers share
+ * @param listen the address of this machine's bootstrap server
  */
 public record BootstrapOptions(
     int expect, List<HostPort> peers, SharedSecret secret, InetSocketAddress listen) {
-  /** Where machines answer that were told nothing else. */
+  /** The default bootstrap port. */
   public static final int PORT = 2378;
 
   public BootstrapOptions {

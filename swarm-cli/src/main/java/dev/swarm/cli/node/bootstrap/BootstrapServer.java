@@ -19,14 +19,14 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers machines that are to found a swarm with this one, or to find the one it is in. */
+/** Answers the requests of bootstrap peers: election messages, swarm discovery and promotions. */
 final class BootstrapServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapServer.class);
   private static final int PATIENCE_MILLIS = 5000;
 
   private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
-  /** Far more than peers ask at once: the rest are strangers. */
+  /** The limit of concurrent connections, far above what legitimate peers need. */
   private static final int CALLS_MAX = 64;
 
   private final BootstrapOptions options;
@@ -50,8 +50,8 @@ final class BootstrapServer implements Closeable {
   }
 
   /**
-   * @param blocking a thread for each call
-   * @param random of which nobody can guess what comes next
+   * @param blocking runs each call on its own thread
+   * @param random must be cryptographically secure
    */
   static BootstrapServer start(
       BootstrapOptions options,
@@ -96,7 +96,7 @@ final class BootstrapServer implements Closeable {
       }
     } catch (IOException e) {
       LOG.debug("cannot accept a connection on the bootstrap port (--bootstrap-addr)", e);
-      pause.pause(AFTER_FAILURE); // there may be no descriptor left
+      pause.pause(AFTER_FAILURE); // file descriptors may be exhausted
     }
   }
 
@@ -115,7 +115,7 @@ final class BootstrapServer implements Closeable {
         node.promote(asked.getPromote(), options.peers().size());
       }
       if (node.standing() == LocalSwarm.Standing.INSIDE) {
-        memory.settle(); // by somebody's command, a moment ago
+        memory.settle(); // a manual init or join may have just completed
       }
       Answer answer =
           asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapWire.of(asked));

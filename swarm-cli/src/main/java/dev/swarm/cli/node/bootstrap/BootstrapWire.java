@@ -14,7 +14,7 @@ import dev.swarm.v1.BootstrapVote;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Questions, answers and memories as bytes have them. */
+/** Converts bootstrap requests, responses and election state to and from protobuf messages. */
 final class BootstrapWire {
   private BootstrapWire() {}
 
@@ -41,7 +41,7 @@ final class BootstrapWire {
   }
 
   /**
-   * @param swarm for whoever is told that there is one
+   * @param swarm the join information, used only if the answer is that a swarm exists
    */
   static BootstrapAnswer of(String machine, Answer answer, BootstrapSwarm swarm) {
     BootstrapAnswer.Builder wire = BootstrapAnswer.newBuilder().setMachine(machine);

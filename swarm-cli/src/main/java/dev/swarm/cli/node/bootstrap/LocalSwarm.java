@@ -3,42 +3,42 @@ package dev.swarm.cli.node.bootstrap;
 import dev.swarm.v1.BootstrapSwarm;
 import java.util.Optional;
 
-/** What this machine can do about swarms. Its methods may block. */
+/** The operations on the local node that the automatic bootstrap needs. Methods may block. */
 public interface LocalSwarm {
-  /** Where it stands. */
+  /** The node's swarm membership state. */
   enum Standing {
     OUTSIDE,
-    /** On its way into one. */
+    /** An init or join is in progress. */
     JOINING,
-    /** It was not let in, and tries no more. */
+    /** The join was rejected and is not retried. */
     REFUSED,
-    /** Also where its own part of it does not work now. */
+    /** The node is a member, even if it is locked or has failed. */
     INSIDE
   }
 
   Standing standing();
 
   /**
-   * Begins a swarm.
+   * Initializes a swarm.
    *
-   * @param advertise the address that others know it by; empty to choose
+   * @param advertise the advertise address; empty to choose one automatically
    */
   void found(String advertise);
 
-  /** Joins one as a worker: nobody's majority hangs on whether that works. */
+  /** Joins a swarm as a worker, so that a failed join cannot affect the quorum. */
   void join(BootstrapSwarm swarm, String advertise);
 
-  /** The node's id in its swarm, if it is a worker. */
+  /** Returns the node's ID if the node is a worker. */
   Optional<String> worker();
 
   /**
-   * Makes a manager of a worker, if this node is a manager and there are fewer than {@code most}.
+   * Promotes a worker, if this node is a manager and there are fewer than {@code most} managers.
    */
   void promote(String nodeId, int most);
 
-  /** Gives up what was refused, so that it can join again. */
+  /** Clears a rejected join, so that the node can try again. */
   void forgetRefusal();
 
-  /** How others join the swarm it is in; empty unless it runs a manager. */
+  /** Returns the worker join token and manager addresses; empty unless a local manager is ready. */
   BootstrapSwarm invitation();
 }

@@ -11,12 +11,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A machine's {@link Memory}, on the disk before anybody hears of it. Safe for many threads. */
+/**
+ * Stores this machine's bootstrap election state. Each change is written to disk before it is sent
+ * to a peer. Thread-safe.
+ */
 final class MemoryFile {
   private final Path file;
   private final String machine;
-  private Memory memory; // under this
-  private boolean candidate; // under this
+  private Memory memory; // guarded by this
+  private boolean candidate; // guarded by this
 
   private MemoryFile(Path file, String machine, Memory memory, boolean candidate) {
     this.file = file;
@@ -26,7 +29,7 @@ final class MemoryFile {
   }
 
   /**
-   * @param fresh the machine's name where the disk has none yet
+   * @param fresh the machine ID to use if the file does not exist yet
    */
   static MemoryFile open(Path file, String fresh) throws IOException {
     if (Files.exists(file)) {
@@ -63,7 +66,7 @@ final class MemoryFile {
     remember(memory.inSwarm());
   }
 
-  /** Whether this machine is to become a manager, which it has not been yet. */
+  /** Returns whether this machine is still waiting to be promoted to manager. */
   synchronized boolean isCandidate() {
     return candidate;
   }

@@ -22,10 +22,11 @@ final class Promotion {
   private Promotion() {}
 
   /**
-   * Does nothing if it is one, cannot be one now, or there are enough. Managers that are lost count
-   * until somebody demotes them: with every further one, more would be needed for a majority.
+   * Promotes the node, unless it is a manager, the request fails, or there are enough managers.
+   * Unreachable managers count until they are demoted, because each extra manager enlarges the
+   * quorum.
    *
-   * @param most how many managers there are to be
+   * @param most the desired number of managers
    */
   static void ask(Channel leader, String nodeId, int most) {
     ControlBlockingStub control =
@@ -44,7 +45,7 @@ final class Promotion {
       LOG.debug(
           "cannot promote bootstrap peer {} to manager yet; the peer will repeat its request",
           nodeId,
-          e); // it asks again
+          e);
     }
   }
 

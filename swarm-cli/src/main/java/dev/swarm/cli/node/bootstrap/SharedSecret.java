@@ -11,11 +11,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * What machines that are to found a swarm know of each other. Messages are sealed with it
- * (AES-GCM): who does not have it can neither read nor write one, nor send an old one again.
+ * Encrypts and authenticates bootstrap messages with AES-GCM, using a secret that all peers share.
+ * Each message is bound to a context, which prevents replay.
  */
 public final class SharedSecret {
-  /** As 'openssl rand -hex 16' makes it. */
+  /** The length of the output of {@code openssl rand -hex 16}. */
   private static final int CHARACTERS_MIN = 32;
 
   static final int CHALLENGE_BYTES = 16;
@@ -26,7 +26,7 @@ public final class SharedSecret {
   private static final int MESSAGE_BYTES_MAX = 64 << 10;
   private static final String PURPOSE = "swarm bootstrap 1";
 
-  /** A text that is no secret. */
+  /** Thrown if the secret is too short. */
   public static final class TooShort extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -38,7 +38,7 @@ public final class SharedSecret {
   private final SecretKeySpec key;
 
   /**
-   * @throws TooShort if it could be guessed
+   * @throws TooShort if the text has fewer than 32 characters
    */
   public SharedSecret(String text) {
     if (text.length() < CHARACTERS_MIN) {
@@ -57,14 +57,14 @@ public final class SharedSecret {
   }
 
   /**
-   * Writes one message.
+   * Encrypts and writes one message.
    *
-   * @param context what it belongs to; the other side must know the same
+   * @param context additional authenticated data; the reader must pass the same bytes
    */
   void write(DataOutputStream out, byte[] message, byte[] context) throws IOException {
     try {
       Cipher cipher = Cipher.getInstance(CIPHER);
-      cipher.init(Cipher.ENCRYPT_MODE, key); // draws a nonce of its own
+      cipher.init(Cipher.ENCRYPT_MODE, key); // generates a random nonce
       cipher.updateAAD(context);
       byte[] sealed = cipher.doFinal(message);
       out.write(cipher.getIV());
@@ -77,9 +77,9 @@ public final class SharedSecret {
   }
 
   /**
-   * Reads one message.
+   * Reads and decrypts one message.
    *
-   * @throws IOException also if it was not sealed with this secret and for this context
+   * @throws IOException if reading fails, or the message has a different secret or context
    */
   byte[] read(DataInputStream in, byte[] context) throws IOException {
     byte[] nonce = in.readNBytes(NONCE_BYTES);

@@ -1,6 +1,6 @@
 /**
- * Has a machine found a swarm with others, or join theirs, without anybody's command. Who founds is
- * decided in {@link dev.swarm.core.bootstrap}; here are the disk and the network.
+ * Automatic swarm bootstrap: machines elect one peer to initialize a swarm, and the others join it.
+ * The election is in {@link dev.swarm.core.bootstrap}; this package adds storage and networking.
  */
 @NullMarked
 package dev.swarm.cli.node.bootstrap;

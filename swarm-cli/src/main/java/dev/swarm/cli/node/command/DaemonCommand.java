@@ -28,7 +28,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** {@code swarm daemon}: reads its options and runs until it is told to stop. */
+/**
+ * The {@code swarm daemon} command: reads the configuration and runs the daemon until it is
+ * stopped.
+ */
 public final class DaemonCommand {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonCommand.class);
 
@@ -42,7 +45,7 @@ public final class DaemonCommand {
   private final Optional<EnginePlugin> handedIn;
 
   /**
-   * @param handedIn answers the engine already, if the service manager holds its socket
+   * @param handedIn the network plugin on a socket inherited from systemd, if any
    */
   private DaemonCommand(Map<String, String> environment, Optional<EnginePlugin> handedIn) {
     this.environment = environment;
@@ -107,7 +110,9 @@ public final class DaemonCommand {
     return daemon.run(DaemonCommand::say);
   }
 
-  /** A mistake on the command line is shown with its usage; one elsewhere with its place. */
+  /**
+   * Validates the settings. An error shows the usage if it comes from a flag, or else its source.
+   */
   private DaemonOptions options(Settings settings) throws ConfigError {
     try {
       return OptionReader.read(settings);

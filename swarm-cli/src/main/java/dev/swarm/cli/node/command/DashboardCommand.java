@@ -24,7 +24,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code swarm dashboard}: the page on loopback, for whoever has the link that this prints. */
+/**
+ * The {@code swarm dashboard} command: serves the dashboard on loopback and prints a sign-in link.
+ */
 @Command(
     name = "swarm dashboard",
     description = {
@@ -97,7 +99,7 @@ public final class DashboardCommand implements Callable<Integer> {
     }
   }
 
-  /** A page that cannot show anything is worth nobody's click. */
+  /** Throws if the daemon is unreachable, so that no useless link is printed. */
   private static void requireDaemon(Endpoint daemon) throws IOException {
     try (ApiClient client = new ApiClient(daemon)) {
       var _ = client.get(Target.of("version"));
@@ -118,7 +120,7 @@ public final class DashboardCommand implements Callable<Integer> {
         print(links, server);
       }
     } catch (IOException e) {
-      // Nobody can press a key there.
+      // Standard input is unreadable: keep serving without new links.
     }
     new CountDownLatch(1).await();
   }

@@ -15,7 +15,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code swarm demo}: a swarm of three daemons on this machine, and the story of a failover. */
+/**
+ * The {@code swarm demo} command: runs three daemons on this machine and demonstrates a failover.
+ */
 @Command(
     name = "swarm demo",
     description = {
@@ -62,10 +64,10 @@ public final class DemoCommand implements Callable<Integer> {
           spec.commandLine(), "--port cannot be used with --engine, which always uses port 8080");
     }
     LibraryLogs.bridge();
-    // UTF-8 whatever the locale, as the client commands between our lines have it.
+    // Always UTF-8, to match the output of the client commands that the demo runs.
     PrintStream out =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-    @SuppressWarnings("SystemConsoleNull") // it is null again in JDK 25 where there is no terminal
+    @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null if there is no terminal
     Console console = System.console();
     boolean terminal = console != null && console.isTerminal() && System.getenv("NO_COLOR") == null;
     return new Demo(new Narrator(out, terminal), Sleeper.real(), port, keep, engine).run();

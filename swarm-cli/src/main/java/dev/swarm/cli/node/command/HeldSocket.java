@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The socket on which the engine finds its network driver, where the service manager holds it. An
- * engine may be waiting there, so it is answered before anything can go wrong, and also by a daemon
- * that cannot run.
+ * Serves the network plugin socket that the daemon inherits from systemd. Docker Engine may already
+ * be waiting on the socket, so serving begins first, and continues for a while if the daemon fails
+ * to start.
  */
 final class HeldSocket {
   private static final Duration STAND_IN = Duration.ofSeconds(30);
 
   private HeldSocket() {}
 
-  /** Answers on the socket, if this process got one. */
+  /** Starts serving the inherited socket, if there is one. */
   static Optional<EnginePlugin> serve() {
     try {
       return EnginePlugin.handedIn();
@@ -30,8 +30,8 @@ final class HeldSocket {
   }
 
   /**
-   * Goes on answering the engine for a while in the place of a daemon that cannot run. Then the
-   * service manager tries again, with the options of that time.
+   * Keeps answering the engine for 30 s after a failed start. Then systemd restarts the daemon,
+   * which reads its configuration again.
    */
   static void standIn(EnginePlugin plugin) {
     DaemonCommand.say(

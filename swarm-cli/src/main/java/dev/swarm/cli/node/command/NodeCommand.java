@@ -18,11 +18,14 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Runs a command of the node's half of the program, whose help looks as that of the others. */
+/**
+ * Runs the daemon, dashboard and demo commands with picocli, and formats their help and errors like
+ * those of the client commands.
+ */
 final class NodeCommand {
   private NodeCommand() {}
 
-  /** A command whose flags are a table rather than annotations. */
+  /** Builds a command from a list of flags instead of annotations. */
   static CommandSpec spec(
       String name, String description, List<Flag> flags, Callable<Integer> action) {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(action).name(name);
@@ -47,7 +50,7 @@ final class NodeCommand {
   }
 
   /**
-   * @param command with annotations, or a {@link CommandSpec}
+   * @param command an object with picocli annotations, or a {@link CommandSpec}
    */
   static int run(Object command, String[] arguments) {
     CommandLine line = new CommandLine(command);
@@ -86,7 +89,7 @@ final class NodeCommand {
     return line.execute(arguments);
   }
 
-  /** As the client's half says it. */
+  /** Returns the error message in the wording that the client commands use. */
   static String sentence(ParameterException wrong, CommandSpec spec) {
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String word = unmatched.getUnmatched().getFirst();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running daemon: the node, and the socket by which clients reach it. */
+/** A running daemon: a swarm node and the servers through which clients reach it. */
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
@@ -50,9 +50,10 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Returns once clients are served. The socket appears after the node has resumed its membership.
+   * Starts the daemon and returns once it serves clients. The API socket is created after the node
+   * has resumed its membership.
    *
-   * @param handedIn the network plugin on a socket from the service manager, if there is one
+   * @param handedIn the network plugin on a socket inherited from systemd, if any
    */
   public static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn)
       throws IOException {
@@ -107,7 +108,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /** Does not throw, so that the reason why the daemon did not start is reported. */
+  /** Deletes the socket and only logs a failure, which must not hide the startup error. */
   private static void discard(TaskSocket socket) {
     try {
       socket.delete();

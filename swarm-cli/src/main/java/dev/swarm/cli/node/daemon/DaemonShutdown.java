@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
- * Ends a daemon, and hands its exit code from the thread that runs it to the one that asked for the
- * end (the JVM's shutdown). The code is 0 only where everything was closed as it should.
+ * Coordinates a daemon's shutdown between the JVM's shutdown hook, which requests it, and the main
+ * thread, which performs it. The exit code is 0 only if the daemon closed without an error.
  */
 final class DaemonShutdown {
   private static final int FAILED = 1;
@@ -15,7 +15,7 @@ final class DaemonShutdown {
   private final CountDownLatch over = new CountDownLatch(1);
   private volatile int code = FAILED;
 
-  /** Asks for the end, waits for it and returns the exit code. */
+  /** Requests the shutdown, waits for it and returns the exit code. */
   int ask() {
     asked.countDown();
     try {
@@ -27,9 +27,9 @@ final class DaemonShutdown {
   }
 
   /**
-   * Waits until somebody asks, then closes {@code daemon}.
+   * Waits for a shutdown request, closes {@code daemon} and returns the exit code.
    *
-   * @param say is told what went wrong, before who asked learns the code
+   * @param say receives any error message before the requesting thread gets the exit code
    */
   int awaitAndClose(AutoCloseable daemon, Consumer<String> say) throws InterruptedException {
     try {

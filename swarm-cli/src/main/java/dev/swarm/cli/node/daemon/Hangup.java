@@ -4,13 +4,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /**
- * Hears SIGHUP. The JDK has only {@code sun.misc.Signal} for that, whose every mention in source is
- * a warning that cannot be switched off, so it is used by name.
+ * Installs a SIGHUP handler. Uses {@code sun.misc.Signal} by reflection, because a direct reference
+ * causes a compiler warning that cannot be suppressed.
  */
 final class Hangup {
   private Hangup() {}
 
-  /** Runs {@code action}, on a thread of its own, whenever the signal comes. */
+  /** Runs {@code action} on a separate thread for each SIGHUP. */
   static void onSignal(Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

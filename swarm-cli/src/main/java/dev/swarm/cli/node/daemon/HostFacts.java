@@ -5,7 +5,7 @@ import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import dev.swarm.worker.api.SwarmVersion;
 import java.lang.management.ManagementFactory;
 
-/** Facts about this machine that the daemon reports. */
+/** Collects this machine's CPU architecture, CPU count and memory size for the Engine API. */
 final class HostFacts {
   private HostFacts() {}
 

@@ -19,7 +19,7 @@ final class NodeSetup {
   private NodeSetup() {}
 
   /**
-   * @param inherited the network plugin on a socket from the service manager, if there is one
+   * @param inherited the network plugin on a socket inherited from systemd, if any
    */
   static SwarmNode.Builder builder(DaemonOptions options, Optional<EnginePlugin> inherited) {
     SwarmNode.Builder node =

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a running daemon's options anew on SIGHUP. What can be taken up is; of the rest the log
- * says that it takes a restart. Where anything is wrong, all stays as it was.
+ * Reloads the daemon's configuration on SIGHUP. Applies the reloadable options, and logs which
+ * changes need a restart. An invalid configuration changes nothing.
  */
 public final class Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reload.class);
 
-  /** Takes up options while it runs. */
+  /** Applies reloaded options to a running daemon. */
   public interface Target {
     void reload(DaemonOptions options) throws IOException;
   }

@@ -14,10 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how this daemon is, as sd_notify(3) describes: a datagram to the socket that the
- * environment names. The JDK has no datagrams on unix sockets, so the C library sends it; the
- * program {@code systemd-notify} would do only for a unit that listens to all its processes, tasks
- * included.
+ * Notifies systemd that the daemon is ready, using the sd_notify(3) protocol. Calls the C library,
+ * because the JDK has no Unix datagram sockets. The {@code systemd-notify} command would require
+ * the unit to accept notifications from all its processes, including tasks.
  */
 final class ServiceManager {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
@@ -29,7 +28,7 @@ final class ServiceManager {
 
   private ServiceManager() {}
 
-  /** Says that clients are served; silent where no service manager listens. */
+  /** Reports readiness. Does nothing if {@code NOTIFY_SOCKET} is unset. */
   static void ready() {
     tell("READY=1");
   }
@@ -40,7 +39,7 @@ final class ServiceManager {
       if (socket.isPresent()) {
         send(socket.get(), state);
       }
-    } catch (Throwable e) { // what a method handle throws
+    } catch (Throwable e) { // method handles declare Throwable
       LOG.warn(
           "cannot send the status notification {} to systemd: {}",
           state,
@@ -75,7 +74,7 @@ final class ServiceManager {
     }
   }
 
-  /** A {@code sockaddr_un}; a name that begins with @ is one without a file. */
+  /** Encodes a {@code sockaddr_un}. A leading {@code @} denotes an abstract socket. */
   private static byte[] address(String path) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length == 0 || name.length >= PATH_BYTES_MAX) {

@@ -16,17 +16,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Switches that end-to-end tests set in a daemon's environment, to see in minutes what takes
- * months.
- */
+/** Environment variables with which end-to-end tests speed up certificate expiry and renewal. */
 final class TestSwitches {
   private static final Logger LOG = LoggerFactory.getLogger(TestSwitches.class);
 
-  /** How long certificates last: lifetime and backdate, as in {@code PT4M,PT10S}. */
+  /** The certificates' lifetime and backdating, such as {@code PT4M,PT10S}. */
   private static final String VALIDITY = "SWARM_TEST_CERTIFICATE_VALIDITY";
 
-  /** How often all nodes are told to renew at once, as in {@code PT20S}. */
+  /** The interval at which all nodes must renew their certificates, such as {@code PT20S}. */
   private static final String ROTATION = "SWARM_TEST_CERTIFICATE_ROTATION";
 
   private TestSwitches() {}

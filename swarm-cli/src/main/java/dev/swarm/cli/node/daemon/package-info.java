@@ -1,4 +1,6 @@
-/** The running daemon: a {@code SwarmNode} with its API servers, signals and service manager. */
+/**
+ * The running daemon: a {@code SwarmNode} with API servers, signal handling and systemd support.
+ */
 @NullMarked
 package dev.swarm.cli.node.daemon;
 

@@ -22,8 +22,8 @@ import org.eclipse.jetty.util.Fields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on to a daemon what the page needs of the Engine API, and nothing else: no join tokens, no
- * keys, no engine.
+ * Proxies an allowlist of Engine API requests from the dashboard to a daemon. The list excludes
+ * join tokens, unlock keys and the container engine's endpoints.
  */
 final class ApiRelay {
   static final String PREFIX = "/api/";
@@ -74,7 +74,7 @@ final class ApiRelay {
       ErrorReply.send(response, e, callback);
     } catch (IOException | ClosedSelectorException e) {
       if (response.isCommitted()) {
-        // Cut off, so that the page sees that something is missing.
+        // Abort the response, so that the browser notices the truncation.
         callback.failed(e);
       } else {
         ErrorReply.send(response, new ApiRejection(502, String.valueOf(e.getMessage())), callback);
@@ -105,7 +105,10 @@ final class ApiRelay {
     }
   }
 
-  /** A log or the events may be silent for days: then only the browser's end of it shows. */
+  /**
+   * Streams the response, and watches for a browser disconnect: logs and events can be idle for
+   * days.
+   */
   private static void copy(OpenExchange exchange, Request request, Response response)
       throws IOException {
     ClientWatch watch = new ClientWatch(request, () -> close(exchange));
@@ -128,7 +131,7 @@ final class ApiRelay {
     try {
       exchange.close();
     } catch (IOException e) {
-      // It is over either way.
+      // The exchange is finished anyway.
     }
   }
 }

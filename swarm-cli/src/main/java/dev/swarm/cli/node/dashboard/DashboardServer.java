@@ -22,7 +22,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
-/** Serves the dashboard of one daemon's swarm to browsers, at one address. */
+/** The HTTP server of the web dashboard for one daemon. */
 public final class DashboardServer implements AutoCloseable {
   private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
   private static final int SELECTORS = 1;
@@ -38,12 +38,12 @@ public final class DashboardServer implements AutoCloseable {
   }
 
   /**
-   * Binds the address and serves.
+   * Binds the address and starts serving.
    *
-   * @param address on loopback where there is no TLS; port 0 for any
-   * @param tls the browser must call this server by a name of its certificate
-   * @param daemon whom the page's requests go to
-   * @throws IOException in a sentence for the user
+   * @param address must be loopback unless TLS is used; port 0 selects a free port
+   * @param tls if present, browsers must use a host name from the certificate
+   * @param daemon the target of proxied API requests
+   * @throws IOException if the server cannot start
    */
   public static DashboardServer start(
       InetSocketAddress address,
@@ -59,7 +59,7 @@ public final class DashboardServer implements AutoCloseable {
     Server server = new Server(new VirtualThreadPool());
     HttpConfiguration configuration = new HttpConfiguration();
     configuration.setSendServerVersion(false);
-    // The gate looks at the name itself, and says more.
+    // Disables Jetty's SNI host check: the security filter checks the host, with a clearer error.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
     var http = new HttpConnectionFactory(configuration);
     ConnectionFactory[] factories =
@@ -75,7 +75,7 @@ public final class DashboardServer implements AutoCloseable {
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
     PageFiles files = new PageFiles();
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
-    // Only people who are signed in may keep a connection that says nothing.
+    // Only signed-in users may keep an idle connection open.
     Handler inside = new HeadTimeout(new Inside(files, new ApiRelay(daemon)));
     Door door = new Door(entrance, new Sessions(ids, clock), files, inside);
     server.setHandler(new Gate(ownNames, door));
@@ -96,16 +96,15 @@ public final class DashboardServer implements AutoCloseable {
   }
 
   /**
-   * Reads the certificate and its key anew, for connections from now on. The names by which
-   * browsers may call this server stay those of before.
+   * Reloads the certificate and key for new connections. The accepted host names do not change.
    *
-   * @throws IOException in a sentence that names the file; nothing has changed then
+   * @throws IOException if a file is unusable; the previous certificate stays in use
    */
   public void reloadCertificates() throws IOException {
     TlsFiles.reload(server);
   }
 
-  /** Stops listening and cuts open requests off. */
+  /** Stops listening and aborts open requests. */
   @Override
   public void close() throws IOException {
     stop(server);

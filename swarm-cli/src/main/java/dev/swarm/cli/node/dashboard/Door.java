@@ -13,12 +13,15 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.UrlEncoded;
 
-/** Lets people in and out, and shows everybody else the way; behind it all are signed in. */
+/**
+ * Handles dashboard sign-in and sign-out. Only authenticated requests and requests for public
+ * assets reach the next handler; others get a sign-in page or an error.
+ */
 final class Door extends Handler.Wrapper {
   static final String SIGN_IN = "/sign-in";
   static final String SIGN_OUT = "/sign-out";
 
-  /** After a form, or a link from elsewhere: this request would not have the new cookie yet. */
+  /** Redirects on the client, because an HTTP redirect after a sign-in may omit the new cookie. */
   private static final String FORWARD = "forward.html";
 
   private static final int FORM_BYTES_MAX = 4 * Password.LENGTH_MAX;
@@ -118,7 +121,9 @@ final class Door extends Handler.Wrapper {
         .findFirst();
   }
 
-  /** Cookies know no ports: two dashboards of one host must not sign each other out. */
+  /**
+   * Returns a cookie name that includes the port, because all ports of a host share their cookies.
+   */
   private static String cookieName(Request request) {
     return (request.isSecure() ? "__Host-" : "")
         + "swarm-dashboard-"

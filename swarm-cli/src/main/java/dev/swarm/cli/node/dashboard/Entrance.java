@@ -1,8 +1,10 @@
 package dev.swarm.cli.node.dashboard;
 
-/** How people get in. */
+/**
+ * The method by which dashboard users authenticate: one-time link, password or client certificate.
+ */
 public sealed interface Entrance permits OneTimeLinks, Password, Entrance.Certificate {
 
-  /** Whoever completes the TLS handshake has shown a client certificate, and is in. */
+  /** Authentication by client certificate alone, which the TLS handshake verifies. */
   record Certificate() implements Entrance {}
 }

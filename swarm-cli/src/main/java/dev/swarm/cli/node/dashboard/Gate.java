@@ -14,11 +14,11 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Stands before everything: tells browsers what the page may do, which is little, and turns away
- * requests that other sites made, by a name of theirs that leads here or with the user's cookie.
+ * The dashboard's first handler. Adds security headers such as Content-Security-Policy, and rejects
+ * DNS rebinding (an unknown Host header) and cross-site request forgery.
  */
 final class Gate extends Handler.Wrapper {
-  /** A header that no other site's page can send without asking first, which is never granted. */
+  /** Required on API requests. Other sites would need a CORS preflight, which is never granted. */
   static final String OWN_HEADER = "X-Swarm-Dashboard";
 
   private static final Map<String, String> HEADERS =
@@ -31,7 +31,7 @@ final class Gate extends Handler.Wrapper {
           "nosniff",
           "X-Frame-Options",
           "DENY",
-          // Not less: without a referrer, browsers do not say either where a form came from.
+          // With no-referrer, browsers would also hide the Origin of form posts.
           "Referrer-Policy",
           "same-origin",
           "Cross-Origin-Opener-Policy",
@@ -44,7 +44,7 @@ final class Gate extends Handler.Wrapper {
   private final Predicate<String> ownNames;
 
   /**
-   * @param ownNames tells host names, without a port, by which this server is meant
+   * @param ownNames tests whether a host name, without a port, belongs to this server
    */
   Gate(Predicate<String> ownNames, Handler next) {
     super(next);
@@ -83,7 +83,7 @@ final class Gate extends Handler.Wrapper {
     }
   }
 
-  /** Links from other sites may lead to the page; whatever does something is for the page alone. */
+  /** Returns whether to reject a request as cross-site. Other sites may only link to pages. */
   private static boolean isFromElsewhere(Request request, String host) {
     HttpFields headers = request.getHeaders();
     String path = Request.getPathInContext(request);

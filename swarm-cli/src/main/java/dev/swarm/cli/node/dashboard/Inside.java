@@ -7,7 +7,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** What people who are signed in reach: the page and, for it, some of the API. */
+/** Serves the dashboard's static files and API proxy, after the authentication check. */
 final class Inside extends Handler.Abstract {
   private final PageFiles files;
   private final ApiRelay api;

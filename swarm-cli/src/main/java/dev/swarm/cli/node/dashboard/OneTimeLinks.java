@@ -3,7 +3,9 @@ package dev.swarm.cli.node.dashboard;
 import dev.swarm.core.port.IdSource;
 import java.util.Optional;
 
-/** Links that let one browser in, once. Only the last one drawn is good. For many threads. */
+/**
+ * Issues single-use sign-in links for the dashboard. Only the newest link is valid. Thread-safe.
+ */
 public final class OneTimeLinks implements Entrance {
   static final String PATH = "/enter";
 
@@ -15,10 +17,10 @@ public final class OneTimeLinks implements Entrance {
   }
 
   /**
-   * A new link; the one before it ends. By number, because another user of this machine may listen
-   * where {@code localhost} leads first.
+   * Returns a new link and invalidates the previous one. The link uses 127.0.0.1, because another
+   * local user could listen on a different address of {@code localhost}.
    *
-   * @param port the dashboard's
+   * @param port the dashboard's port
    */
   public synchronized String next(int port) {
     String key = ids.next();
@@ -26,7 +28,7 @@ public final class OneTimeLinks implements Entrance {
     return "http://127.0.0.1:" + port + PATH + "?key=" + key;
   }
 
-  /** Whether {@code key} is that of the open link, which it closes. */
+  /** Returns whether {@code key} belongs to the valid link, and if so invalidates the link. */
   synchronized boolean take(String key) {
     boolean fits = open.filter(key::equals).isPresent();
     if (fits) {

@@ -11,7 +11,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** The built page, from the program's jar: a few files, all in memory. */
+/** Serves the dashboard's static files, which are loaded from the jar into memory. */
 final class PageFiles {
   private static final Map<String, String> TYPES =
       Map.of(
@@ -32,7 +32,7 @@ final class PageFiles {
           "wrong.html",
           "too-many.html");
 
-  /** What the pages need that people see who are not signed in. */
+  /** The assets of the sign-in pages, which need no authentication. */
   private static final Set<String> FOR_EVERYBODY = Set.of("/dashboard.css", "/icon.svg");
 
   private final Map<String, byte[]> files = new TreeMap<>();
@@ -54,7 +54,7 @@ final class PageFiles {
     return FOR_EVERYBODY.contains(path);
   }
 
-  /** Whether there is a file for this path; {@code /} is the page itself. */
+  /** Returns whether a file exists for this path; {@code /} is the index page. */
   boolean has(String path) {
     return path.equals("/") || files.containsKey(path.substring(1));
   }

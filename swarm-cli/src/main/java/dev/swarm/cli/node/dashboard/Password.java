@@ -13,9 +13,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** One password for everybody, and how often an address may be wrong. For many threads. */
+/**
+ * Checks the dashboard's shared password, and limits failed attempts per client address.
+ * Thread-safe.
+ */
 public final class Password implements Entrance {
-  /** Of what a person would choose; fewer could be tried out. */
+  /** A shorter human-chosen password could be brute-forced. */
   static final int LENGTH_MIN = 12;
 
   static final int LENGTH_MAX = 1000;
@@ -23,7 +26,7 @@ public final class Password implements Entrance {
   static final Duration WRONG_PERIOD = Duration.ofMinutes(1);
   private static final int ADDRESSES_MAX = 10_000;
 
-  /** What comes of an attempt. */
+  /** The result of a sign-in attempt. */
   enum Outcome {
     RIGHT,
     WRONG,
@@ -50,9 +53,9 @@ public final class Password implements Entrance {
   }
 
   /**
-   * Reads the password, a line, from a file that only its owner may read.
+   * Reads the password from a one-line file, which must not be world-readable.
    *
-   * @throws IOException in a sentence that says what to do
+   * @throws IOException if the file or the password is unacceptable
    */
   public static Password read(Path file, Clock clock) throws IOException {
     if (!Files.isReadable(file)) {
@@ -77,7 +80,7 @@ public final class Password implements Entrance {
   }
 
   /**
-   * @param address whom the attempt is counted for
+   * @param address the client address, for rate limiting
    */
   synchronized Outcome attempt(String password, String address) {
     long now = clock.nanoTime();

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Browsers that were let in, by a random name in a cookie. Kept in memory: a restart signs
- * everybody out. For many threads.
+ * The dashboard's sign-in sessions, each identified by a random cookie value. They are kept in
+ * memory, so a restart signs all users out. Thread-safe.
  */
 final class Sessions {
-  /** A browser that asks for nothing so long has to sign in again. */
+  /** A session expires after this long without a request. */
   static final Duration IDLE_MAX = Duration.ofHours(12);
 
   static final int COUNT_MAX = 1000;
@@ -19,7 +19,7 @@ final class Sessions {
   private final IdSource ids;
   private final Clock clock;
 
-  /** When each was last seen, the longest ago first. */
+  /** The time of each session's last use, least recently used first. */
   private final Map<String, Long> seenNanos =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
@@ -41,7 +41,7 @@ final class Sessions {
     return session;
   }
 
-  /** Whether it is open; if so it stays open for another while. */
+  /** Returns whether the session is valid, and if so resets its idle timeout. */
   synchronized boolean isOpen(String session) {
     Long seen = seenNanos.get(session);
     if (seen == null) {

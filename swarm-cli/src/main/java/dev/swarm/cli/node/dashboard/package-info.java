@@ -1,7 +1,4 @@
-/**
- * The dashboard: a page for browsers, who may see it, and the few requests of the Engine API that
- * it passes on to a daemon.
- */
+/** The web dashboard's server: static files, authentication and a restricted Engine API proxy. */
 @NullMarked
 package dev.swarm.cli.node.dashboard;
 

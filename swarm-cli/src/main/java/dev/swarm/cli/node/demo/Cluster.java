@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The demo's nodes on their way from machines that know nothing of each other to a swarm. */
+/** Starts the demo's nodes and forms a swarm from them. */
 final class Cluster {
-  // Bounds for what hangs, not for what is slow: machines may have much else to do.
+  // These timeouts only detect hangs. They are long because the machine may be busy.
   static final Duration START_WITHIN = Duration.ofMinutes(3);
   static final Duration SETTLE_WITHIN = Duration.ofMinutes(2);
   private static final int JOINS_MAX = 3;
@@ -41,7 +41,7 @@ final class Cluster {
     this.sleeper = sleeper;
   }
 
-  /** Starts the daemons and makes one swarm of them. */
+  /** Starts the daemons, initializes a swarm on the manager and joins the workers. */
   void found() throws DemoFailure, InterruptedException {
     manager.start();
     for (DemoNode node : workers) {
@@ -65,7 +65,9 @@ final class Cluster {
     commands.run(manager, "node", "ls");
   }
 
-  /** On a slow machine an answer may come too late for the command, but not for the swarm. */
+  /**
+   * Joins the workers, with retries. On a slow machine, a join can succeed after its command fails.
+   */
   private void join(String token) throws DemoFailure, InterruptedException {
     List<DemoNode> outside = workers;
     for (int tries = 1; !outside.isEmpty(); tries++) {
@@ -103,7 +105,7 @@ final class Cluster {
     T ask() throws IOException;
   }
 
-  /** Asks until there is an answer. */
+  /** Retries a query until it succeeds or times out. */
   <T> T asking(Question<T> question) throws DemoFailure, InterruptedException {
     List<T> answers = new ArrayList<>();
     observer.await(

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs commands on the demo's nodes: each is the real client in a process of its own. */
+/** Runs {@code swarm} client commands against the demo's nodes, each in a separate process. */
 final class Commands {
   private static final long SECONDS_MAX = 180;
 
@@ -23,7 +23,7 @@ final class Commands {
   }
 
   /**
-   * Shows {@code swarm} with {@code words}, runs it with this program's output, and waits for it.
+   * Prints and runs a {@code swarm} command with inherited output, and waits for it.
    *
    * @throws DemoFailure if it fails or takes more than three minutes
    */
@@ -33,10 +33,10 @@ final class Commands {
   }
 
   /**
-   * Runs one command on several nodes at the same time, and shows them one after the other.
+   * Runs a command on several nodes concurrently, and prints the outputs in order.
    *
-   * @param strict whether it is a failure where one of them fails
-   * @param words of a command that prints little
+   * @param strict whether to throw if the command fails on any node
+   * @param words the arguments; the command's output must fit in a pipe buffer
    * @throws DemoFailure if it takes more than three minutes
    */
   void runOnEach(List<DemoNode> nodes, boolean strict, String... words)
@@ -60,7 +60,7 @@ final class Commands {
     narrator.command(node.name(), "swarm " + String.join(" ", words));
   }
 
-  /** The command without its arguments, for sentences. */
+  /** Returns the command's name without arguments, for error messages. */
   private static String name(String... words) {
     return "\"swarm " + words[0] + (words[1].startsWith("-") ? "\"" : " " + words[1] + "\"");
   }
@@ -106,7 +106,7 @@ final class Commands {
     }
   }
 
-  /** Ends what still runs, and runs nothing more. */
+  /** Kills the running commands and rejects new ones. */
   synchronized void close() {
     closed = true;
     running.forEach(Process::destroyForcibly);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * One run of the demo: sets the scene, has the story told, and clears everything away, however it
- * ends. Owns the process: a signal ends the demo through a shutdown hook.
+ * Runs the demo: creates the nodes, plays a scenario and cleans up. Installs a JVM shutdown hook to
+ * clean up after a signal too.
  */
 public final class Demo {
   private static final List<String> NAMES = List.of("manager0", "worker0", "worker1");
@@ -30,8 +30,8 @@ public final class Demo {
   private boolean ending;
 
   /**
-   * @param port where the page shall be, or a free one
-   * @param engines whether to play with containers, on machines made of namespaces
+   * @param port the web server's port; empty to choose a free one
+   * @param engines whether to run containers on machines that are simulated with namespaces
    */
   public Demo(
       Narrator narrator, Sleeper sleeper, Optional<Integer> port, boolean keep, boolean engines) {
@@ -43,7 +43,7 @@ public final class Demo {
   }
 
   /**
-   * @return the exit code; does not return when a signal has come, for the JVM is ending then
+   * Runs the demo and returns the exit code. Never returns after a signal, as the JVM is exiting.
    */
   public int run() throws InterruptedException {
     boolean root = isRoot();
@@ -68,7 +68,7 @@ public final class Demo {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException ending) {
-      // Returning would halt the JVM under the hook's hands.
+      // Returning would halt the JVM while the shutdown hook is still running.
       new CountDownLatch(1).await();
     }
     return end(commands, directory, failure);
@@ -187,7 +187,7 @@ public final class Demo {
     }
   }
 
-  /** From now on they end with the demo. */
+  /** Registers nodes to be stopped when the demo ends. */
   private void keep(DemoNode manager, List<DemoNode> workers) throws DemoFailure {
     synchronized (nodes) {
       if (ending) {
@@ -228,7 +228,7 @@ public final class Demo {
   }
 
   /**
-   * @param failure why the story could not be told to its end; the logs stay then
+   * @param failure the reason why the demo failed, in which case the logs are kept
    */
   private int end(Commands commands, DemoDirectory directory, Optional<String> failure)
       throws InterruptedException {
@@ -258,9 +258,7 @@ public final class Demo {
     }
   }
 
-  /**
-   * @return whether any had been started
-   */
+  /** Stops all nodes, and returns whether any daemon had been started. */
   private boolean stopNodes() throws DemoFailure, IOException, InterruptedException {
     Optional<Rack> machines;
     synchronized (nodes) {

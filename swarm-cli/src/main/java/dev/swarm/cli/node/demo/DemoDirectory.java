@@ -15,7 +15,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Files of the demo, in one temporary directory. */
+/** The temporary directory that holds the demo's files. */
 final class DemoDirectory {
   private final Path path;
   private final boolean forOtherUser;
@@ -26,7 +26,7 @@ final class DemoDirectory {
   }
 
   /**
-   * @param forOtherUser whether processes of an unprivileged user run from here
+   * @param forOtherUser whether an unprivileged user must be able to run programs from it
    */
   static DemoDirectory create(boolean forOtherUser) throws IOException {
     Path path = fresh(Path.of(System.getProperty("java.io.tmpdir")).toRealPath());
@@ -34,7 +34,10 @@ final class DemoDirectory {
     return new DemoDirectory(path, forOtherUser);
   }
 
-  /** A short name: users see it in every table, and a socket's path may not be long. */
+  /**
+   * Creates a directory with a short name, because it appears in tables and in socket paths, whose
+   * length is limited.
+   */
   private static Path fresh(Path parent) throws IOException {
     String name = "swarm-demo-" + ProcessHandle.current().pid();
     FileAttribute<?> owner =
@@ -51,12 +54,11 @@ final class DemoDirectory {
   }
 
   /**
-   * Puts the web server here: its one class, and a script of its name that starts it. A copy,
-   * because whoever runs it may not be allowed to read where this program is installed.
+   * Installs the web server's class file and a start script. The class is copied because the task's
+   * user may be unable to read the Swarm installation.
    *
-   * @param port where it is to serve
+   * @param port the port to listen on
    * @return the script
-   * @throws IOException if it cannot be put there
    */
   Path webServer(int port) throws IOException {
     Path classes = openFolder(path.resolve("classes"));
@@ -73,7 +75,7 @@ final class DemoDirectory {
     }
     permit(file, "rw-r--r--");
     Path script = path.resolve("webserver");
-    // A node's processes work below its data directory, which has the node's name.
+    // A task's working directory is under the data directory, which is named after the node.
     Files.writeString(
         script,
         """
@@ -87,7 +89,7 @@ final class DemoDirectory {
     return script;
   }
 
-  /** This JVM's program, or that of a copied runtime where another user could not start it. */
+  /** Returns this JVM's {@code java} executable, or a copy if the task's user cannot access it. */
   private Path reachableJava() throws IOException {
     Path home = Path.of(System.getProperty("java.home")).toRealPath();
     Path java = home.resolve("bin/java");
@@ -141,7 +143,7 @@ final class DemoDirectory {
         });
   }
 
-  /** Exactly these, whatever the umask. */
+  /** Sets exactly these permissions, regardless of the umask. */
   private static void permit(Path file, String permissions) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
   }

@@ -1,9 +1,6 @@
 package dev.swarm.cli.node.demo;
 
-/**
- * A failure after which the demo cannot go on; the message is a sentence for the person who
- * watches.
- */
+/** A failure that ends the demo. The message is shown to the user. */
 final class DemoFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One host of the demo: a daemon in a process of its own, with a data directory of its own. */
+/** One node of the demo: a daemon process with its own data directory. */
 final class DemoNode {
   private static final long STOP_SECONDS_MAX = 8;
 
@@ -25,10 +25,10 @@ final class DemoNode {
   private boolean closed;
 
   /**
-   * @param directory the demo's; this node's files in it begin with its name
-   * @param listen host:port, should it become a manager
-   * @param engine the daemon's flags that say what runs its tasks
-   * @param place the words that run a program where the node is
+   * @param directory the demo's directory; this node's file names start with {@code name}
+   * @param listen the host:port to listen on as a manager
+   * @param engine the daemon flags that select the task runtime
+   * @param place wraps a command line so that it runs on the node's machine
    */
   DemoNode(
       String name,
@@ -59,7 +59,7 @@ final class DemoNode {
     return name;
   }
 
-  /** Where clients reach the daemon. */
+  /** Returns the URL of the daemon's API socket. */
   String host() {
     return "unix://" + socket();
   }
@@ -80,7 +80,7 @@ final class DemoNode {
     return directory.resolve(name + ".log");
   }
 
-  /** Starts the daemon, once an earlier one of this node is gone. */
+  /** Starts the daemon, after waiting for this node's previous daemon to exit. */
   synchronized void start() throws DemoFailure, InterruptedException {
     if (closed) {
       throw new DemoFailure("cannot start a node's daemon: the demo is shutting down");
@@ -112,7 +112,7 @@ final class DemoNode {
   }
 
   /**
-   * @throws DemoFailure if the daemon is not there any more, with its own last words
+   * @throws DemoFailure if the daemon has exited; the message includes its last log line
    */
   void requireAlive() throws DemoFailure {
     Optional<String> death = death();
@@ -121,7 +121,7 @@ final class DemoNode {
     }
   }
 
-  /** How the daemon ended, if it was started and has. */
+  /** Returns a message with the daemon's exit code and last log line, if the daemon has exited. */
   synchronized Optional<String> death() {
     return daemon == null || daemon.isAlive()
         ? Optional.empty()
@@ -137,7 +137,7 @@ final class DemoNode {
     }
   }
 
-  /** The processes of this node's tasks. */
+  /** Returns the PIDs of this node's tasks. */
   SortedSet<Long> tasks() throws DemoFailure {
     try {
       return tasks.running();
@@ -146,12 +146,12 @@ final class DemoNode {
     }
   }
 
-  /** Kill -9 of the daemon; its tasks go on. */
+  /** Kills the daemon with SIGKILL. Its tasks keep running. */
   void kill() throws InterruptedException {
     daemon().destroyForcibly().waitFor();
   }
 
-  /** Kill -9 of the daemon and of all it runs, without waiting for their end. */
+  /** Kills the daemon and its tasks with SIGKILL, without waiting for them to exit. */
   void losePower() throws DemoFailure {
     daemon().destroyForcibly();
     killTasks();
@@ -165,7 +165,7 @@ final class DemoNode {
     }
   }
 
-  /** Asks the daemon to end, if there is one, and allows no other. */
+  /** Sends SIGTERM to the daemon, if any, and prevents further starts. */
   synchronized void beginEnd() {
     closed = true;
     if (daemon != null) {
@@ -174,9 +174,9 @@ final class DemoNode {
   }
 
   /**
-   * Waits for the end, helps where it does not come by itself, and ends what is left of tasks.
+   * Waits for the daemon to exit, kills it after 8 s, and kills any remaining tasks.
    *
-   * @return whether there ever was a daemon
+   * @return whether a daemon was ever started
    */
   boolean end() throws DemoFailure, InterruptedException {
     Process process;

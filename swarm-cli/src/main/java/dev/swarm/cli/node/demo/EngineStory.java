@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The demo with containers: a stack over three machines, and what a visitor sees of it. */
+/**
+ * The container scenario of the demo: deploys a stack on three machines, calls it through the
+ * routing mesh, and powers off a worker.
+ */
 final class EngineStory {
   private static final int PORT = 8080;
   private static final int VISITS = 2;
@@ -102,7 +105,7 @@ final class EngineStory {
     }
   }
 
-  /** A page that has just started may not listen yet. */
+  /** Fetches the page with retries, because a new web server may not be listening yet. */
   private String visit(String address) throws DemoFailure, InterruptedException {
     long start = sleeper.nanoTime();
     while (true) {

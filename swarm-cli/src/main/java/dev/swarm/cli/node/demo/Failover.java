@@ -5,7 +5,7 @@ import dev.swarm.cli.terminal.Sleeper;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Kills a node of the demo and waits until another has taken over. */
+/** Kills a demo node, waits until its task is replaced on another node, and prints the timings. */
 final class Failover {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final double NANOS_A_SECOND = 1e9;
@@ -27,10 +27,10 @@ final class Failover {
   }
 
   /**
-   * Returns once the service's slot runs elsewhere and its page answers again.
+   * Kills {@code node}, and waits until the replacement task runs and the page responds.
    *
    * @param lost the task on {@code node}
-   * @return the seconds from the power cut until then
+   * @return the elapsed seconds
    */
   double watch(DemoNode node, String service, int slot, RunningTask lost)
       throws DemoFailure, InterruptedException {

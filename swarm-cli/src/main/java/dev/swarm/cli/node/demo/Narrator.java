@@ -3,9 +3,8 @@ package dev.swarm.cli.node.demo;
 import java.io.PrintStream;
 
 /**
- * Tells the story in the form of a shell session: narration as comments, then each command behind
- * the name of the node it is typed on. Colours only mark what the plain text says as well. Safe for
- * use by many threads.
+ * Prints the demo in the form of a shell session: explanations as comments, and each command after
+ * a prompt with its node's name. The output is also understandable without colours. Thread-safe.
  */
 public final class Narrator {
   private static final String NARRATION = "\u001b[1;36m";
@@ -22,7 +21,7 @@ public final class Narrator {
     this.colours = colours;
   }
 
-  /** A new step of the story, in a sentence or two. */
+  /** Prints the explanation of the next step. */
   void tell(String... lines) {
     StringBuilder text = new StringBuilder("\n");
     for (String line : lines) {
@@ -31,17 +30,17 @@ public final class Narrator {
     print(text.toString());
   }
 
-  /** The command that runs next, as it would be typed on {@code node}. */
+  /** Prints a command as if it were typed on {@code node}. */
   void command(String node, String line) {
     print("\n" + styled(COMMAND, node + " $ " + line) + "\n");
   }
 
-  /** A line of what happens. */
+  /** Prints a line of plain output. */
   void line(String text) {
     print(text + "\n");
   }
 
-  /** Why the story ends early. */
+  /** Prints an error message. */
   void trouble(String text) {
     print("\n" + styled(TROUBLE, text) + "\n");
   }
@@ -57,7 +56,7 @@ public final class Narrator {
     }
   }
 
-  /** Says one last thing; what other threads still have to say is noise by then. */
+  /** Prints a final message and suppresses all later output. */
   synchronized void lastWord(String text) {
     print(text);
     muted = true;

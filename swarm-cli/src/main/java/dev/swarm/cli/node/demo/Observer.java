@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Watches the cluster through a daemon's socket, as any client could, to know when the story can go
- * on.
+ * Polls the cluster state through a daemon's API, so that the demo can wait for each step to
+ * finish.
  */
 final class Observer implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofMillis(25);
@@ -29,18 +29,18 @@ final class Observer implements AutoCloseable {
     api = new ApiClient(node.endpoint());
   }
 
-  /** A task of the service that is running and meant to. */
+  /** A task whose actual and desired states are both running. */
   record RunningTask(String id, String node) {}
 
-  /** Something that will be so soon. */
+  /** A condition to wait for. */
   interface Condition {
     boolean holds() throws IOException, DemoFailure;
   }
 
   /**
-   * Looks until {@code condition} holds. A daemon that cannot be asked just now is asked again.
+   * Polls until {@code condition} holds, and retries after I/O errors.
    *
-   * @param what the sentence for the case that it never does
+   * @param what the start of the error message for a timeout
    */
   void await(String what, Duration within, Condition condition)
       throws DemoFailure, InterruptedException {
@@ -66,7 +66,7 @@ final class Observer implements AutoCloseable {
     return api.get(Target.of("info")).isObject();
   }
 
-  /** Whether the node is in a swarm, or on its way into one. */
+  /** Returns whether the node is in a swarm or is joining one. */
   boolean isInSwarm() throws IOException {
     String state = api.get(Target.of("info")).path("Swarm").path("LocalNodeState").asText();
     return !state.isEmpty() && !state.equals("inactive");
@@ -76,7 +76,7 @@ final class Observer implements AutoCloseable {
     return api.get(Target.of("swarm")).path("JoinTokens").path("Worker").asText();
   }
 
-  /** Each node's state by its host name: {@code ready}, {@code down}, … */
+  /** Returns each node's state, such as {@code ready} or {@code down}, by host name. */
   Map<String, String> nodeStates() throws IOException {
     Map<String, String> states = new TreeMap<>();
     for (JsonNode each : api.get(Target.of("nodes"))) {
@@ -85,7 +85,7 @@ final class Observer implements AutoCloseable {
     return states;
   }
 
-  /** The service's running tasks by their slots. */
+  /** Returns the service's running tasks by slot. */
   Map<Integer, RunningTask> running(String service) throws IOException {
     Map<String, String> names = new TreeMap<>();
     for (JsonNode each : api.get(Target.of("nodes"))) {

@@ -9,14 +9,14 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Fetches the web server's page, as a visitor does. */
+/** An HTTP client for the page of the demo's web server. */
 record Page(int port) {
   private static final int DEFAULT_PORT = 8080;
   private static final int PATIENCE_MILLIS = 1_000;
   private static final int LENGTH_MAX = 4_096;
 
   /**
-   * @param wanted the port to use, or else a free one
+   * @param wanted the port to use; empty to choose a free one
    */
   static Page at(Optional<Integer> wanted) throws DemoFailure {
     if (wanted.isPresent()) {
@@ -49,7 +49,7 @@ record Page(int port) {
     return "http://127.0.0.1:" + port + "/";
   }
 
-  /** The text of the page. */
+  /** Fetches the page as plain text. */
   String fetch() throws IOException {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(url()).toURL().openConnection(java.net.Proxy.NO_PROXY);
@@ -61,7 +61,7 @@ record Page(int port) {
     }
   }
 
-  /** Whether anyone serves the page now. */
+  /** Returns whether the page can be fetched. */
   boolean answers() {
     try {
       return !fetch().isEmpty();

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Machines made of namespaces of this one: each has a network, processes, mounts and a Docker
- * Engine of its own. They hang on a switch with nothing else on it. All of them end with this
- * process, however that ends. Safe for use by many threads.
+ * Simulates machines with Linux namespaces. Each has its own network, processes, mounts and Docker
+ * Engine, and is attached to an isolated bridge. All of them stop when this process exits, even
+ * after a crash. Thread-safe.
  */
 final class Rack {
   private static final String NETWORK = "10.87.0.";
@@ -29,7 +29,7 @@ final class Rack {
       List.of(
           "dockerd", "docker", "unshare", "nsenter", "ip", "nft", "conntrack", "busybox", "tar");
 
-  // Both live until their input is closed, which the end of this process does.
+  // Both scripts run until their standard input closes, which happens when this process exits.
   private static final String SWITCH =
       """
       ip link add br0 type bridge && ip addr add "$1/24" dev br0 && ip link set br0 up && echo up
@@ -51,10 +51,12 @@ final class Rack {
   private final Map<String, Machine> machines = new LinkedHashMap<>();
   private boolean closed;
 
-  /** A machine that is on; its first process is a child of {@code power}. */
+  /**
+   * A running machine. Its init process is a child of the {@code unshare} process {@code power}.
+   */
   private record Machine(int number, Process power, long firstProcess) {}
 
-  /** The programs that machines take and this one lacks. */
+  /** Returns the required commands that are not on the PATH. */
   static List<String> missing() {
     List<String> path = List.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
     return PROGRAMS.stream()
@@ -65,7 +67,7 @@ final class Rack {
   }
 
   /**
-   * @param directory for its files, which somebody else deletes
+   * @param directory holds the machines' files; the caller deletes it
    */
   Rack(Path directory) throws IOException, DemoFailure, InterruptedException {
     this.directory = directory;
@@ -76,7 +78,7 @@ final class Rack {
             "switch", List.of("unshare", "--net", "sh", "-c", SWITCH, "switch", NETWORK + VISITOR));
   }
 
-  /** An image that needs no registry: this machine's busybox, which brings all it needs. */
+  /** Builds an image archive from the host's static busybox, so that no registry is needed. */
   private static Path image(Path directory) throws IOException, DemoFailure, InterruptedException {
     Path root = directory.resolve("image");
     Path bin = Files.createDirectories(root.resolve("bin"));
@@ -114,7 +116,7 @@ final class Rack {
     return process;
   }
 
-  /** Switches a machine on. */
+  /** Starts a machine and attaches it to the bridge. */
   synchronized void add(String name) throws IOException, DemoFailure, InterruptedException {
     if (closed) {
       throw new DemoFailure("cannot start a process: the demo is shutting down");
@@ -138,7 +140,7 @@ final class Rack {
     run(inside(name, List.of("ip", "route", "add", "default", "via", NETWORK + VISITOR)));
   }
 
-  /** The words that run a program on a machine. */
+  /** Returns the command line that runs {@code command} in a machine's namespaces. */
   synchronized List<String> inside(String name, List<String> command) {
     Machine machine = Optional.ofNullable(machines.get(name)).orElseThrow();
     List<String> words = new ArrayList<>();
@@ -152,12 +154,12 @@ final class Rack {
     return NETWORK + Optional.ofNullable(machines.get(name)).orElseThrow().number();
   }
 
-  /** Where a machine's engine listens. */
+  /** Returns the URL of a machine's Docker socket. */
   String engine(String name) {
     return "unix://" + directory.resolve(name + ".docker.sock");
   }
 
-  /** Starts a machine's engine and gives it its image. */
+  /** Starts a machine's Docker Engine and imports the busybox image. */
   void startEngine(String name) throws IOException, DemoFailure, InterruptedException {
     Path disk = directory.resolve(name + ".engine");
     List<String> words = new ArrayList<>(List.of("dockerd", "--host", engine(name)));
@@ -187,7 +189,7 @@ final class Rack {
     return directory.getFileName() + "-" + name;
   }
 
-  /** What a visitor who is no node is answered. */
+  /** Sends an HTTP request from outside the swarm, and returns the response body. */
   String visit(String address, int port) throws IOException, DemoFailure, InterruptedException {
     return onSwitch("busybox", "wget", "-q", "-O", "-", "http://" + address + ":" + port).strip();
   }
@@ -214,7 +216,7 @@ final class Rack {
     return said;
   }
 
-  /** Ends everything on a machine at once; nobody is told. */
+  /** Kills all of a machine's processes without warning. */
   void losePower(String name) throws InterruptedException {
     Machine machine;
     synchronized (this) {
@@ -224,7 +226,7 @@ final class Rack {
     machine.power().waitFor();
   }
 
-  /** Ends all of it. */
+  /** Stops all machines and the bridge. */
   void takeDown() throws IOException, InterruptedException {
     List<String> names;
     synchronized (this) {
@@ -238,7 +240,7 @@ final class Rack {
     wire.destroyForcibly().waitFor();
   }
 
-  /** The kernel keeps control groups, empty as they are. */
+  /** Removes a machine's cgroups, which the kernel keeps even when they are empty. */
   private void removeGroups(String name) throws IOException {
     List<Path> roots;
     try (Stream<Path> hierarchies = Files.list(GROUPS)) {

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Script of the demo, step by step. For one thread. */
+/**
+ * The default scenario of the demo: runs a web service as plain processes, then kills a worker and
+ * the manager. Not thread-safe.
+ */
 final class Story {
   private static final int VISITS_MAX = 40;
   private static final String SERVICE = "webserver";
@@ -28,7 +31,7 @@ final class Story {
   private final Sleeper sleeper;
 
   /**
-   * @param program what the service runs
+   * @param program the executable that the service runs
    */
   Story(
       DemoNode manager,
@@ -51,7 +54,7 @@ final class Story {
     this.sleeper = sleeper;
   }
 
-  /** From three machines that know nothing of each other to a service that outlived two crashes. */
+  /** Forms the swarm, deploys the service, and shows that it survives two crashes. */
   void tell() throws DemoFailure, InterruptedException {
     cluster.found();
     retire();
@@ -160,7 +163,7 @@ final class Story {
     narrator.line("Nothing was restarted: the web servers are still " + list(after) + ".");
   }
 
-  /** The end of the service; returns when its processes are gone. */
+  /** Removes the service and waits until its processes have exited. */
   void removeService() throws DemoFailure, InterruptedException {
     narrator.tell("Finally, remove the service.");
     commands.run(manager, "service", "rm", SERVICE);
@@ -171,7 +174,7 @@ final class Story {
   }
 
   private String visit() throws DemoFailure, InterruptedException {
-    // Running means started; a moment later it listens.
+    // A running task may not be listening yet.
     awaitHere("the demo web page did not respond", page::answers);
     return cluster.asking(page::fetch);
   }
@@ -187,7 +190,7 @@ final class Story {
     answers.forEach(narrator::line);
   }
 
-  /** Waits for what no daemon is asked about. */
+  /** Polls a condition that does not depend on a daemon. */
   private void awaitHere(String what, Observer.Condition condition)
       throws DemoFailure, InterruptedException {
     long start = sleeper.nanoTime();

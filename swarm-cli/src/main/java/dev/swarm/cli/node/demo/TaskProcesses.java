@@ -12,25 +12,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds the processes that a daemon runs for its tasks. They outlive it, so only its disk tells of
- * them.
+ * Finds a daemon's task processes. They outlive the daemon, so they are found through its PID
+ * files.
  */
 final class TaskProcesses {
   private final Path directory;
 
-  /**
-   * @param dataDir the daemon's
-   */
   TaskProcesses(Path dataDir) {
     directory = dataDir.resolve("swarm/processes");
   }
 
-  /** The tasks' own processes, in ascending order. */
+  /** Returns the PIDs of the tasks' main processes, in ascending order. */
   SortedSet<Long> running() throws IOException {
     TreeSet<Long> pids = new TreeSet<>();
     for (Path task : tasks()) {
       Optional<ProcessHandle> supervisor = supervisor(task);
-      // A supervisor has others that keep the task's log; the task's own is the one it wrote down.
+      // A supervisor also has children that write logs. The file names the task's process.
       read(task.resolve("child"))
           .filter(child -> child.parent().equals(supervisor))
           .ifPresent(child -> pids.add(child.pid()));
@@ -38,10 +35,10 @@ final class TaskProcesses {
     return pids;
   }
 
-  /** Kills every task with its supervisor, as a power cut would. Does not wait for their end. */
+  /** Kills every task and its supervisor process, without waiting for them to exit. */
   void kill() throws IOException {
     for (Path task : tasks()) {
-      // Asked before the supervisor is gone: afterwards they are nobody's children.
+      // List the descendants first: they are reparented once the supervisor exits.
       for (ProcessHandle supervisor : supervisor(task).stream().toList()) {
         List<ProcessHandle> all = new ArrayList<>(supervisor.descendants().toList());
         all.addFirst(supervisor);
@@ -60,7 +57,7 @@ final class TaskProcesses {
   }
 
   /**
-   * A number on disk may be another's by now; the supervisor has its task's directory as a word.
+   * Returns a task's supervisor process. Checks its command line, as the PID may have been reused.
    */
   private static Optional<ProcessHandle> supervisor(Path task) throws IOException {
     return read(task.resolve("shim"))
@@ -73,7 +70,7 @@ final class TaskProcesses {
                     .isPresent());
   }
 
-  /** The process whose number {@code file} begins with, if it lives. */
+  /** Returns the process whose PID is on the first line of {@code file}, if it is alive. */
   private static Optional<ProcessHandle> read(Path file) throws IOException {
     try (Stream<String> lines = Files.lines(file)) {
       return lines

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Command line that this program was started with, so that it can start itself again.
+ * Builds command lines that start the {@code swarm} binary again, with this JVM's options.
  *
- * @param java the running JVM's own program
- * @param options the words it was given before the main class
- * @param launcher the script that starts clients, if this is an installation
+ * @param java this JVM's executable
+ * @param options the JVM options
+ * @param launcher the installed {@code bin/swarm} script, if any
  */
 record ThisProgram(Path java, List<String> options, String classPath, Optional<Path> launcher) {
   private static final String MAIN = "dev.swarm.cli.Main";
 
-  /** Code that is used for half a minute never earns back what the optimizing compiler costs. */
+  /** Disables the optimizing compiler, which does not pay off in short-lived processes. */
   private static final String BRIEF = "-XX:TieredStopAtLevel=1";
 
   static ThisProgram current() {
@@ -38,12 +38,12 @@ record ThisProgram(Path java, List<String> options, String classPath, Optional<P
         launcher);
   }
 
-  /** {@code swarm daemon …}. The process is the JVM itself, so that a signal reaches it. */
+  /** Returns the command line of a daemon. It runs the JVM directly, so that signals reach it. */
   List<String> daemon(List<String> arguments) {
     return inJava("daemon", arguments);
   }
 
-  /** {@code swarm …}, as a user's shell would start it. */
+  /** Returns the command line of a client command, using the launcher script if there is one. */
   List<String> client(List<String> arguments) {
     if (launcher.isEmpty()) {
       return inJava(arguments.getFirst(), arguments.subList(1, arguments.size()));

@@ -14,12 +14,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * The service of the demo: a web server of one page that says which task on which node serves it.
- * Started as {@code WebServer PORT NODE} in a process of its own, from this one class file.
+ * The demo's web server, whose single page shows the task and node that served it. Runs as {@code
+ * WebServer PORT NODE} in its own process, and must compile to a single class file.
  *
- * <p>The nodes of the demo share one machine and so one set of ports, where real ones have their
- * own. SO_REUSEPORT lets every replica listen on the published port; the kernel spreads the
- * connections.
+ * <p>The demo's nodes share one machine's ports. SO_REUSEPORT lets every replica listen on the
+ * published port, and the kernel balances the connections.
  */
 public final class WebServer implements Runnable {
   private static final int THREADS = 8;
@@ -110,7 +109,9 @@ public final class WebServer implements Runnable {
         + ".";
   }
 
-  /** Loads itself again every second, so that a browser shows the failover as it happens. */
+  /**
+   * Returns an HTML page that refreshes every second, so that a browser shows the failover live.
+   */
   private static String html(String text) {
     return "<!doctype html><html lang=en><meta charset=utf-8><meta http-equiv=refresh content=1>"
         + "<title>swarm demo</title><body style=\"font:2em sans-serif;margin:3em\"><p>"

@@ -1,6 +1,4 @@
-/**
- * The demonstration: real daemons and real processes on one machine, and a story told with them.
- */
+/** The {@code swarm demo} command's scripted scenarios, which run real daemons on one machine. */
 @NullMarked
 package dev.swarm.cli.node.demo;
 

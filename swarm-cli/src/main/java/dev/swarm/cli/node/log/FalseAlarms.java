@@ -16,10 +16,10 @@ final class FalseAlarms {
     }
     String name = logger.substring(logger.lastIndexOf('.') + 1);
     return switch (name) {
-      // Its storage is closed, or removed with the node's membership, while it still writes.
+      // A write was in progress when the storage was closed, or deleted on leaving the swarm.
       case "RaftStorage", "RaftStorageImpl", "RaftStorageDirectory" ->
           thrown instanceof ClosedByInterruptException || thrown instanceof NoSuchFileException;
-      // It gives its permits back twice when it is stopped while it waits.
+      // The updater releases its semaphore twice if it is stopped while waiting.
       case "StateMachineUpdater" ->
           String.valueOf(thrown.getMessage()).contains("available = -1 < 0");
       default -> false;

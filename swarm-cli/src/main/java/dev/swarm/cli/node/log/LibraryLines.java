@@ -17,10 +17,10 @@ import org.slf4j.MarkerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Shortens what the libraries log (gRPC, Netty, Ratis, Jetty) to one line each, without the stack:
- * that is the libraries' own and shows what a remote sent, not what is wrong here. With {@code
- * --log-level debug} stacks are there. How many lines there are is bounded by remote, or by library
- * where no remote is known.
+ * A Logback filter that shortens each library message (gRPC, Netty, Ratis, Jetty) to one line.
+ * Stack traces appear only with {@code --log-level debug}, because they usually reflect bad remote
+ * input, not a local bug. Messages are rate-limited per remote address, or per logger if no address
+ * is known.
  */
 public final class LibraryLines extends TurboFilter {
   private static final String OURS = "dev.swarm";
@@ -29,7 +29,7 @@ public final class LibraryLines extends TurboFilter {
 
   private final LineBudget budget;
 
-  /** Called by the configuration. */
+  /** Creates a filter whose rate limit uses the system clock. */
   public LibraryLines() {
     budget = LineBudget.real(LibraryLines::summary);
   }
@@ -47,7 +47,7 @@ public final class LibraryLines extends TurboFilter {
       Object @Nullable [] parameters,
       @Nullable Throwable thrown) {
     boolean concerned =
-        format != null // else only asked whether the level is on
+        format != null // null for an isEnabled() check
             && marker != ADMITTED
             && level.isGreaterOrEqual(logger.getEffectiveLevel())
             && !logger.getName().startsWith(OURS);

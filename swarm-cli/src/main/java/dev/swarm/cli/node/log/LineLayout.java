@@ -10,11 +10,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * A line of the log, made safe to print: host names and errors from nodes and tasks cannot be
- * commands to a terminal, nor look like another line.
+ * Formats a log event and escapes control characters, so that text from nodes and tasks cannot
+ * inject terminal escape sequences or forge log lines.
  */
 final class LineLayout extends LayoutBase<ILoggingEvent> {
-  /** An error is worth a few kilobytes; what is longer is cut. */
+  /** Longer messages are truncated to this many characters. */
   static final int LENGTH_MAX = 4096;
 
   private final DateTimeFormatter time =

@@ -12,13 +12,13 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets up the program's log on standard error; Logback finds this as a service. It is code because
- * reading the same from XML loads 600 classes at every start.
+ * Configures Logback to log to standard error. Logback finds this class as a service provider. An
+ * equivalent XML configuration would load 600 more classes at every start.
  */
 public final class ProgramLog extends ContextAwareBase implements Configurator {
   private static final String OURS = "dev.swarm";
 
-  /** Stands back where Logback was given a file, as it is in tests. */
+  /** Installs the configuration, unless Logback has a configuration file, as in tests. */
   @Override
   public ExecutionStatus configure(LoggerContext context) {
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
@@ -29,7 +29,9 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /** Has {@code context} write our lines from level info on, and libraries' warnings. */
+  /**
+   * Configures {@code context} to log Swarm's messages from INFO up, and libraries' from WARN up.
+   */
   public static void install(LoggerContext context) {
     var libraries = new LibraryLines();
     libraries.setContext(context);
@@ -51,9 +53,9 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
   }
 
   /**
-   * Sets how much of our own is written from now on. Any thread.
+   * Sets the level of Swarm's own loggers. Thread-safe.
    *
-   * @param level as {@code --log-level} takes it
+   * @param level a value of {@code --log-level}
    */
   public static void setLevel(String level) {
     if (LoggerFactory.getLogger(OURS) instanceof Logger ours) {

@@ -1,4 +1,4 @@
-/** The daemon's log: one line for each event, safe to print, and bounded in number. */
+/** The daemon log: one line per event, escaped for terminals and rate-limited. */
 @NullMarked
 package dev.swarm.cli.node.log;
 

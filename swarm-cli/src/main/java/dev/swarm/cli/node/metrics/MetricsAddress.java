@@ -6,23 +6,23 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
-/** Reads {@code --metrics-addr}. */
+/** Parses the value of {@code --metrics-addr}. */
 public final class MetricsAddress {
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
   private MetricsAddress() {}
 
   /**
-   * As dockerd has it: {@code HOST:PORT}, and {@code :PORT} for every address of the machine. A
-   * port alone, which dockerd refuses, is one on loopback.
+   * Parses {@code HOST:PORT}, or {@code :PORT} for all interfaces, like dockerd. A bare port, which
+   * dockerd rejects, means loopback.
    *
-   * @throws IllegalArgumentException in a sentence for the user
+   * @throws IllegalArgumentException if the address is invalid
    */
   public static InetSocketAddress parse(String text) {
     try {
       String full = PORT.matcher(text).matches() ? "127.0.0.1:" + text : text;
       HostPort read = HostPort.parse(full, 1);
-      if (!HostPort.parse(full, 2).equals(read)) { // there is no default to fall back on
+      if (!HostPort.parse(full, 2).equals(read)) { // the default port was used
         throw new IllegalArgumentException("has no port");
       }
       return read.host().isEmpty()

@@ -21,7 +21,9 @@ import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the figures at {@code /metrics}, and nothing else. Nobody is asked who he is. */
+/**
+ * An HTTP server that serves only Prometheus metrics, at {@code /metrics}, without authentication.
+ */
 public final class MetricsServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricsServer.class);
   private static final int SELECTORS = 1;
@@ -37,7 +39,7 @@ public final class MetricsServer implements AutoCloseable {
   }
 
   /**
-   * @throws IOException if the address is taken, in a sentence for whoever started the daemon
+   * @throws IOException if the address cannot be bound
    */
   public static MetricsServer start(InetSocketAddress address, NodeMetrics metrics)
       throws IOException {
@@ -88,7 +90,7 @@ public final class MetricsServer implements AutoCloseable {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
       if (!Request.getPathInContext(request).equals("/metrics")) {
-        return false; // a 404 of the server's
+        return false; // Jetty responds with 404
       }
       if (!request.getMethod().equals("GET") && !request.getMethod().equals("HEAD")) {
         response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");

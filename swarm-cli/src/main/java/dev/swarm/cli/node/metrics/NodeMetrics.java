@@ -33,8 +33,8 @@ import org.eclipse.jetty.util.NanoTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is measured of one daemon, for as long as it runs: its manager may come and go. Safe for
- * many threads.
+ * The Prometheus metrics of one daemon. They persist when the node's manager starts or stops.
+ * Thread-safe.
  */
 public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
@@ -46,17 +46,17 @@ public final class NodeMetrics implements AutoCloseable {
   private volatile Supplier<Place> place = () -> Place.NOWHERE;
 
   /**
-   * Where a node stands.
+   * A node's current swarm membership.
    *
-   * @param swarm the cluster's id; empty outside of one
-   * @param node its own id; likewise
-   * @param manager the manager that runs here, if one does
+   * @param swarm the cluster ID; empty outside a swarm
+   * @param node the node ID; empty outside a swarm
+   * @param manager the local manager, if it is running
    */
   public record Place(String swarm, String node, Optional<Manager> manager) {
     public static final Place NOWHERE = new Place("", "", Optional.empty());
   }
 
-  /** Metrics that name no service. */
+  /** Creates metrics without the per-service gauges. */
   public NodeMetrics() {
     this(false);
   }
@@ -89,7 +89,9 @@ public final class NodeMetrics implements AutoCloseable {
             .register(registry);
   }
 
-  /** The registry would take {@code _total} from gauges, where a stock engine has it. */
+  /**
+   * Keeps the {@code _total} suffix of gauge names, as Docker Engine does. Micrometer strips it.
+   */
   private static final class StockNames extends PrometheusNamingConvention {
     @Override
     public String name(String name, Meter.Type type, @Nullable String unit) {
@@ -99,17 +101,17 @@ public final class NodeMetrics implements AutoCloseable {
     }
   }
 
-  /** From now on the figures are those of this node. */
+  /** Sets the supplier of the membership that the metrics describe. */
   public void watch(Supplier<Place> node) {
     place = node;
   }
 
-  /** What this node's managers are measured by. */
+  /** Returns the recorder for the local manager's metrics. */
   public Measures manager() {
     return manager;
   }
 
-  /** Counts the pulls of images. */
+  /** Returns a listener that records the duration and outcome of image pulls. */
   public ImagePulls pulls() {
     return (there, nanos) ->
         Timer.builder("swarm.image.pulls")
@@ -119,12 +121,12 @@ public final class NodeMetrics implements AutoCloseable {
             .record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Counts what clients ask of the daemon's sockets. */
+  /** Returns a request log that records the duration of Engine API requests. */
   public RequestLog requests() {
     return this::answered;
   }
 
-  // By its pattern, not its path: there are as many paths as names.
+  // Labels by route pattern, because paths contain an unlimited number of object names.
   private void answered(Request request, Response response) {
     String route =
         request.getAttribute(Route.OF_REQUEST) instanceof Route known ? known.path() : "engine";
@@ -139,7 +141,7 @@ public final class NodeMetrics implements AutoCloseable {
         .record(NanoTime.since(request.getBeginNanoTime()), TimeUnit.NANOSECONDS);
   }
 
-  /** Everything, as Prometheus reads it. */
+  /** Returns all metrics in the Prometheus text format. */
   String scrape() {
     Place now = place.get();
     info.register(

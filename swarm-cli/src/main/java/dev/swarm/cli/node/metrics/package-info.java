@@ -1,6 +1,4 @@
-/**
- * A daemon's figures, served to Prometheus. Loaded only where {@code --metrics-addr} asks for it.
- */
+/** The daemon's Prometheus metrics. Loaded only if {@code --metrics-addr} is set. */
 @NullMarked
 package dev.swarm.cli.node.metrics;
 

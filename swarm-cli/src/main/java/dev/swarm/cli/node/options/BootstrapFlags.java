@@ -22,14 +22,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** What a daemon is told of the machines that it is to found a swarm with. */
+/**
+ * Parses the {@code --bootstrap-*} flags, with which several machines form a swarm automatically.
+ */
 final class BootstrapFlags {
   private static final int SECRET_BYTES_MAX = 1 << 20;
 
   private BootstrapFlags() {}
 
   /**
-   * @throws IllegalArgumentException in a sentence for the user
+   * @throws IllegalArgumentException if a flag is invalid
    */
   static Optional<BootstrapOptions> parse(Settings settings) {
     String expect = settings.text(BOOTSTRAP_EXPECT);
@@ -72,7 +74,9 @@ final class BootstrapFlags {
     throw wrong("--bootstrap-peers: '" + text + "' has no host name or IP address");
   }
 
-  /** Two groups of so many always share a machine: so there cannot be two founders. */
+  /**
+   * Parses {@code --bootstrap-expect}, which must be a majority so that only one swarm can form.
+   */
   private static int expected(String text, int peers) {
     int least = peers / 2 + 1;
     int expected = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;

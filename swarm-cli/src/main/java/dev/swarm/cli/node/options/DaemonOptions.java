@@ -40,7 +40,7 @@ public record DaemonOptions(
     Optional<ServedMetrics> metrics,
     Optional<DashboardOptions> dashboard,
     Optional<BootstrapOptions> bootstrap) {
-  /** The metrics endpoint. Options that are only validated create no metrics. */
+  /** The settings of the metrics endpoint. Validating the options does not create the metrics. */
   public static final class ServedMetrics {
     private final InetSocketAddress address;
     private final boolean serviceNames;
@@ -55,7 +55,7 @@ public record DaemonOptions(
       return address;
     }
 
-    /** The metrics, which are collected from the first call on. */
+    /** Returns the metrics. The first call creates them. */
     public synchronized NodeMetrics figures() {
       if (figures == null) {
         figures = new NodeMetrics(serviceNames);

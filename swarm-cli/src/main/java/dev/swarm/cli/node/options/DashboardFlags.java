@@ -21,13 +21,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What a daemon is told about a dashboard that it serves itself.
+ * The raw values of the daemon's {@code --dashboard-*} flags. An unset flag is empty.
  *
- * @param address where; empty for none
- * @param cert the file of its certificate
- * @param key the file of that one's key
- * @param ca the file of the authority of browsers' certificates; empty where they need none
- * @param password the file of the password; likewise
+ * @param address the listen address
+ * @param cert the server certificate file
+ * @param key the private key file
+ * @param ca the CA file for verifying client certificates
+ * @param password the password file
  */
 record DashboardFlags(String address, String cert, String key, String ca, String password) {
   static DashboardFlags of(Settings settings) {
@@ -40,8 +40,10 @@ record DashboardFlags(String address, String cert, String key, String ca, String
   }
 
   /**
-   * @param sockets the daemon's, one of which the dashboard uses
-   * @throws IllegalArgumentException in a sentence for the user
+   * Validates the flags. Returns empty if the dashboard is disabled.
+   *
+   * @param sockets the daemon's API sockets; the dashboard uses the first
+   * @throws IllegalArgumentException if a flag is invalid
    */
   Optional<DashboardOptions> parse(List<Path> sockets) {
     if (address.isEmpty()) {

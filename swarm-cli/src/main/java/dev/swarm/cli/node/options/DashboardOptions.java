@@ -14,11 +14,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A dashboard that is served as long as the daemon runs.
+ * The settings of the dashboard that the daemon serves.
  *
- * @param tls with an authority, who needs a certificate of it
- * @param password the file that has one; without it the certificate is enough
- * @param socket the daemon's own, by which the page's requests reach it as everybody's do
+ * @param tls if it includes a CA, browsers need a client certificate from that CA
+ * @param password the password file; if absent, the client certificate is sufficient
+ * @param socket the daemon's API socket, to which the dashboard forwards requests
  */
 public record DashboardOptions(
     InetSocketAddress address, TlsFiles tls, Optional<Path> password, Path socket) {

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The values of {@code --host} and of the flags about TLS, as dockerd spells them. */
+/** Parses {@code --host} and the TLS flags, in dockerd's syntax. */
 final class ListenHosts {
   private static final int PLAIN_PORT = 2375;
 
-  /** An address and a port alone, as dockerd takes them too. */
+  /** {@code HOST:PORT} without a scheme, which dockerd also accepts. */
   private static final Pattern BARE_TCP = Pattern.compile("[^/]*:[0-9]+");
 
   private static final int TLS_PORT = 2376;
@@ -26,16 +26,16 @@ final class ListenHosts {
   private ListenHosts() {}
 
   /**
-   * What the user wrote about TCP.
+   * The flags that secure TCP listeners.
    *
-   * @param ca and the other two: empty where not given
-   * @param insecureTcp whether anyone on the network may be root here
+   * @param ca empty if unset, like {@code cert} and {@code key}
+   * @param insecureTcp whether to allow unauthenticated TCP on non-loopback addresses
    */
   record TcpFlags(boolean tlsVerify, String ca, String cert, String key, boolean insecureTcp) {
     static final TcpFlags NONE = new TcpFlags(false, "", "", "", false);
 
     /**
-     * @throws IllegalArgumentException in a sentence for the user
+     * @throws IllegalArgumentException if the TLS flags are incomplete
      */
     Optional<TlsFiles> tls() {
       if (!tlsVerify) {
@@ -55,8 +55,9 @@ final class ListenHosts {
   }
 
   /**
-   * @param hosts as dockerd takes them; what is named twice is served once
-   * @throws IllegalArgumentException in a sentence for the user
+   * Parses the listen addresses, and ignores duplicates.
+   *
+   * @throws IllegalArgumentException if an address or a flag is invalid
    */
   static Listen parse(List<String> hosts, TcpFlags flags) {
     Optional<TlsFiles> tls = flags.tls();
@@ -81,7 +82,7 @@ final class ListenHosts {
   }
 
   /**
-   * @param option for the sentence
+   * @param option the flag to name in the error message
    */
   static Path unixPath(String option, String url) {
     String path = url.startsWith("unix://") ? url.substring("unix://".length()) : url;
@@ -96,7 +97,7 @@ final class ListenHosts {
     return option.equals("--host") ? " or tcp://ADDRESS:PORT" : "";
   }
 
-  // Whoever reaches the port is root here; without authentication it must not leave the machine.
+  // API access equals root access, so an unauthenticated port is limited to loopback by default.
   private static Tcp tcp(String host, Optional<TlsFiles> tls, boolean insecure) {
     String text = host.substring("tcp://".length());
     HostPort written =

@@ -41,8 +41,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Checks what a daemon was told and makes its options of it. Makes and changes nothing. Every
- * refusal is an {@link IllegalArgumentException} whose sentence names the option's flag first.
+ * Validates a daemon's settings and converts them to {@link DaemonOptions}, without side effects.
+ * An invalid setting causes an {@link IllegalArgumentException} whose message names its flag first.
  */
 public final class OptionReader {
   private static final Pattern HOSTNAME_FORM = Pattern.compile("[A-Za-z0-9_.-]{1,253}");
@@ -61,7 +61,7 @@ public final class OptionReader {
     return new OptionReader(settings).options();
   }
 
-  /** How much is logged, of settings that have been read. */
+  /** Returns the log level in lower case, without validating it. */
   public static String logLevel(Settings settings) {
     return settings.text(LOG_LEVEL).toLowerCase(Locale.ROOT);
   }

@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Set-up of plain processes on this daemon, checked when it starts, so that a mistake does not
- * first show in a task.
+ * The settings of the process runtime, which runs tasks as plain processes. They are validated when
+ * the daemon starts, so that errors appear before any task runs.
  *
- * @param users whom they run as
- * @param programs what they are started with
+ * @param users the users that tasks run as
+ * @param programs the system commands that start tasks
  */
 public record ProcessSetup(TaskUsers users, SystemPrograms programs) {
 
-  /** Who has which numbers on a host, as lines of the files in {@code /etc}. */
+  /** The lines of the files in {@code /etc} that assign a host's user and group IDs. */
   record Accounts(
       List<String> passwd, List<String> group, List<String> subuid, List<String> subgid) {
     private static Accounts ofThisHost() throws IOException {
@@ -34,8 +34,8 @@ public record ProcessSetup(TaskUsers users, SystemPrograms programs) {
   /**
    * @param user the value of {@code --process-user}, or an empty string
    * @param range the value of {@code --process-users}, or an empty string
-   * @throws IOException in a sentence, if this host cannot do that
-   * @throws IllegalArgumentException in a sentence, if the flags do not fit
+   * @throws IOException if this host cannot run the process runtime
+   * @throws IllegalArgumentException if the flags are invalid
    */
   static ProcessSetup of(String user, String range) throws IOException {
     if (!Files.isDirectory(Path.of("/proc/self"))) {
@@ -91,8 +91,8 @@ public record ProcessSetup(TaskUsers users, SystemPrograms programs) {
   }
 
   /**
-   * Who has a number in the range, as a user or as a group, could do to a task whatever the task
-   * may do, and it to them.
+   * Parses an ID range and rejects overlaps with existing users and groups, which would share their
+   * permissions with a task.
    */
   private static TaskUsers range(String text, Accounts accounts) {
     TaskUsers.Range range;

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a daemon is told wrong it says when it starts, by the flag's name; and nothing is made. */
+/**
+ * Tests that the daemon rejects invalid options at startup, names the flag and creates no files.
+ */
 @ResourceLock(Resources.SYSTEM_ERR)
 class DaemonFlagsTest {
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -138,7 +140,7 @@ class DaemonFlagsTest {
     assertTrue(text.startsWith("swarm: " + file + ":2: --dashboard-tlskey needs"), text);
   }
 
-  /** Fewer than a majority could found a second swarm. */
+  /** A minority of the peers could initialize a second swarm. */
   @Test
   void aFileForSeveralMachinesIsChecked() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "too short");

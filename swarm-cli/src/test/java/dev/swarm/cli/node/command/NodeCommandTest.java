@@ -23,7 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The help of the node's commands looks as that of the client's. */
+/**
+ * Tests that the daemon, dashboard and demo commands print help and errors like the client
+ * commands.
+ */
 class NodeCommandTest {
   @Test
   void theDaemonsHelpIsAPageLikeTheOthers() {
@@ -34,7 +37,7 @@ class NodeCommandTest {
     assertTrue(page.contains("  -H, --host URL  "), page);
     assertTrue(page.contains("      --tlsverify  "), page);
     assertFalse(page.contains("${"), page);
-    // No line is broken, least of all within a word: the terminal does that better.
+    // Lines are not wrapped; that is left to the terminal.
     page.lines().skip(6).forEach(line -> assertTrue(line.isEmpty() || line.matches(" +-.*"), line));
   }
 

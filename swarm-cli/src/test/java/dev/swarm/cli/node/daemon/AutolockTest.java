@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state of a manager's key files at the moment when a command returns. */
+/** Tests that a manager's key files match the autolock setting as soon as a command returns. */
 class AutolockTest {
   private static final String AUTOLOCK = "{\"EncryptionConfig\":{\"AutoLockManagers\":%b}}";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackgroundJoinTest {
   @TempDir Path disk;
 
-  /** Machines boot before their managers do. */
+  /** A worker can boot before its managers. */
   @Test
   void aNodeGoesOnTryingUntilItsManagerIsThereAlsoOverARestart() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {

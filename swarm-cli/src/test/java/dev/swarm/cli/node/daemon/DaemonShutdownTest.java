@@ -14,7 +14,7 @@ class DaemonShutdownTest {
   private final DaemonShutdown end = new DaemonShutdown();
   private final List<String> said = new CopyOnWriteArrayList<>();
 
-  /** The code that who runs the daemon returns, and the one that who asked it to stop learns. */
+  /** Shuts down, and returns the exit codes that the main thread and the requesting thread get. */
   private List<Integer> codes(AutoCloseable daemon) throws Exception {
     CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(end::ask);
     int code = end.awaitAndClose(daemon, said::add);

@@ -31,13 +31,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node is started again after its certificate has ended. */
+/** Tests the readmission of a node that restarts after its certificate has expired. */
 class ExpiredNodeTest {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   @TempDir Path disk;
 
-  /** Leaves a certificate on the disk of {@code one}, which is off, that ended last year. */
+  /** Replaces a stopped node's certificate with one that has expired. */
   private static void expire(One one, One manager) throws IOException, CredentialException {
     var files = new NodeDirectory(one.dataDir, RANDOM).identity();
     NodeIdentity now = files.load().orElseThrow();

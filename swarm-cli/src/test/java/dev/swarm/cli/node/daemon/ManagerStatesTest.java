@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every command says and does where the node is a manager, with a majority and without one.
+ * Tests the Engine API's swarm requests on a manager, with and without a quorum.
  *
  * @see NodeStatesTest
  */
@@ -36,7 +36,7 @@ class ManagerStatesTest {
 
   @TempDir Path disk;
 
-  /** Says no whoever leads, or nobody. */
+  /** Returns the requests that a manager rejects with or without a leader, and their errors. */
   private static Map<String, String> ofTheNode() {
     Map<String, String> table = new LinkedHashMap<>();
     table.put(INIT, "503 " + MEMBER);
@@ -118,7 +118,7 @@ class ManagerStatesTest {
     }
   }
 
-  /** It may be told to although it leads; whatever the request says beside it is done as well. */
+  /** The request is allowed even on a working leader. */
   @Test
   void goesOnAloneAsItIsToldThoughItLeads() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A manager gets another address, and the others follow without anybody joining anew. */
+/** Tests that the other nodes learn a manager's new address without rejoining. */
 class MovedNodeTest {
   @TempDir Path disk;
 

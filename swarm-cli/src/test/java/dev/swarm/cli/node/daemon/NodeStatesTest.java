@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every command says in every state of a node but that of a manager, through the socket; and
- * that a command which is refused changes nothing.
+ * Tests the Engine API's swarm requests on a node that is not a working manager, and that rejected
+ * requests change nothing.
  *
  * @see ManagerStatesTest
  */
@@ -126,7 +126,7 @@ class NodeStatesTest {
 
         assertEquals("", node.says("POST /swarm/unlock {\"UnlockKey\":\"" + key + "\"}"));
         assertEquals("", node.says("GET /nodes"));
-        // What is on its disk is sealed, and it goes on alone all the same.
+        // --force-new-cluster also works with encrypted keys.
         assertEquals("", node.says(FORCE));
         assertEquals("", node.says("GET /nodes"));
         assertEquals(id, one.id());
@@ -160,7 +160,7 @@ class NodeStatesTest {
     }
   }
 
-  /** As with the stock engine: a script that always says so works on fresh machines too. */
+  /** As on Docker Engine, so that a script can always pass the flag. */
   @Test
   void forcedOutsideItIsAnOrdinaryInit() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk);

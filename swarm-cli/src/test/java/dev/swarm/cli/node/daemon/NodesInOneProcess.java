@@ -31,13 +31,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
-/** Real nodes of real swarms, without engines, on ports of the loopback interface. */
+/**
+ * A test fixture that runs real swarm nodes in this JVM, on loopback and without container engines.
+ */
 public final class NodesInOneProcess implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration LOOK_EVERY = Duration.ofMillis(20);
   private static final int CALL_SECONDS_MAX = 20;
 
-  /** Of no swarm, and well formed. */
+  /** A well-formed join token that belongs to no swarm. */
   static final String TOKEN = "SWMTKN-1-" + "0".repeat(50) + "-" + "0".repeat(25);
 
   private final Path disk;
@@ -47,7 +49,7 @@ public final class NodesInOneProcess implements AutoCloseable {
     this.disk = disk;
   }
 
-  /** A node with its disk and its address, in no swarm yet. */
+  /** Starts a node that is not in a swarm. */
   One node(String name) throws IOException {
     return node(name, freeAddress());
   }
@@ -58,7 +60,7 @@ public final class NodesInOneProcess implements AutoCloseable {
     return one;
   }
 
-  /** The first manager of a swarm of its own. */
+  /** Starts a node and initializes a swarm on it. */
   One founded(String name) throws IOException {
     One one = node(name);
     var _ = one.init();
@@ -77,7 +79,7 @@ public final class NodesInOneProcess implements AutoCloseable {
     }
   }
 
-  /** One daemon's node, which can be ended and started again on the same disk. */
+  /** A node under test, which can be stopped and restarted with the same data directory. */
   static final class One implements AutoCloseable {
     final Path dataDir;
     final String name;
@@ -134,12 +136,12 @@ public final class NodesInOneProcess implements AutoCloseable {
           "", address(), "", List.of(manager), token, NodeSpec.Availability.ACTIVE);
     }
 
-    /** Begins to, and goes on trying in the background. */
+    /** Starts a background join to an unreachable manager. */
     void attemptsToJoinNobody() throws IOException {
       beginsToJoin("127.0.0.1:1", TOKEN);
     }
 
-    /** As after a restart in the middle of it. */
+    /** Stores a pending join and restarts the node, which then continues the join. */
     void beginsToJoin(String manager, String token) throws IOException {
       NodeDirectory directory = new NodeDirectory(dataDir, new SecureRandom());
       directory.create();
@@ -147,7 +149,7 @@ public final class NodesInOneProcess implements AutoCloseable {
       restart();
     }
 
-    /** As {@code swarm update --autolock} does it, and the key on its disk is sealed. */
+    /** Enables autolock, and waits until the node's private key is encrypted. */
     void locks() {
       Cluster now = cluster();
       ClusterSpec.Builder spec = now.getSpec().toBuilder();
@@ -186,7 +188,9 @@ public final class NodesInOneProcess implements AutoCloseable {
       return control().getNode(GetNodeRequest.newBuilder().setNodeId(of.id()).build()).getNode();
     }
 
-    /** As {@code node promote} and {@code node demote} do it, again while nobody leads. */
+    /**
+     * Sets a node's desired role, like {@code node promote} and {@code node demote}, with retries.
+     */
     void wishes(One of, NodeRole role) {
       await("the wish is taken", () -> wish(of, role));
     }
@@ -207,7 +211,7 @@ public final class NodesInOneProcess implements AutoCloseable {
       return true;
     }
 
-    /** Changes a node that is still as it was listed. */
+    /** Adds a label to a node. Fails if the node has changed since {@code listed} was read. */
     void labels(Node listed) {
       NodeSpec.Builder spec = listed.getSpec().toBuilder();
       spec.getAnnotationsBuilder().putLabels("seen", "yes");
@@ -221,7 +225,7 @@ public final class NodesInOneProcess implements AutoCloseable {
                       .build());
     }
 
-    /** Whether the leader takes {@code of} for a manager that answers. */
+    /** Returns whether the leader lists {@code of} as a reachable manager. */
     boolean hasManager(One of) {
       Node now = node(of);
       return now.hasManagerStatus()
@@ -229,7 +233,7 @@ public final class NodesInOneProcess implements AutoCloseable {
               == docker.swarmkit.v1.RaftMemberStatus.Reachability.REACHABLE;
     }
 
-    /** As when the program ends and is started again. */
+    /** Simulates a restart of the daemon. */
     void restart() throws IOException {
       node.close();
       node = start();
@@ -241,7 +245,9 @@ public final class NodesInOneProcess implements AutoCloseable {
     }
   }
 
-  /** Waits for what other threads do; ends in success or with the last reason. */
+  /**
+   * Polls until {@code condition} holds. After two minutes, fails with the last exception as cause.
+   */
   public static void await(String what, Callable<Boolean> condition) {
     long start = System.nanoTime();
     Optional<Throwable> last = Optional.empty();

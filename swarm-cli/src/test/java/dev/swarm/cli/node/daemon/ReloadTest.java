@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon takes up what its files say anew, or leaves everything as it was. */
+/** Tests that a reload applies a valid configuration file and ignores an invalid one. */
 class ReloadTest {
   private final List<String> taken = new ArrayList<>();
   @TempDir Path folder;

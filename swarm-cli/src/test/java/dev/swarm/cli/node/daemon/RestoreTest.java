@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Swarms whose managers are lost, and that go on from a backup. */
+/** Tests restoring a swarm from a backup after its managers are lost. */
 class RestoreTest {
   private final NodesInOneProcess nodes;
 
@@ -89,7 +89,7 @@ class RestoreTest {
     await("the worker goes on", () -> isReady(found, workerId));
     assertFalse(found.cluster().getHoldsStill());
 
-    // Whoever joins gets the state that the log began with.
+    // A manager that joins later receives the restored state.
     One second = nodes.joined("second", found, NodeRole.MANAGER);
     await("there are two managers", () -> found.hasManager(second));
     int all = found.nodes().size();
@@ -142,7 +142,7 @@ class RestoreTest {
     worker.node().rejoin(List.of(found.address()), "");
     await("the worker is back", () -> isReady(found, worker.id()));
 
-    // What was left over of the old swarm is not listened to any more.
+    // The worker rejects a leftover manager from before the restore.
     lost.restart();
     await("the old manager leads its own swarm", () -> !lost.nodes().isEmpty());
     SwarmException refused =

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes follow the roles that are wished of them, whatever was under way. */
+/** Tests promotion, demotion and manager startup on real nodes. */
 class RolesTest {
   @TempDir Path disk;
 
@@ -36,7 +36,7 @@ class RolesTest {
     }
   }
 
-  /** What is read or written right after init is what stays. */
+  /** The node object must not change just after init, or a client's update would conflict. */
   @Test
   void anInitIsAnsweredWhenTheNodeIsThere() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
@@ -68,7 +68,7 @@ class RolesTest {
     }
   }
 
-  /** Its manager cannot listen where it says it does; the rest of the node works on. */
+  /** The node keeps working as a worker while its manager cannot bind the port. */
   @Test
   void aNodeWhoseAddressIsTakenSaysSoAndBecomesAManagerWhenItIsFree() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
@@ -87,7 +87,7 @@ class RolesTest {
     }
   }
 
-  /** A demoted manager says what every worker says, whoever of it and the leader knows first. */
+  /** The error must not depend on whether the node or the leader notices the demotion first. */
   @Test
   void aDemotedManagerSaysThatItIsNone() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {

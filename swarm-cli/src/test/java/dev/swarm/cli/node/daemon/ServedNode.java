@@ -29,11 +29,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** A node with a socket, and the commands that it is given there. */
+/** A test fixture that serves a node's Engine API on a Unix socket and sends requests to it. */
 final class ServedNode implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The commands that nobody can give a sensible answer to but a manager. */
+  /** The requests that only a manager can serve. */
   static final List<String> OF_MANAGERS =
       List.of(
           "GET /swarm",
@@ -89,7 +89,7 @@ final class ServedNode implements AutoCloseable {
             Optional.empty());
   }
 
-  /** Why a command is refused; empty where it succeeds. */
+  /** Sends a request, and returns its error status and message, or an empty string on success. */
   String says(String command) throws IOException {
     String[] words = command.split(" ", 3);
     String[] path = words[1].substring(1).split("\\?", 2);
@@ -112,15 +112,15 @@ final class ServedNode implements AutoCloseable {
     }
   }
 
-  /** A new cluster, with these fields of the request beside the wish to force it. */
+  /** Returns a force-new-cluster request with additional JSON fields. */
   static String forced(String fields) {
     return FORCE.substring(0, FORCE.length() - 1) + "," + fields + "}";
   }
 
   /**
-   * Changes the cluster as it is now, again where its own housekeeping was quicker.
+   * Updates the cluster at its current version, and retries after version conflicts.
    *
-   * @param query what to rotate, empty for nothing
+   * @param query the rotation parameters; may be empty
    */
   String updates(String query, String spec) throws IOException {
     while (true) {
@@ -132,7 +132,7 @@ final class ServedNode implements AutoCloseable {
     }
   }
 
-  /** Every command is refused as the table says, and nothing of the node has changed by it. */
+  /** Asserts that each request fails with its error in the table, and leaves the node unchanged. */
   void refuses(Map<String, String> table) throws IOException {
     LocalNodeStatus before = one.node().status();
     List<String> files = files();
@@ -145,7 +145,7 @@ final class ServedNode implements AutoCloseable {
     assertEquals(files, files());
   }
 
-  /** The same for what only a leader answers: while nobody leads, each is held for seconds. */
+  /** Like {@link #refuses}, but concurrent, because each request waits seconds for a leader. */
   void refusesAtOnce(Map<String, String> table) throws Exception {
     LocalNodeStatus before = one.node().status();
     List<Callable<String>> commands =
@@ -167,7 +167,7 @@ final class ServedNode implements AutoCloseable {
     }
   }
 
-  /** Their names, and what is in those that change only when the membership does. */
+  /** Returns the names of the node's state files, with content hashes for the membership files. */
   List<String> files() throws IOException {
     Path swarm = one.dataDir.resolve("swarm");
     if (!Files.exists(swarm)) {

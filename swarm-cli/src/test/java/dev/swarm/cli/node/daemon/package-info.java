@@ -1,4 +1,4 @@
-/** Tests of the daemon's own parts. */
+/** Tests of the daemon and its node lifecycle. */
 @NullMarked
 package dev.swarm.cli.node.daemon;
 

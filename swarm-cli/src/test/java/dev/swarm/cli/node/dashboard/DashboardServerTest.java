@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets through to the daemon, and with what. */
+/** Tests the dashboard's authentication, security headers and API allowlist. */
 class DashboardServerTest {
   private static final String REFUSAL = "{\"message\":\"no such node\"}";
 
@@ -78,7 +78,7 @@ class DashboardServerTest {
     return link.getRawPath() + "?" + link.getRawQuery();
   }
 
-  /** A browser that was let in; its page says that it is the page. */
+  /** Returns a signed-in client that sends the dashboard's anti-CSRF header. */
   private Visitor guest() throws IOException {
     String cookie = stranger().get(link()).header("Set-Cookie").orElseThrow();
     return stranger().with("Cookie", cookie.split(";", 2)[0]).with(Gate.OWN_HEADER, "1");

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Sends what a browser would, or somebody who only says to be one: each header as it is given. */
+/** A raw HTTP client for dashboard tests, which sends its headers exactly as given. */
 record Visitor(int port, Map<String, String> headers) {
 
   record Reply(int status, String headers, String body) {
@@ -24,19 +24,19 @@ record Visitor(int port, Map<String, String> headers) {
     }
   }
 
-  /** The page in a browser that nobody has let in. */
+  /** Returns a client that is not signed in. */
   static Visitor stranger(int port) {
     return new Visitor(port, Map.of("Host", "127.0.0.1:" + port));
   }
 
-  /** The same with another header, or another value of one. */
+  /** Returns a copy with a header added or replaced. */
   Visitor with(String name, String value) {
     Map<String, String> all = new TreeMap<>(headers);
     all.put(name, value);
     return new Visitor(port, all);
   }
 
-  /** The same without a header. */
+  /** Returns a copy without a header. */
   Visitor without(String name) {
     Map<String, String> all = new TreeMap<>(headers);
     all.remove(name);

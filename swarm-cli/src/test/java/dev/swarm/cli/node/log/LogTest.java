@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.slf4j.MDC;
 
-/** The program's own configuration of its log. */
+/** Tests the daemon's Logback configuration. */
 @ResourceLock(Resources.SYSTEM_ERR)
 class LogTest {
   private final PrintStream before = System.err;

@@ -1,4 +1,4 @@
-/** The daemon's log: one line for one thing, whoever caused it, and not more than it is worth. */
+/** Tests of the daemon log's format and rate limits. */
 @NullMarked
 package dev.swarm.cli.node.log;
 

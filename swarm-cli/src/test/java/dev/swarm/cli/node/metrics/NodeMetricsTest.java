@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeMetricsTest {
-  /** What dashboards made for a stock engine ask for. */
+  /** The metrics that dashboards for Docker Engine query. */
   private static final String STOCK =
       """
       swarm_dispatcher_scheduling_delay_seconds histogram
@@ -115,7 +115,7 @@ class NodeMetricsTest {
   void whatThePagesAskForIsThere(String file) throws IOException {
     try (NodeMetrics metrics = metrics()) {
       Set<String> there = found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)));
-      // Made when the first request is answered.
+      // This metric is registered only after the first request.
       there.add("swarm_api_requests_seconds_count");
       Set<String> missing = found(NAMED, Files.readString(docs().resolve(file)));
       assertTrue(missing.size() > 5, missing::toString);

@@ -1,4 +1,4 @@
-/** What a daemon serves to Prometheus. */
+/** Tests of the daemon's Prometheus metrics. */
 @NullMarked
 package dev.swarm.cli.node.metrics;
 
