@@ -167,7 +167,7 @@ class ArchitectureTest {
           "dev.swarm.cli.node.demo.WebServer");
 
   @Test
-  void coreKnowsNoSocketsFilesThreadsOrGrpc() {
+  void coreUsesNoSocketsFilesThreadsOrGrpc() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.core..")
@@ -205,7 +205,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void managerAndWorkerMeetOnlyOnTheWire() {
+  void modulesDependOnlyOnLowerModules() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.core..")
@@ -243,7 +243,7 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("corePackages")
-  void corePackagesUseOnlyThoseBelowThem(String name) {
+  void corePackagesUseOnlyTheirAllowedDependencies(String name) {
     String[] others =
         CORE.keySet().stream()
             .filter(
@@ -260,7 +260,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void everyPackageOfCoreIsKnownHere() {
+  void everyCorePackageHasADependencyRule() {
     classes()
         .that()
         .resideInAPackage("dev.swarm.core.*..")
@@ -279,7 +279,7 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("controlKinds")
-  void kindsOfObjectsAreDecidedApart(String kind) {
+  void controlSubpackagesUseOnlyTheirAllowedSiblings(String kind) {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.core.control." + kind)
@@ -338,7 +338,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theLibraryLeavesTheJvmAlone() {
+  void libraryNeverExitsTheJvmOrChangesGlobalSettings() {
     Map<String, Set<String>> forbidden =
         Map.of(
             "java.lang.System", Set.of("exit", "setProperty", "setProperties", "setOut", "setErr"),
@@ -363,7 +363,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theRaftLibraryLivesInOnePackage() {
+  void onlyTheRaftPackageUsesRatis() {
     noClasses()
         .that()
         .resideOutsideOfPackage("dev.swarm.manager.raft")
@@ -374,7 +374,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theTwoHalvesOfTheProgramDoNotKnowEachOther() {
+  void clientAndDaemonPackagesDoNotDependOnEachOther() {
     classes()
         .that()
         .resideInAPackage("dev.swarm.cli..")
@@ -400,7 +400,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theClientLoadsLittle() {
+  void clientDependsOnlyOnItsSmallClassPath() {
     classes()
         .that()
         .resideInAnyPackage(LIGHT)
@@ -430,7 +430,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theEngineApiStandsOnItsPlumbing() {
+  void engineApiHttpAndProxyPackagesDoNotDependOnHigherLayers() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli.node.engineapi.http")
@@ -470,7 +470,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theLabOfTheEndToEndTestsKnowsNoStory() {
+  void endToEndFixturesDoNotDependOnTheScenarios() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli.e2e.lab")
@@ -481,12 +481,12 @@ class ArchitectureTest {
   }
 
   @Test
-  void timeChanceAndThreadsComeFromPorts() {
+  void onlyExemptClassesUseClocksRandomnessOrThreadsDirectly() {
     classes().should(new TakeNothingFromTheMachine()).check(CLASSES);
   }
 
   @Test
-  void whoMayDoSoExists() {
+  void everyExemptClassExists() {
     FREE.forEach(CLASSES::get);
   }
 

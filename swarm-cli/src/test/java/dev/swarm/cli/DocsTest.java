@@ -115,7 +115,7 @@ class DocsTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void whatItNamesIsThere(Path page) throws IOException {
+  void namesInCodeSpansExistInTheSources(Path page) throws IOException {
     List<String> wrong = new ArrayList<>();
     String text = FENCED.matcher(Files.readString(page)).replaceAll("");
     for (MatchResult span : all(CODE, text)) {
@@ -152,7 +152,7 @@ class DocsTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void whatItLinksToIsThere(Path page) throws IOException {
+  void relativeLinksPointToExistingFilesAndHeadings(Path page) throws IOException {
     List<String> wrong = new ArrayList<>();
     for (MatchResult link : all(LINK, Files.readString(page))) {
       String target = link.group(1);
@@ -202,7 +202,7 @@ class DocsTest {
   }
 
   @Test
-  void itNoticesWhatIsNotThere() {
+  void misspelledNamesAreDetected() {
     assertTrue(isThere("Manager") && isThere("core.model") && isThere("model.Task.isDispatched"));
     assertEquals(
         List.of("Manger", "core.modell", "store.Task", "model.Task.isDespatched", "lag.proto"),

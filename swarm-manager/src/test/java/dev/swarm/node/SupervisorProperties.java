@@ -38,7 +38,7 @@ class SupervisorProperties {
   }
 
   @Property
-  void itRunsWhereItIsWanted(@ForAll @Size(max = 40) List<Event> events) {
+  void componentEventuallyRunsIfAndOnlyIfWanted(@ForAll @Size(max = 40) List<Event> events) {
     World world = new World(events);
     while (!world.events.isEmpty()) {
       world.happen(world.events.remove());

@@ -88,7 +88,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void clientOfAWorkerWorksBetweenItsPromotionAndItsDemotion() throws Exception {
+  void clientWorksOnlyWhileItsNodeIsAManager() throws Exception {
     SwarmClient first = nodes.initialized("first").client();
     SwarmNode second = nodes.start("second");
     join(() -> second.join(first.joinTokens().worker(), nodes.address("first")), second::status);
@@ -160,7 +160,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void directoryServesOneNodeAtATime() throws Exception {
+  void secondNodeOnTheSameDataDirectoryIsRejected() throws Exception {
     SwarmNode first = nodes.start("node");
     IOException refusal = assertThrows(IOException.class, () -> nodes.start("node"));
     assertTrue(String.valueOf(refusal.getMessage()).startsWith("another daemon uses"));

@@ -50,7 +50,7 @@ class RolloutTest {
   }
 
   @Test
-  void waitFollowsCreateScaleAndUpdate() {
+  void awaitRunningReturnsCurrentTasksAfterCreateScaleAndUpdate() {
     ServiceBuilder web = container("web", "nginx:1").replicas(3);
     monitor(web, Duration.ofMillis(1), FailureAction.PAUSE);
 

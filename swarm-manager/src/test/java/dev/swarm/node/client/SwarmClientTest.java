@@ -58,7 +58,7 @@ class SwarmClientTest {
   }
 
   @Test
-  void rejectionsAreTyped() {
+  void rejectedRequestsThrowSpecificExceptions() {
     Services services = client.services();
     services.create(container("web", "nginx"));
 
@@ -205,7 +205,7 @@ class SwarmClientTest {
   }
 
   @Test
-  void interruptEndsAWaitAndStaysSet() {
+  void interruptEndsAWaitAndKeepsTheInterruptFlag() {
     Rollout web = client.services().create(container("web", "nginx"));
 
     Thread.currentThread().interrupt();

@@ -98,7 +98,7 @@ class DaemonFlagsTest {
         "--log-level | loud | debug, info, warn or error",
         "--no-such-flag | x | --no-such-flag",
       })
-  void aBadValueIsRefusedByTheNameOfItsFlag(String flag, String value, String words) {
+  void invalidValueIsRejectedWithTheFlagName(String flag, String value, String words) {
     assertRefused(flag, value, words);
   }
 
@@ -122,7 +122,7 @@ class DaemonFlagsTest {
   }
 
   @Test
-  void whatAFileSaysIsRefusedWithItsPlace() throws Exception {
+  void configFileErrorNamesFileAndLine() throws Exception {
     Path file = directory.resolve("daemon.yaml");
     Files.writeString(file, "\nhostname: two words\n");
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
@@ -132,7 +132,7 @@ class DaemonFlagsTest {
   }
 
   @Test
-  void theDashboardsMistakesHaveTheirPlace() throws Exception {
+  void dashboardOptionErrorNamesFileAndLine() throws Exception {
     Path file = directory.resolve("daemon.yaml");
     Files.writeString(file, "engine: none\ndashboard-tlskey: /a/key.pem\n");
     assertEquals(125, run("--config-file", file.toString(), "--validate"));
@@ -142,7 +142,7 @@ class DaemonFlagsTest {
 
   /** A minority of the peers could initialize a second swarm. */
   @Test
-  void aFileForSeveralMachinesIsChecked() throws Exception {
+  void bootstrapWithMinorityOrShortSecretIsRejected() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "too short");
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
     String lines =
@@ -160,7 +160,7 @@ class DaemonFlagsTest {
   }
 
   @Test
-  void aFileIsNoDataDirectory() throws Exception {
+  void regularFileAsDataDirectoryIsRejected() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
     assertRefused("--data-dir", file.toString(), "is a file");
     said.reset();

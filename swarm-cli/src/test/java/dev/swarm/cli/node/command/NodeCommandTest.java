@@ -29,7 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 class NodeCommandTest {
   @Test
-  void theDaemonsHelpIsAPageLikeTheOthers() {
+  void daemonHelpUsesTheClientHelpFormat() {
     String page = NodeCommand.page(DaemonCommand.spec(Map.of()));
     assertTrue(page.startsWith("Usage:  swarm daemon [OPTIONS]\n\nRun a node of a swarm"), page);
     assertTrue(
@@ -50,7 +50,7 @@ class NodeCommandTest {
     "--data-dir, 125, swarm: --data-dir needs a value",
     "--log-level=loud, 125, 'swarm: --log-level must be debug, info, warn or error, not loud'"
   })
-  void whatIsWrongIsSaidAsTheClientSaysIt(String word, int code, String message) {
+  void usageErrorsUseTheClientWordingAndExitCodes(String word, int code, String message) {
     PrintStream before = System.err;
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
@@ -70,7 +70,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void theClientKnowsTheFlagsOfTheNodesHalf() {
+  void clientFlagListsMatchTheDaemonDashboardAndDemoCommands() {
     assertEquals(flags(DaemonCommand.spec(Map.of())), known("daemon"));
     assertEquals(flags(new DashboardCommand()), known("dashboard"));
     assertEquals(flags(new DemoCommand()), known("demo"));
@@ -105,7 +105,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void theDemosHelpIs() {
+  void demoHelpShowsUsageAndFlags() {
     String page = NodeCommand.page(new CommandLine(new DemoCommand()).getCommandSpec());
     assertTrue(page.startsWith("Usage:  swarm demo [OPTIONS]\n\nStart a swarm"), page);
     assertTrue(page.contains("      --keep "), page);

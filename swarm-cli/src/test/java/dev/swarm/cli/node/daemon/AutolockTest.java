@@ -133,7 +133,7 @@ class AutolockTest {
   }
 
   @Test
-  void promotionStoresAnEncryptedKeyAndDemotionAClearOne() throws Exception {
+  void promotionEncryptsTheNodeKeyAndDemotionDecryptsIt() throws Exception {
     One first = lockedManager();
     One second = nodes.joined("second", first, NodeRole.WORKER);
 
@@ -182,7 +182,7 @@ class AutolockTest {
   }
 
   @Test
-  void lockChangesAreOnTheAnsweringManagersDisk() throws Exception {
+  void autolockChangesAreOnDiskBeforeTheManagerResponds() throws Exception {
     One first = nodes.founded("first");
     assertLockChangesAreStored(first);
     assertLockChangesAreStored(nodes.joined("second", first, NodeRole.MANAGER));
@@ -231,7 +231,7 @@ class AutolockTest {
   }
 
   @Test
-  void endedMembershipWritesNothing() throws Exception {
+  void membershipFilesAreNotWrittenAfterLeaving() throws Exception {
     One node = nodes.founded("first");
     NodeDirectory directory = directory(node);
     NodeDirectory.State state = directory.state().orElseThrow();

@@ -19,7 +19,7 @@ class BackgroundJoinTest {
 
   /** A worker can boot before its managers. */
   @Test
-  void aNodeGoesOnTryingUntilItsManagerIsThereAlsoOverARestart() throws Exception {
+  void joinIsRetriedAcrossRestartsUntilTheManagerIsReachable() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One manager = nodes.node("manager");
       manager.init();
@@ -42,7 +42,7 @@ class BackgroundJoinTest {
   }
 
   @Test
-  void whatWaitingCannotMendIsSaidAtOnceAndLeavesNothingBehind() throws Exception {
+  void joinWithInvalidTokenFailsImmediatelyAndLeavesNoState() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One manager = nodes.node("manager");
       manager.init();

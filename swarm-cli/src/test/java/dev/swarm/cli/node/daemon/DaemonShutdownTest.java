@@ -22,13 +22,13 @@ class DaemonShutdownTest {
   }
 
   @Test
-  void whatStoppedAsItShouldEndsWith0() throws Exception {
+  void cleanShutdownExitsWith0() throws Exception {
     assertEquals(List.of(0, 0), codes(() -> {}));
     assertEquals(List.of(), said);
   }
 
   @Test
-  void whatCouldNotBeClosedEndsWith1AndSaysWhy() throws Exception {
+  void failedShutdownExitsWith1AndReportsTheError() throws Exception {
     for (Exception failure :
         List.of(new IOException("disk full"), new IllegalStateException("no"))) {
       said.clear();

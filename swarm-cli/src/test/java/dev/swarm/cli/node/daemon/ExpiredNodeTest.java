@@ -77,7 +77,7 @@ class ExpiredNodeTest {
   }
 
   @Test
-  void anOperatorsTokenBringsItBackAsWhoItWas() throws Exception {
+  void expiredWorkerRejoinsWithReadmissionTokenAndKeepsItsId() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One manager = nodes.founded("manager");
       One worker = nodes.joined("worker", manager, NodeRole.WORKER);
@@ -111,7 +111,7 @@ class ExpiredNodeTest {
   }
 
   @Test
-  void aManagerGoesOnWithItsLog() throws Exception {
+  void expiredManagerRejoinsAsAManagerAndKeepsItsId() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       nodes.joined("second", first, NodeRole.MANAGER);

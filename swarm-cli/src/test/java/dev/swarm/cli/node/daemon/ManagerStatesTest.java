@@ -59,7 +59,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void refusesWhatItCannotDo() throws IOException {
+  void invalidRequestsAreRejectedAndChangeNothing() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("manager");
       try (ServedNode node = new ServedNode(one)) {
@@ -81,7 +81,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void doesWhatItIsAskedFor() throws Exception {
+  void managerServesReadsRotationsAndForcedLeave() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("manager");
       try (ServedNode node = new ServedNode(one)) {
@@ -120,7 +120,7 @@ class ManagerStatesTest {
 
   /** The request is allowed even on a working leader. */
   @Test
-  void goesOnAloneAsItIsToldThoughItLeads() throws IOException {
+  void forceNewClusterOnTheLeaderAppliesAllOptionsAndKeepsWorkers() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("manager");
       One other = nodes.joined("other", one, NodeRole.WORKER);
@@ -138,7 +138,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void withoutAMajorityItSaysSoUntilItIsForced() throws Exception {
+  void withoutQuorumRequestsFailUntilForceNewCluster() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("survivor");
       One lost = nodes.joined("lost", one, NodeRole.MANAGER);
@@ -160,7 +160,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void withoutAMajorityItMayLeave() throws Exception {
+  void managerWithoutQuorumCanLeaveWithForce() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("survivor");
       One lost = nodes.joined("lost", one, NodeRole.MANAGER);

@@ -25,7 +25,7 @@ class MovedNodeTest {
   }
 
   @Test
-  void theOtherManagersAndTheWorkersFindIt() throws IOException {
+  void managersAndWorkersLearnAManagersNewAddress() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       One second = nodes.joined("second", first, NodeRole.MANAGER);
@@ -49,7 +49,7 @@ class MovedNodeTest {
   }
 
   @Test
-  void theOnlyManagerTellsItself() throws IOException {
+  void singleManagerRecordsItsNewAddress() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One only = nodes.founded("only");
       String to = NodesInOneProcess.freeAddress();

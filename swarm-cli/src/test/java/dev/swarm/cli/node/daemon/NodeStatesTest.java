@@ -69,7 +69,7 @@ class NodeStatesTest {
   }
 
   @Test
-  void pending() throws Exception {
+  void joiningNodeRejectsSwarmRequestsButCanLeave() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.node("pending");
       one.attemptsToJoinNobody();
@@ -90,7 +90,7 @@ class NodeStatesTest {
   }
 
   @Test
-  void worker() throws IOException {
+  void workerRejectsManagerRequestsButCanLeave() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.joined("worker", nodes.founded("manager"), NodeRole.WORKER);
       try (ServedNode node = new ServedNode(one)) {
@@ -107,7 +107,7 @@ class NodeStatesTest {
   }
 
   @Test
-  void locked() throws Exception {
+  void lockedManagerRejectsRequestsUntilUnlocked() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.node("locked");
       String id = one.init();
@@ -140,7 +140,7 @@ class NodeStatesTest {
   }
 
   @Test
-  void inError() throws Exception {
+  void nodeWithCorruptCertificateAllowsOnlyForcedLeave() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One one = nodes.founded("broken");
       one.close();
@@ -162,7 +162,7 @@ class NodeStatesTest {
 
   /** As on Docker Engine, so that a script can always pass the flag. */
   @Test
-  void forcedOutsideItIsAnOrdinaryInit() throws IOException {
+  void forceNewClusterOutsideASwarmIsAnOrdinaryInit() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk);
         ServedNode node = new ServedNode(nodes.node("fresh"))) {
       assertEquals("", node.says(FORCE));

@@ -21,7 +21,7 @@ class ReloadTest {
   }
 
   @Test
-  void aMistakeChangesNothing() throws Exception {
+  void invalidConfigurationIsNotApplied() throws Exception {
     write("");
     ConfigSources sources =
         new ConfigSources(folder.resolve("daemon.yaml"), true, Map.of(), Map.of());

@@ -67,7 +67,7 @@ class RestoreTest {
   }
 
   @Test
-  void aSwarmGoesOnAtTheAddressOfItsLostManager() throws IOException {
+  void workersReconnectAfterARestoreAtTheLostManagersAddress() throws IOException {
     One lost = nodes.founded("lost");
     One worker = nodes.joined("worker", lost, NodeRole.WORKER);
     Cluster before = lost.cluster();
@@ -99,7 +99,7 @@ class RestoreTest {
   }
 
   @Test
-  void everyManagerMakesBackupsForAsLongAsOneLeads() throws IOException {
+  void followerCreatesBackupsOnlyWhileThereIsALeader() throws IOException {
     One first = nodes.founded("first");
     One second = nodes.joined("second", first, NodeRole.MANAGER);
     await("there are two managers", () -> first.hasManager(second));
@@ -119,7 +119,7 @@ class RestoreTest {
   }
 
   @Test
-  void aRestoredManagerStartsAgain() throws IOException {
+  void restoredManagerKeepsItsStateAcrossARestart() throws IOException {
     One lost = nodes.founded("lost");
     Kept backup = Kept.of(lost);
     lost.close();
@@ -132,7 +132,7 @@ class RestoreTest {
   }
 
   @Test
-  void aWorkerIsToldOfManagersAtNewAddresses() throws IOException {
+  void workerRejoinsTheRestoredManagerAndRejectsTheOldOne() throws IOException {
     One lost = nodes.founded("lost");
     One worker = nodes.joined("worker", lost, NodeRole.WORKER);
     Kept backup = Kept.of(lost);
@@ -156,7 +156,7 @@ class RestoreTest {
   }
 
   @Test
-  void aLockedSwarmStaysLocked() throws IOException {
+  void restoreKeepsAutolockAndTheUnlockKey() throws IOException {
     One lost = nodes.founded("lost");
     lost.locks();
     String unlock = lost.node().unlockKey();
@@ -178,7 +178,7 @@ class RestoreTest {
   }
 
   @Test
-  void whatCannotBeRestoredSaysWhy() throws IOException {
+  void invalidRestoreIsRejectedWithAReason() throws IOException {
     One manager = nodes.founded("manager");
     Kept backup = Kept.of(manager);
     assertTrue(refusal(manager, backup).contains("already part of a swarm"));

@@ -20,7 +20,7 @@ class RolesTest {
   @TempDir Path disk;
 
   @Test
-  void aManagerThatIsDemotedAndAtOncePromotedIsOneAgain() throws Exception {
+  void managerDemotedAndImmediatelyPromotedIsAManagerAgain() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       One second = nodes.joined("second", first, NodeRole.WORKER);
@@ -38,7 +38,7 @@ class RolesTest {
 
   /** The node object must not change just after init, or a client's update would conflict. */
   @Test
-  void anInitIsAnsweredWhenTheNodeIsThere() throws Exception {
+  void initAndJoinReturnOnlyWhenTheNodeIsReady() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       var listed = first.node(first);
@@ -54,7 +54,7 @@ class RolesTest {
   }
 
   @Test
-  void aManagerThatIsStartedAgainServesWhenItHasStarted() throws Exception {
+  void restartedManagerServesRequestsOnceControlIsAvailable() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       One second = nodes.joined("second", first, NodeRole.MANAGER);
@@ -70,7 +70,7 @@ class RolesTest {
 
   /** The node keeps working as a worker while its manager cannot bind the port. */
   @Test
-  void aNodeWhoseAddressIsTakenSaysSoAndBecomesAManagerWhenItIsFree() throws Exception {
+  void promotionReportsAPortInUseAndCompletesOnceItIsFree() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       One second = nodes.joined("second", first, NodeRole.WORKER);
@@ -89,7 +89,7 @@ class RolesTest {
 
   /** The error must not depend on whether the node or the leader notices the demotion first. */
   @Test
-  void aDemotedManagerSaysThatItIsNone() throws Exception {
+  void demotedManagerRejectsRequestsLikeAWorker() throws Exception {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
       One first = nodes.founded("first");
       One second = nodes.joined("second", first, NodeRole.MANAGER);

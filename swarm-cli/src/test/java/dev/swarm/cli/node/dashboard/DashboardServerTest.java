@@ -89,7 +89,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void aLinkLetsOneBrowserInOnce() throws IOException {
+  void signInLinkWorksOnlyOnce() throws IOException {
     String link = link();
     Visitor.Reply first = stranger().get(link);
     assertEquals(200, first.status());
@@ -101,7 +101,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void aNewLinkEndsTheOneBefore() throws IOException {
+  void newSignInLinkInvalidatesThePreviousOne() throws IOException {
     String before = link();
     String now = link();
     assertEquals(403, stranger().get(before).status());
@@ -110,7 +110,7 @@ class DashboardServerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/api/nodes", "/api/services/x/logs"})
-  void strangersAreToldNothing(String path) throws IOException {
+  void unauthenticatedApiRequestsAreRejected(String path) throws IOException {
     Visitor stranger = stranger().with(Gate.OWN_HEADER, "1");
     assertEquals(401, stranger.get(path).status());
     assertEquals(401, stranger.with("Cookie", "swarm-dashboard=x").get(path).status());
@@ -119,7 +119,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void whoSignsOutIsAStranger() throws IOException {
+  void signOutInvalidatesTheSession() throws IOException {
     Visitor guest = guest();
     assertEquals(200, guest.get("/api/nodes").status());
     assertEquals(204, guest.with("Origin", origin()).send("POST", "/sign-out", "").status());
@@ -127,7 +127,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void pagesOfOtherSitesCannotUseTheCookie() throws IOException {
+  void crossSiteRequestsAreRejected() throws IOException {
     Visitor guest = guest();
     Visitor elsewhere = guest.with("Origin", "http://127.0.0.1:1");
     for (Visitor other : List.of(elsewhere, guest.without(Gate.OWN_HEADER))) {
@@ -140,7 +140,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void aNameOfSomebodyElseDoesNotLeadHere() throws IOException {
+  void unknownHostHeaderIsRejected() throws IOException {
     Visitor rebound = guest().with("Host", "evil.example:" + server.port());
     assertEquals(421, rebound.get("/api/nodes").status());
     assertEquals(421, rebound.get("/").status());
@@ -162,14 +162,14 @@ class DashboardServerTest {
     "DELETE, nodes/x",
     "DELETE, secrets/x",
   })
-  void onlyWhatThePageNeedsIsPassedOn(String method, String path) throws IOException {
+  void requestsOutsideTheAllowlistAreNotProxied(String method, String path) throws IOException {
     int status = guest().with("Origin", origin()).send(method, "/api/" + path, "").status();
     assertTrue(status == 404 || status == 400, () -> "status " + status);
     assertEquals(List.of(), asked);
   }
 
   @Test
-  void requestsAndRefusalsArePassedOnAsTheyAre() throws IOException {
+  void requestsAndErrorsAreProxiedUnchanged() throws IOException {
     Visitor.Reply reply =
         guest()
             .with("Origin", origin())
@@ -180,7 +180,7 @@ class DashboardServerTest {
   }
 
   @Test
-  void browsersMayOnlyRunWhatComesFromHere() throws IOException {
+  void contentSecurityPolicyAllowsOnlySameOriginScripts() throws IOException {
     Visitor guest = guest();
     for (Visitor.Reply reply :
         List.of(guest.get("/"), stranger().get("/"), guest.get("/none"), guest.get("/api/x"))) {

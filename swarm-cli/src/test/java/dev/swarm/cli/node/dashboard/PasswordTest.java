@@ -45,8 +45,8 @@ class PasswordTest {
     "rw-------, short, 12 characters or more",
     "rw-------, '', 12 characters or more",
   })
-  void aBadFileIsRefused(String mode, String text, String why, @TempDir Path directory)
-      throws IOException {
+  void worldReadableFileOrShortPasswordIsRejected(
+      String mode, String text, String why, @TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("password"), text + "\n");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     IOException refusal = assertThrows(IOException.class, () -> Password.read(file, time));

@@ -14,7 +14,7 @@ class SessionsTest {
   private final Sessions sessions = new Sessions(() -> "session" + number.incrementAndGet(), time);
 
   @Test
-  void aBrowserThatIsUsedStaysSignedIn() {
+  void sessionExpiresOnlyAfterTheIdleTimeout() {
     String session = sessions.begin();
     for (int i = 0; i < 3; i++) {
       time.pass(Sessions.IDLE_MAX.minus(Duration.ofMinutes(1)));
@@ -25,7 +25,7 @@ class SessionsTest {
   }
 
   @Test
-  void theOneUnusedForLongestMakesRoom() {
+  void leastRecentlyUsedSessionIsEvictedAtTheLimit() {
     String used = sessions.begin();
     String unused = sessions.begin();
     assertTrue(sessions.isOpen(used));

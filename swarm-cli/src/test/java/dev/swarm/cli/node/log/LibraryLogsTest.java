@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 class LibraryLogsTest {
   @Test
-  void whatLibrariesLogElsewhereIsInOurs() {
+  void javaUtilLoggingIsRedirectedToTheDaemonLog() {
     LibraryLogs.bridge();
     ListAppender<ILoggingEvent> ours = new ListAppender<>();
     Logger logger = (Logger) LoggerFactory.getLogger("io.grpc.test");

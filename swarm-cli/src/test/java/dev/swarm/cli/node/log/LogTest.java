@@ -48,7 +48,7 @@ class LogTest {
   }
 
   @Test
-  void whatALibrarySaysOfARemoteIsOneLineAndFewOfThem() {
+  void libraryErrorsAreSingleLinesAndRateLimitedPerRemoteAddress() {
     var grpc = context.getLogger("io.grpc.internal.SerializingExecutor");
     MDC.put(RemoteLog.REMOTE, "10.9.8.7");
     for (int i = 0; i < 1000; i++) {
@@ -69,7 +69,7 @@ class LogTest {
   }
 
   @Test
-  void whatEndsInOrderIsNoError() {
+  void raftErrorsCausedByShutdownAreNotLogged() {
     String raft = "org.apache.ratis.server.";
     context
         .getLogger(raft + "impl.StateMachineUpdater")
@@ -89,7 +89,7 @@ class LogTest {
   }
 
   @Test
-  void ourOwnFaultsKeepTheirStackAndNothingInItLooksLikeALine() {
+  void internalErrorsAreLoggedWithAnIndentedStackTrace() {
     context.getLogger("dev.swarm.manager.Manager").error("a fault", deep());
     assertTrue(lines().size() > 5);
     assertTrue(
@@ -98,7 +98,7 @@ class LogTest {
   }
 
   @Test
-  void aHostnameCannotForgeALineOrColourATerminal() {
+  void controlCharactersAreEscapedAndLongMessagesTruncated() {
     context.getLogger("dev.swarm.manager.X").info("node {} is down", "a\n2026 INFO b\u001b[31m");
     assertEquals(1, lines().size());
     assertTrue(lines().getFirst().endsWith("X: node a\\n2026 INFO b\\x1b[31m is down"));

@@ -18,7 +18,7 @@ class MetricsAddressTest {
     "0.0.0.0:1, 0.0.0.0, 1",
     "[::1]:9323, 0:0:0:0:0:0:0:1, 9323",
   })
-  void isReadAsDockerdReadsIt(String text, String host, int port) {
+  void validAddressIsParsedIntoHostAndPort(String text, String host, int port) {
     InetSocketAddress address = MetricsAddress.parse(text);
     assertEquals(port, address.getPort());
     assertTrue(
@@ -29,7 +29,7 @@ class MetricsAddressTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "localhost", "127.0.0.1", "1.2.3.4:0", "0", "99999", "a b:1", "::1"})
-  void whatNamesNoPortIsRefused(String text) {
+  void addressWithoutValidHostAndPortIsRejected(String text) {
     String said =
         String.valueOf(
             assertThrows(IllegalArgumentException.class, () -> MetricsAddress.parse(text))

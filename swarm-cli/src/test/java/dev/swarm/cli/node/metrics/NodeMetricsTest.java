@@ -66,7 +66,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void namesAndTypesOfTheStockEngineAreKept() {
+  void dockerEngineMetricNamesAndTypesAreExported() {
     try (NodeMetrics metrics = metrics()) {
       String scraped = metrics.scrape();
       Set<String> missing = new TreeSet<>(STOCK.lines().toList());
@@ -112,7 +112,7 @@ class NodeMetricsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"metrics/alerts.yml", "metrics/dashboard.json", "metrics.md"})
-  void whatThePagesAskForIsThere(String file) throws IOException {
+  void metricsNamedInTheDocsExist(String file) throws IOException {
     try (NodeMetrics metrics = metrics()) {
       Set<String> there = found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)));
       // This metric is registered only after the first request.
@@ -129,7 +129,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void thereIsNothingButFigures() throws Exception {
+  void serverRejectsOtherPathsAndMethodsThanGetMetrics() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (NodeMetrics metrics = metrics();
         MetricsServer server = MetricsServer.start(any, metrics);

@@ -17,7 +17,7 @@ class ListenHostsTest {
   private static final TcpFlags INSECURE = new TcpFlags(false, "", "", "", true);
 
   @Test
-  void spellingsOfDockerdAreKnown() {
+  void dockerdHostFormatsAreAccepted() {
     Listen listen =
         ListenHosts.parse(
             List.of(
@@ -35,7 +35,7 @@ class ListenHostsTest {
   }
 
   @Test
-  void portsAreDockersUnlessSaid() {
+  void portDefaultsTo2375Or2376WithTls() {
     assertEquals(2375, port("tcp://127.0.0.1", TcpFlags.NONE));
     assertEquals(2376, port("tcp://127.0.0.1", TLS));
     assertEquals(2375, port("tcp://[::1]", TcpFlags.NONE));
@@ -46,7 +46,7 @@ class ListenHostsTest {
   }
 
   @Test
-  void everybodyIsLetInOnlyWhenSaidSo() {
+  void wildcardAddressRequiresTlsOrInsecureTcpFlag() {
     assertTrue(
         ListenHosts.parse(List.of("tcp://:2375"), INSECURE)
             .tcp()
@@ -69,12 +69,12 @@ class ListenHostsTest {
     "tcp://127.0.0.1:70000, no valid port",
     "tcp://no.such.host.invalid:1, not an address",
   })
-  void mistakesAreSaid(String host, String part) {
+  void invalidHostIsRejectedWithAReason(String host, String part) {
     assertTrue(refusal(host, INSECURE).contains(part), refusal(host, INSECURE));
   }
 
   @Test
-  void tlsIsWholeOrNotAtAll() {
+  void incompleteTlsFlagsAreRejected() {
     String unix = "unix:///run/a.sock";
     assertTrue(refusal(unix, new TcpFlags(false, "", "cert", "", false)).contains("--tlsverify"));
     assertTrue(refusal(unix, new TcpFlags(true, "ca", "", "key", false)).contains("--tlscert"));

@@ -30,7 +30,7 @@ final class ProcessSetupTest {
   }
 
   @Test
-  void aUserForEachTaskOneForAllOrItself() {
+  void flagsSelectDaemonUserSharedUserOrUidRange() {
     assertEquals(new TaskUsers.Own(), users("", "", false));
     assertEquals(
         new TaskUsers.Shared("nobody", new TaskUser(65534, 65534)), users("nobody", "", true));
@@ -53,7 +53,8 @@ final class ProcessSetupTest {
     "'', 400009-400020, true, /etc/subgid already assigns 10 groups starting at 400000 to ann",
     "'', 165535-165540, true, /etc/subuid already assigns 65536 users starting at 100000 to ann",
   })
-  void whatDoesNotFitIsRefusedInASentence(String user, String range, boolean root, String words) {
+  void invalidUserFlagsAreRejectedWithAReason(
+      String user, String range, boolean root, String words) {
     IllegalArgumentException refused =
         assertThrows(IllegalArgumentException.class, () -> users(user, range, root));
     assertTrue(String.valueOf(refused.getMessage()).contains(words), refused.getMessage());
