@@ -74,8 +74,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 
 /**
- * The Control service, which operators call. Changes are submitted to the control loop, reads
- * answered from the newest committed snapshot.
+ * Implements the Control gRPC service for operators. Writes are submitted to the control loop, and
+ * reads are served from the latest committed state.
  */
 public final class ControlService extends UnavailableControl {
   private final Requests requests;

@@ -47,8 +47,8 @@ public final class ManagerChannels {
   }
 
   /**
-   * A channel that connects at its first call, and again with the identity of that moment whenever
-   * the connection was lost. The caller shuts it down.
+   * Opens a channel that connects on its first call and reconnects with the then current
+   * certificate. The caller must shut it down.
    */
   public ManagedChannel open(HostPort manager) {
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
@@ -58,7 +58,7 @@ public final class ManagerChannels {
         .channelType(NioSocketChannel.class)
         .executor(callbacks)
         .offloadExecutor(lookups.orElse(null))
-        // Managers are on the cluster's own network; a proxy of the environment is for the web.
+        // Managers are on the cluster's network, so ignore any web proxy in the environment.
         .proxyDetector(_ -> null)
         .disableServiceConfigLookUp()
         .disableRetry()

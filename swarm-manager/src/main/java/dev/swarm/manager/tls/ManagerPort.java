@@ -8,20 +8,26 @@ import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** The server end of the one port that workers and managers talk to, 2377 by default. */
+/**
+ * Configures the gRPC server on the manager's port (2377 by default), which workers and managers
+ * connect to.
+ */
 public final class ManagerPort {
   private static final int HANDSHAKE_SECONDS_MAX = 10;
 
   private ManagerPort() {}
 
-  /** TLS with an optional client certificate that, where given, leads to the current root. */
+  /**
+   * Returns a server TLS context. A client certificate is optional, but must chain to the current
+   * root CA.
+   */
   public static SslContext sslContext(IdentityHolder identity) {
     return TolerantSslContext.server(identity);
   }
 
   /**
-   * A server to add services to: TLS, the check of every call by {@code authority}, bounds on
-   * messages (4 MiB), headers and handshakes, and leave for frequent keepalive pings.
+   * Returns a server builder with TLS, authorization by {@code authority}, limits on messages (4
+   * MiB), headers and handshakes, and frequent keepalive pings permitted.
    */
   public static NettyServerBuilder builder(
       SocketAddress address, IdentityHolder identity, Authority authority) {
