@@ -55,7 +55,6 @@ class RateLimitTest {
     nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
     Deque<Long> granted = new ArrayDeque<>();
     for (int gap : gapsMillis) {
-      nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
       nowMillis += gap;
       granted.removeIf(at -> nowMillis - at > WINDOW_MILLIS);
       boolean room = granted.size() < MAX;
