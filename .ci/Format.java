@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Formats every Java source of the project; with {@code check} it only names those that are not
- * formatted. Run by the build on the tool chain's java, whose syntax the formatter then knows.
+ * Formats all Java sources; with {@code check}, only lists the unformatted ones. The build runs it
+ * on the toolchain's JDK, so that the formatter understands that Java version's syntax.
  */
 final class Format {
   private static final int PASSES = 2;
@@ -41,7 +41,7 @@ final class Format {
     try {
       String source = Files.readString(file);
       String formatted = source;
-      // The formatter may see only in its own output what else it would change.
+      // One pass of the formatter does not always reach a fixed point.
       for (int pass = 0; pass < PASSES; pass++) {
         formatted = new Formatter().formatSourceAndFixImports(formatted);
       }
