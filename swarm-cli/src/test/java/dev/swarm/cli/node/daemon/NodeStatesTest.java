@@ -57,7 +57,7 @@ class NodeStatesTest {
   }
 
   @Test
-  void inactive() throws IOException {
+  void nodeOutsideASwarmRejectsSwarmRequests() throws IOException {
     try (NodesInOneProcess nodes = new NodesInOneProcess(disk);
         ServedNode node = new ServedNode(nodes.node("inactive"))) {
       Map<String, String> table = table(JOIN_FIRST);
