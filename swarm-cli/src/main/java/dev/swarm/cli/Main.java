@@ -1,8 +1,8 @@
 package dev.swarm.cli;
 
-import dev.swarm.cli.client.command.Program;
-import dev.swarm.cli.client.command.framework.Context;
-import dev.swarm.cli.config.ProcessInput;
+import dev.swarm.cli.client.command.CommandDispatcher;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.config.ArgumentAndEnvDecoder;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
@@ -41,7 +41,7 @@ public final class Main {
   static int run(String[] decoded) throws Exception {
     String[] arguments;
     try {
-      arguments = ProcessInput.SELF.arguments(decoded);
+      arguments = ArgumentAndEnvDecoder.SELF.arguments(decoded);
     } catch (IOException e) {
       System.err.println("swarm: " + e.getMessage());
       return ExitCode.FLAGS;
@@ -79,12 +79,12 @@ public final class Main {
     PrintStream out = stream(new FileOutputStream(FileDescriptor.out), false);
     PrintStream err = errors(new FileOutputStream(FileDescriptor.err));
     try {
-      Context.Surroundings surroundings =
-          new Context.Surroundings(
+      CommandContext.ClientEnvironment clientEnvironment =
+          new CommandContext.ClientEnvironment(
               out,
               err,
               System.in,
-              ProcessInput.SELF.environment(System.getenv()),
+              ArgumentAndEnvDecoder.SELF.environment(System.getenv()),
               InstantSource.system(),
               Sleeper.real(),
               Boolean.getBoolean("swarm.terminal"));
@@ -92,7 +92,7 @@ public final class Main {
           Optional.ofNullable(System.getenv("SWARM_HOST"))
               .filter(text -> !text.isBlank())
               .orElse(Endpoint.DEFAULT);
-      return Program.run(Arrays.asList(arguments), host, surroundings);
+      return CommandDispatcher.run(Arrays.asList(arguments), host, clientEnvironment);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       err.print(internalError(e));
       return 1;

@@ -3,9 +3,9 @@ package dev.swarm.cli;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.DaemonRejection;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 
 /**
@@ -20,28 +20,30 @@ final class TrainingCalls {
 
   public static void main(String[] arguments) throws IOException {
     try (ApiClient client = new ApiClient(Endpoint.parse(arguments[0]))) {
-      client.post(Target.of("services", "create"), service(0));
+      client.post(RequestTarget.of("services", "create"), service(0));
       for (int turn = 1; turn <= Integer.parseInt(arguments[1]); turn++) {
         ask(client, turn);
       }
-      client.delete(Target.of("services", SERVICE));
+      client.delete(RequestTarget.of("services", SERVICE));
     }
   }
 
   private static void ask(ApiClient client, int turn) throws IOException {
     String config = "trained" + turn;
     ObjectNode spec = JSON.createObjectNode().put("Name", config).put("Data", "eA==");
-    client.post(Target.of("configs", "create"), spec);
-    client.get(Target.of("configs"));
-    String version = client.get(Target.of("services", SERVICE)).at("/Version/Index").asText();
-    client.post(Target.of("services", SERVICE, "update").with("version", version), service(turn));
-    client.get(Target.of("services").with("status", "true"));
-    client.get(Target.of("nodes"));
-    client.get(Target.of("tasks"));
-    client.delete(Target.of("configs", config));
+    client.post(RequestTarget.of("configs", "create"), spec);
+    client.get(RequestTarget.of("configs"));
+    String version =
+        client.get(RequestTarget.of("services", SERVICE)).at("/Version/Index").asText();
+    client.post(
+        RequestTarget.of("services", SERVICE, "update").with("version", version), service(turn));
+    client.get(RequestTarget.of("services").with("status", "true"));
+    client.get(RequestTarget.of("nodes"));
+    client.get(RequestTarget.of("tasks"));
+    client.delete(RequestTarget.of("configs", config));
     try {
-      client.get(Target.of("volumes"));
-    } catch (DaemonRejection e) {
+      client.get(RequestTarget.of("volumes"));
+    } catch (DaemonErrorException e) {
       // The training engine has no volumes. The request only needs to exercise the proxy code.
     }
   }

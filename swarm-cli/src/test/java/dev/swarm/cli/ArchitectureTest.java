@@ -127,7 +127,7 @@ class ArchitectureTest {
           "config", Set.of());
 
   /** The packages on the client's class path: all of dev.swarm.cli except cli.node. */
-  private static final String[] LIGHT = {
+  private static final String[] CLIENT_PACKAGES = {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
     "dev.swarm.cli.config..",
@@ -140,7 +140,7 @@ class ArchitectureTest {
    * The classes that may use clocks, randomness and threads directly: adapters and composition
    * roots. All other classes have them injected.
    */
-  private static final List<String> FREE =
+  private static final List<String> EXEMPT_CLASSES =
       List.of(
           // adapters
           "dev.swarm.host.SystemClock",
@@ -380,12 +380,12 @@ class ArchitectureTest {
         .resideInAPackage("dev.swarm.cli..")
         .should()
         .resideInAnyPackage(
-            Stream.concat(Stream.of(LIGHT), Stream.of("dev.swarm.cli.node.."))
+            Stream.concat(Stream.of(CLIENT_PACKAGES), Stream.of("dev.swarm.cli.node.."))
                 .toArray(String[]::new))
         .check(CLASSES);
     noClasses()
         .that()
-        .resideInAnyPackage(LIGHT)
+        .resideInAnyPackage(CLIENT_PACKAGES)
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.cli.node..")
@@ -403,10 +403,10 @@ class ArchitectureTest {
   void clientDependsOnlyOnItsSmallClassPath() {
     classes()
         .that()
-        .resideInAnyPackage(LIGHT)
+        .resideInAnyPackage(CLIENT_PACKAGES)
         .should()
         .onlyDependOnClassesThat(
-            resideInAnyPackage(LIGHT)
+            resideInAnyPackage(CLIENT_PACKAGES)
                 .or(
                     resideInAnyPackage(
                         "java..",
@@ -482,15 +482,15 @@ class ArchitectureTest {
 
   @Test
   void onlyExemptClassesUseClocksRandomnessOrThreadsDirectly() {
-    classes().should(new TakeNothingFromTheMachine()).check(CLASSES);
+    classes().should(new NoDirectClockRandomOrThreadUse()).check(CLASSES);
   }
 
   @Test
   void everyExemptClassExists() {
-    FREE.forEach(CLASSES::get);
+    EXEMPT_CLASSES.forEach(CLASSES::get);
   }
 
-  private static final class TakeNothingFromTheMachine extends ArchCondition<JavaClass> {
+  private static final class NoDirectClockRandomOrThreadUse extends ArchCondition<JavaClass> {
     private static final Map<String, Set<String>> METHODS =
         Map.of(
             "java.time.Instant", Set.of("now"),
@@ -513,14 +513,14 @@ class ArchitectureTest {
             "java.util.concurrent.ScheduledThreadPoolExecutor",
             "java.util.concurrent.ForkJoinPool");
 
-    private TakeNothingFromTheMachine() {
+    private NoDirectClockRandomOrThreadUse() {
       super("take time, chance and threads from ports");
     }
 
     @Override
     public void check(JavaClass type, ConditionEvents events) {
       String top = type.getName().split("\\$", 2)[0];
-      if (FREE.contains(top)) {
+      if (EXEMPT_CLASSES.contains(top)) {
         return;
       }
       for (JavaAccess<?> access : type.getAccessesFromSelf()) {

@@ -120,14 +120,14 @@ class DocsTest {
     String text = FENCED.matcher(Files.readString(page)).replaceAll("");
     for (MatchResult span : all(CODE, text)) {
       String code = span.group(1);
-      if (!isThere(code)) {
+      if (!exists(code)) {
         wrong.add(code);
       }
     }
     assertEquals(List.of(), wrong, ROOT.relativize(page) + " names what is not there");
   }
 
-  private static boolean isThere(String code) {
+  private static boolean exists(String code) {
     Matcher name = NAME.matcher(code);
     if (name.matches()) {
       return FOREIGN.contains(code)
@@ -156,14 +156,14 @@ class DocsTest {
     List<String> wrong = new ArrayList<>();
     for (MatchResult link : all(LINK, Files.readString(page))) {
       String target = link.group(1);
-      if (!target.contains("://") && !leads(page, target)) {
+      if (!target.contains("://") && !linkResolves(page, target)) {
         wrong.add(target);
       }
     }
     assertEquals(List.of(), wrong, ROOT.relativize(page) + " links to what is not there");
   }
 
-  private static boolean leads(Path from, String target) throws IOException {
+  private static boolean linkResolves(Path from, String target) throws IOException {
     String[] parts = target.split("#", 2);
     Path to = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]).normalize();
     if (!Files.exists(to)) {
@@ -203,11 +203,11 @@ class DocsTest {
 
   @Test
   void misspelledNamesAreDetected() {
-    assertTrue(isThere("Manager") && isThere("core.model") && isThere("model.Task.isDispatched"));
+    assertTrue(exists("Manager") && exists("core.model") && exists("model.Task.isDispatched"));
     assertEquals(
         List.of("Manger", "core.modell", "store.Task", "model.Task.isDespatched", "lag.proto"),
         Stream.of("Manger", "core.modell", "store.Task", "model.Task.isDespatched", "lag.proto")
-            .filter(code -> !isThere(code))
+            .filter(code -> !exists(code))
             .toList());
   }
 

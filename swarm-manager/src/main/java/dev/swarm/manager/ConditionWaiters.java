@@ -49,15 +49,15 @@ final class ConditionWaiters implements CommitListener {
     } catch (RuntimeException | Error fault) {
       // A bug in the caller's condition must not stop the committing thread.
       waiters.remove(waiter);
-      tell(() -> waiter.result.completeExceptionally(fault));
+      completeOnExecutor(() -> waiter.result.completeExceptionally(fault));
       return;
     }
     if (holds && waiters.remove(waiter)) {
-      tell(() -> waiter.result.complete(snapshot));
+      completeOnExecutor(() -> waiter.result.complete(snapshot));
     }
   }
 
-  private void tell(Runnable completion) {
+  private void completeOnExecutor(Runnable completion) {
     try {
       executor.execute(completion);
     } catch (RejectedExecutionException closing) {

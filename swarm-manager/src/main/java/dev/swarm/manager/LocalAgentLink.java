@@ -41,25 +41,25 @@ final class LocalAgentLink implements AgentLink {
   private final String addr;
   private final Dispatcher dispatcher;
   private final LogBroker broker;
-  private final Consumer<LocalAgentLink> gone;
+  private final Consumer<LocalAgentLink> onClose;
   private final Promises promises = new Promises();
-  private final Set<Stream<?>> open = ConcurrentHashMap.newKeySet();
-  private volatile String over = "";
+  private final Set<TrackedStream<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile String closeReason = "";
 
   /**
-   * @param gone notified when the link is closed
+   * @param onClose notified when the link is closed
    */
   LocalAgentLink(
       NodeId node,
       String addr,
       Dispatcher dispatcher,
       LogBroker broker,
-      Consumer<LocalAgentLink> gone) {
+      Consumer<LocalAgentLink> onClose) {
     this.node = node;
     this.addr = addr;
     this.dispatcher = dispatcher;
     this.broker = broker;
-    this.gone = gone;
+    this.onClose = onClose;
   }
 
   @Override
@@ -127,31 +127,31 @@ final class LocalAgentLink implements AgentLink {
 
   /** Closes like a broken connection: streams end with {@code why} and calls fail. */
   void close(String why) {
-    over = why;
+    closeReason = why;
     promises.close(new IllegalStateException(why));
-    open.forEach(stream -> stream.end(why));
-    gone.accept(this);
+    open.forEach(trackedStream -> trackedStream.end(why));
+    onClose.accept(this);
   }
 
   private <T> Cancellable stream(
       StreamReceiver<T> receiver, Function<StreamReceiver<T>, Cancellable> call) {
-    Stream<T> stream = new Stream<>(receiver);
-    open.add(stream);
-    stream.begin(call.apply(stream));
+    TrackedStream<T> trackedStream = new TrackedStream<>(receiver);
+    open.add(trackedStream);
+    trackedStream.begin(call.apply(trackedStream));
     // Check after registering, or a close between the two steps would be missed.
-    if (!over.isEmpty()) {
-      stream.end(over);
+    if (!closeReason.isEmpty()) {
+      trackedStream.end(closeReason);
     }
-    return stream::cancel;
+    return trackedStream::cancel;
   }
 
   /** Wraps a stream's receiver so that it is notified of the end at most once. */
-  private final class Stream<T> implements StreamReceiver<T> {
+  private final class TrackedStream<T> implements StreamReceiver<T> {
     private final StreamReceiver<T> receiver;
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile Cancellable call = () -> {};
 
-    private Stream(StreamReceiver<T> receiver) {
+    private TrackedStream(StreamReceiver<T> receiver) {
       this.receiver = receiver;
     }
 

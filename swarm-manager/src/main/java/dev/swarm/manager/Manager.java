@@ -126,7 +126,7 @@ public final class Manager implements AutoCloseable {
   private static final int HANDOVER_SECONDS_MAX = 3;
   private static final int READ_SECONDS_MAX = 10;
   private static final int ASK_SECONDS_MAX = 5;
-  private static final int SILENCES_SECONDS_MAX = 1;
+  private static final int HEARTBEAT_AGES_SECONDS_MAX = 1;
   private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
   private static final String RAFT = "dev.swarm.v1.Raft";
   private static final String MANAGERS = "dev.swarm.v1.Managers";
@@ -152,10 +152,10 @@ public final class Manager implements AutoCloseable {
   private final ControlLoop control;
   private final Dispatcher dispatcher;
   private final LogBroker broker;
-  private final ConditionWaiters awaited;
+  private final ConditionWaiters conditionWaiters;
   private final LeaderChannel leader;
   private final LeaderGate gate;
-  private final Leading leading;
+  private final LeadershipHandler leadershipHandler;
   private final RoleKeeper roles;
   private final UnlockKeySync keySync;
   private final WatchService watch;
@@ -170,7 +170,7 @@ public final class Manager implements AutoCloseable {
   private final Set<LocalAgentLink> links = ConcurrentHashMap.newKeySet();
   private final Set<CompletableFuture<Void>> keyWaiters = ConcurrentHashMap.newKeySet();
   private final Object closing = new Object();
-  private volatile @Nullable Servers servers;
+  private volatile @Nullable GrpcServers grpcServers;
   private final ManagedChannel localChannel;
   private volatile boolean closed;
 
@@ -197,14 +197,23 @@ public final class Manager implements AutoCloseable {
       control.listen(new Failovers(measures, clock, dispatcher.heard()::silence));
     }
     control.listen(dispatcher.heard());
-    control.listen(new SilencesAsked(memberEvents, this::silencesOfLeader, dispatcher::leaderSaid));
+    control.listen(
+        new SilencesAsked(memberEvents, this::fetchHeartbeatAges, dispatcher::leaderSaid));
     control.listen(broker);
     String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial);
     gate = new LeaderGate(this::leads, leader::get, memberEvents);
-    leading =
-        new Leading(control, options, voters, health, leader, gate, memberEvents, this::fault);
-    control.listen(leading);
+    leadershipHandler =
+        new LeadershipHandler(
+            control,
+            options,
+            voters,
+            health,
+            leader,
+            gate,
+            memberEvents,
+            this::stopAfterFatalError);
+    control.listen(leadershipHandler);
     roles = new RoleKeeper(log.log(), control, memberEvents, self, dispatcher::managersChanged);
     control.listen(roles);
     control.listen(
@@ -212,11 +221,12 @@ public final class Manager implements AutoCloseable {
             log.log(), control, memberEvents, self, FeatureLevel.known(), this::featureLevelOf));
     log.levelFile().ifPresent(file -> control.listen(new LevelFile(file, memberEvents)));
     keySync =
-        new UnlockKeySync(memberEvents, options.unlock(), key -> log.seal(key, options.sealing()));
+        new UnlockKeySync(
+            memberEvents, options.unlock(), key -> log.reencrypt(key, options.sealing()));
     control.listen(keySync);
     control.listen(new RootKeeper(control, memberEvents, secrets));
-    awaited = new ConditionWaiters(control::snapshot, blocking);
-    control.listen(awaited);
+    conditionWaiters = new ConditionWaiters(control::snapshot, blocking);
+    control.listen(conditionWaiters);
     watch = new WatchService(blocking);
     control.listen(watch);
     authority =
@@ -247,10 +257,10 @@ public final class Manager implements AutoCloseable {
             clock,
             blocking);
     try {
-      servers = serve(name);
+      grpcServers = serve(name);
       log.log().start(measured.machine(control.stateMachine()));
       log.ended().whenComplete(this::logEnded);
-      blocking.execute(this::enter);
+      blocking.execute(this::joinRaftGroup);
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
@@ -314,7 +324,7 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  private Servers serve(String localName) throws IOException {
+  private GrpcServers serve(String localName) throws IOException {
     CertificateIssuer issuer =
         new CertificateIssuer(
             control,
@@ -347,7 +357,7 @@ public final class Manager implements AutoCloseable {
             watch,
             health));
     Edge edge = new Edge(this::nodeAddresses, clock, new RemoteLog());
-    return Servers.open(
+    return GrpcServers.open(
         options, localName, services, log.service(), gate, authority, calls, edge, portCalls);
   }
 
@@ -366,7 +376,7 @@ public final class Manager implements AutoCloseable {
    * the leader. Fails if the manager stops first.
    */
   public CompletionStage<Void> ready() {
-    return leading.ready().minimalCompletionStage();
+    return leadershipHandler.ready().minimalCompletionStage();
   }
 
   /**
@@ -386,12 +396,12 @@ public final class Manager implements AutoCloseable {
 
   /** Returns whether this manager is currently the leader. */
   public boolean leads() {
-    return leading.serves();
+    return leadershipHandler.serves();
   }
 
   /** Returns whether {@link #ready} has completed normally. The leader may have been lost since. */
   public boolean isReady() {
-    CompletableFuture<Void> ready = leading.ready();
+    CompletableFuture<Void> ready = leadershipHandler.ready();
     return ready.isDone() && !ready.isCompletedExceptionally();
   }
 
@@ -413,7 +423,7 @@ public final class Manager implements AutoCloseable {
    *     non-blocking and free of side effects
    */
   public CompletionStage<Snapshot> when(Predicate<Snapshot> condition) {
-    return awaited.when(condition);
+    return conditionWaiters.when(condition);
   }
 
   /**
@@ -426,13 +436,13 @@ public final class Manager implements AutoCloseable {
 
   /** Returns the port that the manager listens on, if any. Useful if the options specify port 0. */
   public Optional<Integer> port() {
-    Servers open = servers;
+    GrpcServers open = grpcServers;
     return open == null ? Optional.empty() : open.port();
   }
 
   /** Returns all gRPC methods that are served over the network. */
   List<MethodDescriptor<?, ?>> portMethods() {
-    Servers open = servers;
+    GrpcServers open = grpcServers;
     return open == null ? List.of() : open.portMethods();
   }
 
@@ -481,21 +491,21 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Fetches {@link Dispatcher#silences} from the leader. Older versions do not provide them. */
-  private CompletionStage<Map<NodeId, Duration>> silencesOfLeader() {
+  private CompletionStage<Map<NodeId, Duration>> fetchHeartbeatAges() {
     if (leader.leader().isEmpty()) {
       return CompletableFuture.failedFuture(
           new IOException("cannot query the leader: no other manager is known to be the leader"));
     }
     try {
-      return CompletableFuture.supplyAsync(this::askSilences, blocking);
+      return CompletableFuture.supplyAsync(this::requestHeartbeatAges, blocking);
     } catch (RejectedExecutionException e) {
       return CompletableFuture.failedFuture(closedException());
     }
   }
 
-  private Map<NodeId, Duration> askSilences() {
+  private Map<NodeId, Duration> requestHeartbeatAges() {
     return ClusterCheckupGrpc.newBlockingStub(localChannel)
-        .withDeadlineAfter(SILENCES_SECONDS_MAX, TimeUnit.SECONDS)
+        .withDeadlineAfter(HEARTBEAT_AGES_SECONDS_MAX, TimeUnit.SECONDS)
         .listSilences(ListSilencesRequest.getDefaultInstance())
         .getNodesList()
         .stream()
@@ -507,13 +517,13 @@ public final class Manager implements AutoCloseable {
   }
 
   private CompletionStage<Void> caughtUp() {
-    Servers open = servers;
+    GrpcServers open = grpcServers;
     return open == null ? CompletableFuture.completedFuture(null) : open.caughtUp();
   }
 
-  private void enter() {
+  private void joinRaftGroup() {
     try {
-      log.enter(roles::enter);
+      log.joinRaftGroup(roles::enter);
       entered.complete(null);
     } catch (IOException e) {
       // The manager was closed while joining, so there is no caller to notify.
@@ -523,7 +533,7 @@ public final class Manager implements AutoCloseable {
 
   private void logEnded(@Nullable Void end, @Nullable Throwable failure) {
     if (failure != null && !closed) {
-      fault(failure);
+      stopAfterFatalError(failure);
     } else if (!closed) {
       LOG.info("this manager was removed from the Raft group and is stopping");
       ended.complete(null);
@@ -618,13 +628,13 @@ public final class Manager implements AutoCloseable {
   /** Handles an exception from an event loop task. The manager continues unless it is fatal. */
   private void contain(String loop, Throwable fault) {
     if (Faults.endsTheManager(fault)) {
-      fault(fault);
+      stopAfterFatalError(fault);
     } else {
       control.faults().contain("a callback on the event loop " + loop + " failed", fault);
     }
   }
 
-  private void fault(Throwable fault) {
+  private void stopAfterFatalError(Throwable fault) {
     Throwable cause =
         fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     if (cause instanceof EntryCodec.UnreadableEntryException || cause instanceof IOException) {
@@ -636,13 +646,13 @@ public final class Manager implements AutoCloseable {
               + " a bug",
           fault);
     }
-    leading.ready().completeExceptionally(fault);
+    leadershipHandler.ready().completeExceptionally(fault);
     ended.completeExceptionally(fault);
     Thread.ofVirtual().start(this::close);
   }
 
   /** Transfers leadership before a graceful shutdown, so that followers need not time out. */
-  private void handOver() {
+  private void transferLeadership() {
     if (!leads() || log.log().peers().size() < 2) {
       return;
     }
@@ -676,15 +686,15 @@ public final class Manager implements AutoCloseable {
 
   private void end() {
     closed = true;
-    handOver();
-    leading.close();
+    transferLeadership();
+    leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));
     dispatcher.close();
     watch.close();
     gate.close();
     leader.close();
     broker.close();
-    Servers open = servers;
+    GrpcServers open = grpcServers;
     if (open != null) {
       open.close();
     }
@@ -701,9 +711,9 @@ public final class Manager implements AutoCloseable {
     var _ = memberEvents.awaitTermination(LAST_WRITE_WITHIN);
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());
-    awaited.close();
+    conditionWaiters.close();
     checkup.close(closedException());
-    leading.ready().completeExceptionally(closedException());
+    leadershipHandler.ready().completeExceptionally(closedException());
     entered.completeExceptionally(closedException());
     ended.complete(null);
   }

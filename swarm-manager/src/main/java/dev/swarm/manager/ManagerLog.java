@@ -44,10 +44,10 @@ final class ManagerLog implements AutoCloseable {
   private static final long LOOPS_CLOSE_MILLIS_MAX = 2000;
 
   private final ReplicatedLog log;
-  private final Optional<Shared> shared;
+  private final Optional<DiskLog> shared;
 
   /** The parts of an on-disk Raft log, which other managers can replicate. */
-  private record Shared(
+  private record DiskLog(
       RatisLog log,
       DataKeys keys,
       DataKeysFile file,
@@ -56,7 +56,7 @@ final class ManagerLog implements AutoCloseable {
       ManagerJoin join,
       Path level) {}
 
-  private ManagerLog(ReplicatedLog log, Optional<Shared> shared) {
+  private ManagerLog(ReplicatedLog log, Optional<DiskLog> shared) {
     this.log = log;
     this.shared = shared;
   }
@@ -72,15 +72,15 @@ final class ManagerLog implements AutoCloseable {
     try {
       ManagerChannels channels =
           new ManagerChannels(options.identity(), loops, Runnable::run, Optional.of(lookups));
-      Shared shared = open(options, options.directory().get(), peer, random, channels, loops);
-      return new ManagerLog(shared.log(), Optional.of(shared));
+      DiskLog diskLog = open(options, options.directory().get(), peer, random, channels, loops);
+      return new ManagerLog(diskLog.log(), Optional.of(diskLog));
     } catch (IOException | RuntimeException e) {
       close(loops);
       throw e;
     }
   }
 
-  private static Shared open(
+  private static DiskLog open(
       ManagerOptions options,
       Path directory,
       Peer self,
@@ -110,7 +110,7 @@ final class ManagerLog implements AutoCloseable {
             RaftOptions.of(entries, clusterId, self, start(options, exists)),
             sealer,
             to -> dial(channels, to));
-    return new Shared(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
+    return new DiskLog(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
   }
 
   /** Returns the Raft log's directory inside a manager's directory. */
@@ -194,7 +194,7 @@ final class ManagerLog implements AutoCloseable {
 
   /** Returns the file that records the cluster's feature level; empty for an in-memory log. */
   Optional<Path> levelFile() {
-    return shared.map(Shared::level);
+    return shared.map(DiskLog::level);
   }
 
   boolean isShared() {
@@ -211,7 +211,7 @@ final class ManagerLog implements AutoCloseable {
    *
    * @param alone updates the membership locally if this is the only manager
    */
-  void enter(Function<Peer, CompletionStage<Void>> alone) throws IOException {
+  void joinRaftGroup(Function<Peer, CompletionStage<Void>> alone) throws IOException {
     if (shared.isPresent()) {
       shared.get().join().enter(log, alone);
     }
@@ -227,7 +227,7 @@ final class ManagerLog implements AutoCloseable {
   /**
    * Re-encrypts the data keys, and other secrets through {@code sealing}, with a new unlock key.
    */
-  void seal(Optional<UnlockKey> key, ManagerOptions.Sealing sealing) throws IOException {
+  void reencrypt(Optional<UnlockKey> key, ManagerOptions.Sealing sealing) throws IOException {
     if (shared.isPresent()) {
       shared.get().file().prepare(shared.get().keys(), key);
       sealing.seal(key);

@@ -101,7 +101,7 @@ public record ManagerOptions(
   }
 
   public ManagerOptions withFounding(ClusterBootstrap cluster) {
-    return with(parts -> parts.founding = Optional.of(cluster));
+    return with(mutableOptions -> mutableOptions.founding = Optional.of(cluster));
   }
 
   /**
@@ -114,11 +114,11 @@ public record ManagerOptions(
 
   /** Returns a copy that starts a new Raft log from a restored state. */
   public ManagerOptions withRestored(Snapshot state) {
-    return with(parts -> parts.restored = Optional.of(state));
+    return with(mutableOptions -> mutableOptions.restored = Optional.of(state));
   }
 
   public ManagerOptions withForceNewCluster() {
-    return with(parts -> parts.forceNewCluster = true);
+    return with(mutableOptions -> mutableOptions.forceNewCluster = true);
   }
 
   /**
@@ -126,15 +126,15 @@ public record ManagerOptions(
    * ended}.
    */
   public ManagerOptions comingBack() {
-    return with(parts -> parts.comesBack = true);
+    return with(mutableOptions -> mutableOptions.comesBack = true);
   }
 
   public ManagerOptions withCertificateValidity(Validity validity) {
-    return with(parts -> parts.certificateValidity = Optional.of(validity));
+    return with(mutableOptions -> mutableOptions.certificateValidity = Optional.of(validity));
   }
 
   public ManagerOptions withManagers(Supplier<List<String>> addresses) {
-    return with(parts -> parts.managers = addresses);
+    return with(mutableOptions -> mutableOptions.managers = addresses);
   }
 
   /**
@@ -144,32 +144,32 @@ public record ManagerOptions(
    */
   public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing told) {
     return with(
-        parts -> {
-          parts.unlock = opening.map(UnlockKey.class::cast);
-          parts.sealing = told;
+        mutableOptions -> {
+          mutableOptions.unlock = opening.map(UnlockKey.class::cast);
+          mutableOptions.sealing = told;
         });
   }
 
-  private ManagerOptions with(Consumer<Parts> change) {
-    Parts parts = new Parts(this);
-    change.accept(parts);
+  private ManagerOptions with(Consumer<MutableOptions> change) {
+    MutableOptions mutableOptions = new MutableOptions(this);
+    change.accept(mutableOptions);
     return new ManagerOptions(
         identity,
         directory,
         listen,
         advertise,
-        parts.managers,
-        parts.founding,
-        parts.restored,
-        parts.forceNewCluster,
-        parts.comesBack,
-        parts.unlock,
-        parts.sealing,
-        parts.certificateValidity);
+        mutableOptions.managers,
+        mutableOptions.founding,
+        mutableOptions.restored,
+        mutableOptions.forceNewCluster,
+        mutableOptions.comesBack,
+        mutableOptions.unlock,
+        mutableOptions.sealing,
+        mutableOptions.certificateValidity);
   }
 
   /** Mutable copy of the options that the {@code with} methods can change. */
-  private static final class Parts {
+  private static final class MutableOptions {
     private Supplier<List<String>> managers;
     private Optional<ClusterBootstrap> founding;
     private Optional<Snapshot> restored;
@@ -179,7 +179,7 @@ public record ManagerOptions(
     private Sealing sealing;
     private Optional<Validity> certificateValidity;
 
-    private Parts(ManagerOptions from) {
+    private MutableOptions(ManagerOptions from) {
       managers = from.managers;
       founding = from.founding;
       restored = from.restored;

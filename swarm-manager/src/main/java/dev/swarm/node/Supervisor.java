@@ -62,15 +62,16 @@ final class Supervisor<T> implements AutoCloseable {
   private final Component<T> component;
   private final EventLoop loop;
   private final Executor blocking;
-  private final Deque<T> over = new ArrayDeque<>(); // guarded by this; ended, and not yet stopped
+  private final Deque<T> endedInstances =
+      new ArrayDeque<>(); // guarded by this; ended, and not yet stopped
   private volatile Optional<T> running = Optional.empty();
   private volatile String problem = "";
   private volatile boolean dismissed;
   private Optional<Thread> thread = Optional.empty(); // guarded by this
   private boolean busy; // guarded by this
   private boolean checkAgain; // guarded by this
-  private boolean overtaken; // guarded by this; the current step was cancelled
-  private boolean remains; // guarded by this; there may be data to clear
+  private boolean stepCancelled; // guarded by this; the current step was cancelled
+  private boolean needsClearing; // guarded by this; there may be data to clear
   private boolean endedBefore; // guarded by this
   private boolean closed; // guarded by this
   private Duration retry = RETRIES.first(); // guarded by this
@@ -102,7 +103,7 @@ final class Supervisor<T> implements AutoCloseable {
 
   /** Supervises an instance that the owner started. */
   void adopt(T started) {
-    runs(started);
+    markRunning(started);
   }
 
   /** Applies the desired state, which the owner has just confirmed. Does not block. */
@@ -123,7 +124,7 @@ final class Supervisor<T> implements AutoCloseable {
     }
     checkAgain = true;
     if (!component.isWanted()) {
-      overtaken = true;
+      stepCancelled = true;
       thread.ifPresent(Thread::interrupt);
     }
   }
@@ -141,7 +142,7 @@ final class Supervisor<T> implements AutoCloseable {
       LOG.error("internal error while changing this node's role; retrying", e);
       failure = Optional.of(e);
     } finally {
-      rest(failure);
+      finishStep(failure);
     }
   }
 
@@ -152,11 +153,11 @@ final class Supervisor<T> implements AutoCloseable {
       return;
     }
     if (wanted && running.isEmpty()) {
-      leavesRemains();
+      markNeedsClearing();
       T started = component.start(hasEndedBefore());
-      runs(started);
+      markRunning(started);
       component.changed();
-    } else if (!wanted && remains()) {
+    } else if (!wanted && needsClearing()) {
       Optional<T> unwanted = running;
       running = Optional.empty();
       unwanted.ifPresent(component::stop);
@@ -170,10 +171,10 @@ final class Supervisor<T> implements AutoCloseable {
     while (true) {
       T next;
       synchronized (this) {
-        if (over.isEmpty()) {
+        if (endedInstances.isEmpty()) {
           return;
         }
-        next = over.remove();
+        next = endedInstances.remove();
       }
       component.stop(next);
     }
@@ -187,32 +188,32 @@ final class Supervisor<T> implements AutoCloseable {
     return endedBefore;
   }
 
-  private synchronized boolean remains() {
-    return remains;
+  private synchronized boolean needsClearing() {
+    return needsClearing;
   }
 
-  private synchronized void leavesRemains() {
-    remains = true;
+  private synchronized void markNeedsClearing() {
+    needsClearing = true;
   }
 
   private synchronized void cleared() {
-    remains = false;
+    needsClearing = false;
     endedBefore = false;
     problem = "";
   }
 
-  private void runs(T started) {
+  private void markRunning(T started) {
     synchronized (this) {
       running = Optional.of(started);
-      remains = true;
+      needsClearing = true;
       problem = "";
     }
-    loop.schedule(RETRIES.max(), () -> proven(started));
+    loop.schedule(RETRIES.max(), () -> resetBackoff(started));
     component.ended(started).whenComplete((done, failure) -> ended(started, failure));
   }
 
   /** Resets the backoff after an instance has run for a while. */
-  private synchronized void proven(T started) {
+  private synchronized void resetBackoff(T started) {
     if (running.equals(Optional.of(started))) {
       retry = RETRIES.first();
     }
@@ -224,7 +225,7 @@ final class Supervisor<T> implements AutoCloseable {
         return; // the supervisor stopped this instance
       }
       running = Optional.empty();
-      over.add(what);
+      endedInstances.add(what);
       endedBefore = true;
       dismissed = failure == null;
     }
@@ -233,11 +234,11 @@ final class Supervisor<T> implements AutoCloseable {
       component.dismissed();
       check();
     } else {
-      later(Reason.of(failure));
+      retryLater(Reason.of(failure));
     }
   }
 
-  private synchronized void later(String why) {
+  private synchronized void retryLater(String why) {
     problem = why;
     component.failed(why, retry);
     timer.cancel();
@@ -246,18 +247,18 @@ final class Supervisor<T> implements AutoCloseable {
   }
 
   /** Ends a step, and starts the next one immediately if a notification arrived meanwhile. */
-  private synchronized void rest(Optional<Exception> failure) {
-    boolean interrupted = Thread.interrupted() || overtaken;
+  private synchronized void finishStep(Optional<Exception> failure) {
+    boolean interrupted = Thread.interrupted() || stepCancelled;
     thread = Optional.empty();
     busy = false;
-    overtaken = false;
+    stepCancelled = false;
     boolean again = checkAgain;
     checkAgain = false;
     notifyAll();
     if (again) {
       check();
     } else if (failure.isPresent() && !interrupted && !closed) {
-      later(Reason.of(failure.get()));
+      retryLater(Reason.of(failure.get()));
     }
   }
 
@@ -268,7 +269,7 @@ final class Supervisor<T> implements AutoCloseable {
     synchronized (this) {
       closed = true;
       timer.cancel();
-      overtaken = true;
+      stepCancelled = true;
       thread.ifPresent(Thread::interrupt);
       while (busy) {
         try {

@@ -8,7 +8,7 @@ import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
 import dev.swarm.core.health.ManagerHealth;
-import dev.swarm.manager.RealSwarm.Machine;
+import dev.swarm.manager.LoopbackCluster.Machine;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 class HealthTest {
   @Test
   void healthReportsTrackQuorumAsManagersStop(@TempDir Path directory) throws Exception {
-    try (RealSwarm swarm = new RealSwarm(directory)) {
-      Machine first = swarm.found("m1");
+    try (LoopbackCluster swarm = new LoopbackCluster(directory)) {
+      Machine first = swarm.bootstrap("m1");
       Machine second = swarm.join("m2");
       Machine third = swarm.join("m3");
       swarm.promote(second);
       swarm.promote(third);
       for (Machine asked : List.of(first, second, third)) {
-        RealSwarm.until(
+        LoopbackCluster.until(
             () -> {
               HealthReport report = health(asked);
               return report.quorum().equals(new Quorum(3, 3, 2))
@@ -38,7 +38,7 @@ class HealthTest {
       assertTrue(said.disk().freeBytes() > 0 && said.disk().logBytes() > 0, said.toString());
 
       swarm.stop(third);
-      RealSwarm.until(
+      LoopbackCluster.until(
           () -> health(first).facts().managers().stream().anyMatch(ManagerHealth::serves));
       HealthReport degraded = health(first);
       assertEquals(new Quorum(3, 2, 2), degraded.quorum());
@@ -53,6 +53,6 @@ class HealthTest {
   }
 
   private static HealthReport health(Machine asked) {
-    return RealSwarm.done(asked.running().health());
+    return LoopbackCluster.done(asked.running().health());
   }
 }

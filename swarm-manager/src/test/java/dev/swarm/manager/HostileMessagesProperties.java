@@ -22,9 +22,9 @@ import net.jqwik.api.lifecycle.AfterContainer;
 class HostileMessagesProperties {
   private static final int MESSAGES_A_TRY = Integer.getInteger("swarm.fuzz.messages", 10);
   private static final int TASKS_MAX = 2_000;
-  private static final List<MethodDescriptor<?, ?>> METHODS = Calls.methods().toList();
+  private static final List<MethodDescriptor<?, ?>> METHODS = RawGrpcCalls.methods().toList();
 
-  private static Besieged manager = new Besieged();
+  private static FuzzedManagerFixture manager = new FuzzedManagerFixture();
 
   @Property(tries = 60)
   void fuzzedMessagesNeverStopTheManager(@ForAll long seed) {
@@ -33,30 +33,30 @@ class HostileMessagesProperties {
       attack(METHODS.get(dice.nextInt(METHODS.size())), dice);
       if (manager.tasks() > TASKS_MAX) {
         manager.close();
-        manager = new Besieged();
+        manager = new FuzzedManagerFixture();
       }
     }
   }
 
   private static void attack(MethodDescriptor<?, ?> method, Random dice) {
     Message base = manager.base(method);
-    FuzzedMessages fuzzed = new FuzzedMessages(dice);
+    MessageFuzzer fuzzed = new MessageFuzzer(dice);
     List<byte[]> messages = new ArrayList<>();
     int count = method.getType().clientSendsOneMessage() ? 1 : 1 + dice.nextInt(3);
     for (int i = 0; i < count; i++) {
-      messages.add(fuzzed.meddledWith(base.toByteArray()));
+      messages.add(fuzzed.mutate(base.toByteArray()));
     }
-    boolean sound = messages.stream().allMatch(bytes -> FuzzedMessages.isMessage(base, bytes));
-    Calls.Answer answer = manager.attack(method, messages);
+    boolean sound = messages.stream().allMatch(bytes -> MessageFuzzer.isMessage(base, bytes));
+    RawGrpcCalls.CallResult callResult = manager.attack(method, messages);
     String told =
         method.getFullMethodName()
             + " "
             + messages.stream().map(HexFormat.of()::formatHex).toList()
             + ": "
-            + answer.status();
+            + callResult.status();
     assertTrue(manager.leads(), told);
     assertEquals(0, manager.faults(), told);
-    assertFalse(sound && answer.isOurMistake(), told);
+    assertFalse(sound && callResult.isInternalError(), told);
   }
 
   @AfterContainer

@@ -19,19 +19,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 class HostileMessagesTest {
   static Stream<String> services() {
-    return Calls.methods().map(MethodDescriptor::getServiceName).map(String::valueOf).distinct();
+    return RawGrpcCalls.methods()
+        .map(MethodDescriptor::getServiceName)
+        .map(String::valueOf)
+        .distinct();
   }
 
   @ParameterizedTest
   @MethodSource("services")
   void invalidValueInAnyFieldCausesNoInternalError(String service) {
-    try (Besieged manager = new Besieged()) {
+    try (FuzzedManagerFixture manager = new FuzzedManagerFixture()) {
       List<MethodDescriptor<?, ?>> methods =
-          Calls.methods().filter(each -> service.equals(each.getServiceName())).toList();
+          RawGrpcCalls.methods().filter(each -> service.equals(each.getServiceName())).toList();
       for (MethodDescriptor<?, ?> method : methods) {
         Message base = manager.base(method);
         attack(manager, method, "as it should be", base);
-        FieldAttacks.on(base, (what, message) -> attack(manager, method, what, message));
+        InvalidFieldGenerator.on(base, (what, message) -> attack(manager, method, what, message));
       }
       assertTrue(manager.attacks() >= methods.size());
       assertEquals(0, manager.faults(), "mistakes of ours, contained");
@@ -39,10 +42,10 @@ class HostileMessagesTest {
   }
 
   private static void attack(
-      Besieged manager, MethodDescriptor<?, ?> method, String what, Message message) {
+      FuzzedManagerFixture manager, MethodDescriptor<?, ?> method, String what, Message message) {
     String told = method.getFullMethodName() + ", " + what;
-    Calls.Answer answer = manager.attack(method, message);
-    assertFalse(answer.isOurMistake(), () -> told + ": " + answer.status());
+    RawGrpcCalls.CallResult callResult = manager.attack(method, message);
+    assertFalse(callResult.isInternalError(), () -> told + ": " + callResult.status());
     assertTrue(manager.leads(), told);
     assertEquals(0, manager.faults(), () -> told + ": a mistake of ours, contained");
   }

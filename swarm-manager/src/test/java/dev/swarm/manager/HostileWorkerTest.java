@@ -83,7 +83,7 @@ class HostileWorkerTest {
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Manager manager;
   private final ControlGrpc.ControlBlockingStub control;
-  private final Worker turned;
+  private final Worker compromised;
   private int names;
 
   /** A joined worker's ID, certificate and connection to the manager. */
@@ -107,7 +107,7 @@ class HostileWorkerTest {
                 Optional.empty()));
     manager.ready().toCompletableFuture().join();
     control = ControlGrpc.newBlockingStub(manager.localChannel());
-    turned = join();
+    compromised = join();
   }
 
   private Worker join() throws CredentialException {
@@ -159,7 +159,8 @@ class HostileWorkerTest {
     return manager
         .when(
             state ->
-                state.tasks().stream().filter(t -> t.node().equals(turned.id)).count() == count)
+                state.tasks().stream().filter(t -> t.node().equals(compromised.id)).count()
+                    == count)
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join()
@@ -170,13 +171,14 @@ class HostileWorkerTest {
 
   private Code call(MethodDescriptor<?, ?> method, Message... messages) {
     List<byte[]> bytes = Arrays.stream(messages).map(Message::toByteArray).toList();
-    Calls.Answer answer = Calls.call(turned.channel, method, bytes, this::allIsWell);
-    allIsWell();
-    assertFalse(answer.isOurMistake(), () -> answer.status().toString());
-    return answer.status().getCode();
+    RawGrpcCalls.CallResult callResult =
+        RawGrpcCalls.call(compromised.channel, method, bytes, this::assertManagerHealthy);
+    assertManagerHealthy();
+    assertFalse(callResult.isInternalError(), () -> callResult.status().toString());
+    return callResult.status().getCode();
   }
 
-  private void allIsWell() {
+  private void assertManagerHealthy() {
     assertTrue(manager.leads());
     CreateConfigRequest.Builder request = CreateConfigRequest.newBuilder();
     request.getSpecBuilder().setData(ByteString.copyFromUtf8("d"));
@@ -197,7 +199,7 @@ class HostileWorkerTest {
 
   @Test
   void oversizedStatusMessagesAreTruncated() {
-    String session = register(turned);
+    String session = register(compromised);
     List<Task> tasks = tasks(3);
     for (int length : List.of(3_900_000, 1_300_000, 900_000)) {
       List<Task> some = tasks.subList(0, Math.min(3, 4_000_000 / length));
@@ -216,7 +218,7 @@ class HostileWorkerTest {
 
   @Test
   void outOfRangeTimestampsAreRejected() {
-    String session = register(turned);
+    String session = register(compromised);
     List<Task> tasks = tasks(2);
     for (long seconds : List.of(31_556_889_864_403_199L, Long.MIN_VALUE)) {
       UpdateTaskStatusRequest report =
@@ -242,7 +244,7 @@ class HostileWorkerTest {
               DispatcherGrpc.getHeartbeatMethod(),
               HeartbeatRequest.newBuilder().setSessionId(session).build()));
       var assignments =
-          DispatcherGrpc.newBlockingStub(turned.channel)
+          DispatcherGrpc.newBlockingStub(compromised.channel)
               .assignments(AssignmentsRequest.newBuilder().setSessionId(session).build());
       StatusRuntimeException refused =
           assertThrows(StatusRuntimeException.class, assignments::hasNext);
@@ -261,10 +263,13 @@ class HostileWorkerTest {
 
   @Test
   void callsFromRemovedWorkerAreRejected() {
-    String session = register(turned);
+    String session = register(compromised);
     var _ =
         control.removeNode(
-            RemoveNodeRequest.newBuilder().setNodeId(turned.id.value()).setForce(true).build());
+            RemoveNodeRequest.newBuilder()
+                .setNodeId(compromised.id.value())
+                .setForce(true)
+                .build());
     Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
     assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), beat) == Code.OK);
     assertFalse(
@@ -276,29 +281,30 @@ class HostileWorkerTest {
 
   @Test
   void abortedCallsAndExtraMessagesDoNotHarmTheManager() {
-    String session = register(turned);
+    String session = register(compromised);
     Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
-    for (MethodDescriptor<?, ?> method : Calls.methods().toList()) {
-      Calls.half(turned.channel, method, List.of());
-      Calls.half(turned.channel, method, List.of(Calls.prototype(method).toByteArray()));
+    for (MethodDescriptor<?, ?> method : RawGrpcCalls.methods().toList()) {
+      RawGrpcCalls.startAndCancel(compromised.channel, method, List.of());
+      RawGrpcCalls.startAndCancel(
+          compromised.channel, method, List.of(RawGrpcCalls.prototype(method).toByteArray()));
     }
-    allIsWell();
+    assertManagerHealthy();
     assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), beat, beat) == Code.OK);
     assertEquals(Code.OK, call(DispatcherGrpc.getHeartbeatMethod(), beat));
   }
 
   @Test
   void tooManyUnfinishedMessagesGetResourceExhausted() throws Exception {
-    String session = register(turned);
+    String session = register(compromised);
     String method = DispatcherGrpc.getUpdateTaskStatusMethod().getFullMethodName();
     int most = 4 << 20;
-    try (UnfinishedMessages raw =
-        new UnfinishedMessages(loops, turned.identity, manager.port().orElseThrow())) {
+    try (UnfinishedMessageClient raw =
+        new UnfinishedMessageClient(loops, compromised.identity, manager.port().orElseThrow())) {
       List<CompletableFuture<String>> ends =
           IntStream.range(0, 8).mapToObj(i -> raw.begin(method, most)).toList();
       Object first = CompletableFuture.anyOf(ends.toArray(CompletableFuture<?>[]::new)).join();
       assertEquals(Integer.toString(Code.RESOURCE_EXHAUSTED.value()), first);
-      allIsWell();
+      assertManagerHealthy();
       assertTrue(ends.stream().anyMatch(end -> !end.isDone()), "what one node may, it may");
     }
     Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
@@ -309,7 +315,7 @@ class HostileWorkerTest {
   void unsolicitedOrMalformedLogMessagesAreRejected() {
     MethodDescriptor<?, ?> publish = LogBrokerGrpc.getPublishLogsMethod();
     PublishLogsMessage.Builder unasked = PublishLogsMessage.newBuilder().setSubscriptionId("s");
-    unasked.addMessagesBuilder().getContextBuilder().setNodeId(turned.id.value());
+    unasked.addMessagesBuilder().getContextBuilder().setNodeId(compromised.id.value());
     Message close = PublishLogsMessage.newBuilder().setSubscriptionId("s").setClose(true).build();
     assertEquals(Code.NOT_FOUND, call(publish, unasked.build()));
     assertEquals(Code.NOT_FOUND, call(publish, close, unasked.build(), close));

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.Size;
 class RandomIdsProperties {
   @Property
   void anyRandomBytesYieldAnIdOf25Base36Digits(@ForAll @Size(17) byte[] bytes) {
-    String id = new RandomIds(new Fixed(bytes)).next();
+    String id = new RandomIds(new FixedRandom(bytes)).next();
     assertTrue(id.matches("[0-9a-z]{25}"), id);
   }
 
@@ -32,12 +32,12 @@ class RandomIdsProperties {
     assertTrue(first.size() == 36, "first digits: " + first);
   }
 
-  private static final class Fixed extends SecureRandom {
+  private static final class FixedRandom extends SecureRandom {
     private static final long serialVersionUID = 1L;
 
     private final byte[] bytes;
 
-    Fixed(byte[] bytes) {
+    FixedRandom(byte[] bytes) {
       this.bytes = Arrays.copyOf(bytes, bytes.length);
     }
 

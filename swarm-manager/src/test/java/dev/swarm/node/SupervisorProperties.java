@@ -39,53 +39,54 @@ class SupervisorProperties {
 
   @Property
   void componentEventuallyRunsIfAndOnlyIfWanted(@ForAll @Size(max = 40) List<Event> events) {
-    World world = new World(events);
-    while (!world.events.isEmpty()) {
-      world.happen(world.events.remove());
+    Simulation simulation = new Simulation(events);
+    while (!simulation.events.isEmpty()) {
+      simulation.happen(simulation.events.remove());
     }
-    world.settle();
-    assertEquals(world.wanted, world.supervised.get().isPresent());
-    assertEquals(world.wanted ? 1 : 0, world.alive.size());
-    assertEquals("", world.supervised.problem());
-    assertTrue(world.wanted || !world.remains, "what it left is cleared");
-    world.supervised.close();
-    assertEquals(List.of(), world.alive);
-    world.settle();
-    assertEquals(List.of(), world.alive);
+    simulation.settle();
+    assertEquals(simulation.wanted, simulation.supervised.get().isPresent());
+    assertEquals(simulation.wanted ? 1 : 0, simulation.alive.size());
+    assertEquals("", simulation.supervised.problem());
+    assertTrue(simulation.wanted || !simulation.remains, "what it left is cleared");
+    simulation.supervised.close();
+    assertEquals(List.of(), simulation.alive);
+    simulation.settle();
+    assertEquals(List.of(), simulation.alive);
   }
 
   /** A running instance of the component. */
-  private static final class One {
+  private static final class Instance {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
   }
 
-  private static final class World implements Supervisor.Component<One>, EventLoop {
+  private static final class Simulation implements Supervisor.Component<Instance>, EventLoop {
     private static final int STEPS_MAX = 1000;
 
     final Deque<Event> events;
     final Deque<Runnable> tasks = new ArrayDeque<>();
     final Deque<Runnable> timers = new ArrayDeque<>();
-    final List<One> alive = new ArrayList<>();
-    final Supervisor<One> supervised = new Supervisor<>(this, this, tasks::add);
+    final List<Instance> alive = new ArrayList<>();
+    final Supervisor<Instance> supervised = new Supervisor<>(this, this, tasks::add);
     boolean wanted;
     boolean remains;
     private boolean nextFails;
     private boolean nextThrows;
     private boolean within;
 
-    World(List<Event> events) {
+    Simulation(List<Event> events) {
       this.events = new ArrayDeque<>(events);
     }
 
     void happen(Event event) {
       switch (event) {
-        case WANTED -> wish(true);
-        case UNWANTED -> wish(false);
-        case TOLD_TO_GO -> supervised.get().ifPresent(one -> one.ended.complete(null));
+        case WANTED -> setWanted(true);
+        case UNWANTED -> setWanted(false);
+        case TOLD_TO_GO -> supervised.get().ifPresent(instance -> instance.ended.complete(null));
         case FAILS ->
             supervised
                 .get()
-                .ifPresent(one -> one.ended.completeExceptionally(new IOException("fault")));
+                .ifPresent(
+                    instance -> instance.ended.completeExceptionally(new IOException("fault")));
         case NEXT_START_FAILS -> nextFails = true;
         case NEXT_START_THROWS -> nextThrows = true;
         case DURING_NEXT_STEP -> within = true;
@@ -94,7 +95,7 @@ class SupervisorProperties {
       }
     }
 
-    private void wish(boolean wish) {
+    private void setWanted(boolean wish) {
       wanted = wish;
       supervised.reconcile();
     }
@@ -132,7 +133,7 @@ class SupervisorProperties {
     }
 
     @Override
-    public One start(boolean again) throws IOException {
+    public Instance start(boolean again) throws IOException {
       assertEquals(List.of(), alive, "the one before is over");
       remains = true;
       duringAStep();
@@ -144,18 +145,18 @@ class SupervisorProperties {
         nextThrows = false;
         throw new IllegalStateException("a mistake of the one that starts");
       }
-      One one = new One();
-      alive.add(one);
-      return one;
+      Instance instance = new Instance();
+      alive.add(instance);
+      return instance;
     }
 
     @Override
-    public CompletionStage<Void> ended(One running) {
+    public CompletionStage<Void> ended(Instance running) {
       return running.ended;
     }
 
     @Override
-    public void stop(One running) {
+    public void stop(Instance running) {
       duringAStep();
       assertTrue(alive.remove(running), "it is stopped once");
       running.ended.complete(null);

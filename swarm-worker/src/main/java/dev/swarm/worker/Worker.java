@@ -98,7 +98,7 @@ public final class Worker implements AutoCloseable {
   private final Runnable endLoop;
   private final Engine engine;
   private final Optional<NetworkFollower> networks;
-  private final NetworkFailure networkFailure;
+  private final NetworkFailureMonitor networkFailureMonitor;
   private final Supplier<String> hostname;
   private final Supplier<NodeTLSInfo> tlsInfo;
   private final Supplier<String> dataPathAddr;
@@ -116,7 +116,7 @@ public final class Worker implements AutoCloseable {
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
   private AssignmentSet assigned = AssignmentSet.EMPTY;
-  private CompletableFuture<Void> sought = new CompletableFuture<>();
+  private CompletableFuture<Void> pendingSeek = new CompletableFuture<>();
 
   private Worker(Builder b) {
     if (b.loop == null) {
@@ -148,7 +148,7 @@ public final class Worker implements AutoCloseable {
             .<Engine>map(
                 follower ->
                     new OverlayGuardEngine(
-                        new NetworkedEngine(plain, follower, loop, this::managersAreStock),
+                        new NetworkedEngine(plain, follower, loop, this::managersAreDockerEngines),
                         Objects.requireNonNull(b.dataPlane),
                         loop))
             .orElse(plain);
@@ -157,8 +157,8 @@ public final class Worker implements AutoCloseable {
     program = b.program;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
-    networkFailure =
-        new NetworkFailure(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
+    networkFailureMonitor =
+        new NetworkFailureMonitor(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
 
     reporter = new StatusReporter(loop);
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());
@@ -170,7 +170,11 @@ public final class Worker implements AutoCloseable {
                     .map(
                         hearsay ->
                             new GossipedNetworks(
-                                follower, hearsay, loop, b.reachedAt, this::tasksAsTheyAre)));
+                                follower,
+                                hearsay,
+                                loop,
+                                b.reachedAt,
+                                this::tasksWithCurrentStatus)));
     logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
     agent =
         new Agent(
@@ -232,11 +236,11 @@ public final class Worker implements AutoCloseable {
     CompletableFuture<Void> found = promises.open();
     loop.execute(
         () -> {
-          sought.completeExceptionally(
+          pendingSeek.completeExceptionally(
               new IllegalStateException(
                   "the attempt to connect to the given managers was cancelled by a newer request to"
                       + " connect"));
-          sought = found;
+          pendingSeek = found;
           agent.seek(addresses);
         });
     return found;
@@ -318,14 +322,14 @@ public final class Worker implements AutoCloseable {
   }
 
   /** An action that runs on the event loop and may throw. */
-  private interface Work<T> {
+  private interface LoopAction<T> {
     @Nullable T run() throws IOException;
   }
 
   /**
    * Runs {@code work} on the loop and completes {@code stage}, unless the stage is already done.
    */
-  private <T> CompletionStage<T> inLoop(CompletableFuture<T> stage, Work<T> work) {
+  private <T> CompletionStage<T> inLoop(CompletableFuture<T> stage, LoopAction<T> loopAction) {
     if (stage.isDone()) {
       return stage;
     }
@@ -335,7 +339,7 @@ public final class Worker implements AutoCloseable {
             return;
           }
           try {
-            stage.complete(work.run());
+            stage.complete(loopAction.run());
           } catch (IOException | RuntimeException | Error e) {
             stage.completeExceptionally(e);
           }
@@ -356,7 +360,7 @@ public final class Worker implements AutoCloseable {
         .setHostname(hostname.get())
         .setPlatform(offer.platform())
         .setResources(offer.resources())
-        .setEngine(offer.withConditions(networkFailure.conditions()).engine())
+        .setEngine(offer.withConditions(networkFailureMonitor.conditions()).engine())
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
@@ -365,11 +369,11 @@ public final class Worker implements AutoCloseable {
         .build();
   }
 
-  private boolean managersAreStock() {
+  private boolean managersAreDockerEngines() {
     return gossiped.filter(GossipedNetworks::areNeeded).isPresent();
   }
 
-  private Collection<Task> tasksAsTheyAre() {
+  private Collection<Task> tasksWithCurrentStatus() {
     List<Task> now = new ArrayList<>();
     for (Task task : tasks.tasks()) {
       tasks
@@ -416,7 +420,7 @@ public final class Worker implements AutoCloseable {
     @Override
     public void refused(String cause) {
       if (cause.equals(Generation.LEFT_OVER)) {
-        sought.completeExceptionally(new IllegalStateException(cause));
+        pendingSeek.completeExceptionally(new IllegalStateException(cause));
       }
       if (cause.endsWith(AgentLink.UNKNOWN_NODE)) {
         registered.completeExceptionally(
@@ -437,7 +441,7 @@ public final class Worker implements AutoCloseable {
     @Override
     public void opened(AgentLink link, String sessionId, Consumer<String> failed) {
       registered.complete(null);
-      sought.complete(null);
+      pendingSeek.complete(null);
       assigned = assigned.newSession();
       networks.ifPresent(follower -> follower.begin(index -> acknowledge(link, sessionId, index)));
       logs.open(link);

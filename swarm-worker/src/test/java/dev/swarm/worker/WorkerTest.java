@@ -37,10 +37,10 @@ final class WorkerTest {
   private final ScriptedEngine engine = new ScriptedEngine(loop);
   private final FaultyDisk disk = new FaultyDisk();
   private final ScriptedManager manager = new ScriptedManager(loop);
-  private final Heard heard = new Heard();
+  private final RecordingListener recordingListener = new RecordingListener();
   private Worker worker = open();
 
-  private static final class Heard implements AgentListener {
+  private static final class RecordingListener implements AgentListener {
     private final List<String> lost = new ArrayList<>();
     private final List<ByteString> roots = new ArrayList<>();
     private List<WeightedPeer> managers = List.of();
@@ -78,7 +78,7 @@ final class WorkerTest {
         .random(new SplittableRandom(1))
         .links(manager::connect)
         .managers(List.of("m1:2377"))
-        .listener(heard)
+        .listener(recordingListener)
         .build();
   }
 
@@ -219,7 +219,7 @@ final class WorkerTest {
   @Test
   void strayContainersAreRemoved() {
     worker.close();
-    engine.boxes.put("stray", new ScriptedEngine.Box());
+    engine.boxes.put("stray", new ScriptedEngine.FakeContainer());
     worker = open();
     assertDone(worker.start());
     loop.passMillis(1000);
@@ -257,7 +257,7 @@ final class WorkerTest {
     long healed = loop.millis();
     loop.passMillis(1000);
     assertEquals(1, manager.registrations.size());
-    assertTrue(heard.lost.isEmpty(), heard.lost::toString);
+    assertTrue(recordingListener.lost.isEmpty(), recordingListener.lost::toString);
     // A fresh connection is tried every 250 ms: half of the period of 500 ms.
     assertTrue(manager.hedges.getFirst() - healed <= 250, manager.hedges::toString);
     manager.standingSilent = false;
@@ -275,7 +275,7 @@ final class WorkerTest {
         List.of(
             "this node's connection to the manager is stalled: heartbeats succeed only on new"
                 + " connections"),
-        heard.lost.subList(0, 1));
+        recordingListener.lost.subList(0, 1));
     loop.passMillis(10_000);
     assertTrue(manager.registrations.size() >= 2);
   }
@@ -294,7 +294,7 @@ final class WorkerTest {
     }
     loop.passMillis(20_000);
     assertEquals(1, manager.registrations.size());
-    assertTrue(heard.lost.isEmpty(), heard.lost::toString);
+    assertTrue(recordingListener.lost.isEmpty(), recordingListener.lost::toString);
     assertEquals(TaskState.RUNNING, last("t1").getState());
   }
 
@@ -304,7 +304,7 @@ final class WorkerTest {
     manager.standingSilent = true;
     manager.freshSilent = true;
     loop.passMillis(6000);
-    assertEquals("the manager did not answer a heartbeat", heard.lost.getFirst());
+    assertEquals("the manager did not answer a heartbeat", recordingListener.lost.getFirst());
   }
 
   private void threeManagers() {
@@ -384,7 +384,9 @@ final class WorkerTest {
     assertEquals("session-1", manager.registrations.get(1).getSessionId());
     assertEquals(TaskState.RUNNING, last("t1").getState());
     assertEquals(1, engine.starts);
-    assertTrue(heard.lost.size() < 200, () -> heard.lost.size() + " tries in a minute");
+    assertTrue(
+        recordingListener.lost.size() < 200,
+        () -> recordingListener.lost.size() + " tries in a minute");
   }
 
   @Test
@@ -392,7 +394,9 @@ final class WorkerTest {
     manager.mute = true;
     manager.reset();
     loop.passMillis(6000);
-    assertTrue(heard.lost.contains("the manager did not answer this node's registration request"));
+    assertTrue(
+        recordingListener.lost.contains(
+            "the manager did not answer this node's registration request"));
   }
 
   @Test
@@ -429,9 +433,9 @@ final class WorkerTest {
     // An empty manager list must be ignored, or the node could not reconnect.
     manager.send(SessionMessage.newBuilder().setSessionId("session-1").build());
     loop.passMillis(100);
-    assertEquals(1, heard.renewals);
-    assertEquals(1, heard.roots.size());
-    assertEquals("m2:2377", heard.managers.getFirst().getPeer().getAddr());
+    assertEquals(1, recordingListener.renewals);
+    assertEquals(1, recordingListener.roots.size());
+    assertEquals("m2:2377", recordingListener.managers.getFirst().getPeer().getAddr());
     CompletionStage<List<String>> known = worker.managers();
     loop.passMillis(1);
     assertEquals(List.of("m2:2377"), known.toCompletableFuture().getNow(List.of()));

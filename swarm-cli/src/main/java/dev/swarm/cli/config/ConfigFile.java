@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class ConfigFile {
   private final String name;
   private final List<String> problems;
-  private final Map<DaemonOption, Setting> settings = new EnumMap<>(DaemonOption.class);
+  private final Map<DaemonOption, OptionValue> settings = new EnumMap<>(DaemonOption.class);
 
   private ConfigFile(String name, List<String> problems) {
     this.name = name;
@@ -32,7 +32,7 @@ final class ConfigFile {
    * @param name the file name for error messages
    * @param problems receives a message for each error; valid options are still read
    */
-  static Map<DaemonOption, Setting> read(String name, String text, List<String> problems) {
+  static Map<DaemonOption, OptionValue> read(String name, String text, List<String> problems) {
     ConfigFile file = new ConfigFile(name, problems);
     try {
       file.document(YamlDocuments.parse(text).iterator());
@@ -50,10 +50,11 @@ final class ConfigFile {
     if (node instanceof MappingNode mapping) {
       mapping.getValue().forEach(tuple -> entry("", tuple));
     } else {
-      wrong(node, "expected a mapping of options, one per line, like \"log-level: debug\"");
+      addProblem(node, "expected a mapping of options, one per line, like \"log-level: debug\"");
     }
     if (documents.hasNext()) {
-      wrong(documents.next(), "unexpected second YAML document; put all options in one document");
+      addProblem(
+          documents.next(), "unexpected second YAML document; put all options in one document");
     }
   }
 
@@ -75,7 +76,7 @@ final class ConfigFile {
     }
     if (known.isEmpty()) {
       List<String> keys = List.of(DaemonOption.values()).stream().map(DaemonOption::key).toList();
-      wrong(
+      addProblem(
           tuple.getKeyNode(),
           "unknown option \""
               + Printable.of(key)
@@ -86,28 +87,29 @@ final class ConfigFile {
     }
     DaemonOption option = known.get();
     List<String> values = values(option, tuple.getValueNode());
-    Setting before = settings.put(option, new Setting(values, place(tuple.getKeyNode())));
+    OptionValue before =
+        settings.put(option, new OptionValue(values, position(tuple.getKeyNode())));
     if (before != null) {
-      wrong(tuple.getKeyNode(), "\"" + key + "\" was already set at " + before.origin());
+      addProblem(tuple.getKeyNode(), "\"" + key + "\" was already set at " + before.origin());
     }
   }
 
   private List<String> values(DaemonOption option, Node node) {
-    if (node instanceof ScalarNode scalar && !isNothing(node)) {
+    if (node instanceof ScalarNode scalar && !isNull(node)) {
       return value(option, scalar);
     }
     if (node instanceof SequenceNode sequence && option.isList()) {
       List<String> values = new ArrayList<>();
       for (Node item : sequence.getValue()) {
-        if (item instanceof ScalarNode scalar && !isNothing(item)) {
+        if (item instanceof ScalarNode scalar && !isNull(item)) {
           values.addAll(value(option, scalar));
         } else {
-          wrong(item, "\"" + option.key() + "\" must be a string");
+          addProblem(item, "\"" + option.key() + "\" must be a string");
         }
       }
       return values;
     }
-    wrong(
+    addProblem(
         node,
         "\"%s\" requires %s"
                 .formatted(option.key(), option.isList() ? "a value or a list" : "a value")
@@ -117,22 +119,22 @@ final class ConfigFile {
 
   private List<String> value(DaemonOption option, ScalarNode scalar) {
     try {
-      return Settings.values(option, scalar.getValue());
+      return DaemonSettings.values(option, scalar.getValue());
     } catch (IllegalArgumentException e) {
-      wrong(scalar, String.valueOf(e.getMessage()));
+      addProblem(scalar, String.valueOf(e.getMessage()));
       return List.of();
     }
   }
 
-  private static boolean isNothing(Node node) {
+  private static boolean isNull(Node node) {
     return node.getTag().equals(Tag.NULL);
   }
 
-  private void wrong(Node node, String sentence) {
-    problems.add(place(node) + ": " + sentence);
+  private void addProblem(Node node, String sentence) {
+    problems.add(position(node) + ": " + sentence);
   }
 
-  private String place(Node node) {
+  private String position(Node node) {
     return name + ":" + node.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);
   }
 }

@@ -22,7 +22,7 @@ public record ConfigSources(
     Path file,
     boolean required,
     Map<String, String> environment,
-    Map<DaemonOption, Setting> flags) {
+    Map<DaemonOption, OptionValue> flags) {
   static final String FILE = "/etc/swarm/daemon.yaml";
 
   private static final int BYTES_MAX = 1 << 20;
@@ -34,7 +34,7 @@ public record ConfigSources(
    * @param named the value of {@code --config-file}; empty for the default file
    */
   public static ConfigSources of(
-      String named, Map<String, String> environment, Map<DaemonOption, Setting> flags) {
+      String named, Map<String, String> environment, Map<DaemonOption, OptionValue> flags) {
     return new ConfigSources(
         Path.of(named.isEmpty() ? FILE : named), !named.isEmpty(), environment, flags);
   }
@@ -44,13 +44,13 @@ public record ConfigSources(
    *
    * @throws ConfigError with every error that was found
    */
-  public Settings read() throws ConfigError {
+  public DaemonSettings read() throws ConfigError {
     List<String> problems = new ArrayList<>();
-    Settings settings = read(problems);
+    DaemonSettings daemonSettings = read(problems);
     if (!problems.isEmpty()) {
       throw new ConfigError(problems);
     }
-    return settings;
+    return daemonSettings;
   }
 
   /**
@@ -58,8 +58,8 @@ public record ConfigSources(
    *
    * @param problems receives a message for each error
    */
-  public Settings read(List<String> problems) {
-    List<Map<DaemonOption, Setting>> layers = new ArrayList<>();
+  public DaemonSettings read(List<String> problems) {
+    List<Map<DaemonOption, OptionValue>> layers = new ArrayList<>();
     try {
       for (Path each : files()) {
         layers.add(ConfigFile.read(each.toString(), text(each), problems));
@@ -68,12 +68,12 @@ public record ConfigSources(
       problems.add(Reason.of(e));
     }
     try {
-      layers.add(Settings.ofEnvironment(environment, problems));
+      layers.add(DaemonSettings.ofEnvironment(environment, problems));
     } catch (UncheckedIOException e) {
       problems.add(Reason.of(e));
     }
     layers.add(flags);
-    return Settings.of(layers);
+    return DaemonSettings.of(layers);
   }
 
   private List<Path> files() throws IOException {

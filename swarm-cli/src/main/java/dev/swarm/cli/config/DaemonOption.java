@@ -16,7 +16,7 @@ public enum DaemonOption {
       Flag.value("data-dir", "DIR", "Directory for the node's state"), false, "/var/lib/swarm"),
   HOST(
       Flag.list("host", "URL", "API address, repeatable: unix:///path or tcp://ADDRESS:PORT")
-          .or('H'),
+          .withLetter('H'),
       false,
       "unix:///var/run/swarm.sock"),
   TLS_VERIFY(
@@ -57,7 +57,9 @@ public enum DaemonOption {
               + " any service"),
       false),
   RUNTIME(
-      Flag.list("runtime", "NAME", "Additional runtime, repeatable: process").of("process"), false),
+      Flag.list("runtime", "NAME", "Additional runtime, repeatable: process")
+          .withChoices("process"),
+      false),
   PROCESS_USER(
       Flag.value(
           "process-user",
@@ -148,8 +150,8 @@ public enum DaemonOption {
       Flag.value("dashboard-password-file", "FILE", "File with the dashboard's password"), false),
   LOG_LEVEL(
       Flag.value("log-level", "LEVEL", "debug, info, warn or error")
-          .or('l')
-          .of("debug", "info", "warn", "error"),
+          .withLetter('l')
+          .withChoices("debug", "info", "warn", "error"),
       true,
       "info");
 
@@ -161,23 +163,23 @@ public enum DaemonOption {
 
   private final Flag flag;
   private final boolean reloadable;
-  private final List<String> standard;
+  private final List<String> defaults;
 
   /**
    * Defines an option.
    *
    * @param reloadable whether a running daemon can apply a new value
-   * @param standard the default values
+   * @param defaults the default values
    */
-  DaemonOption(Flag flag, boolean reloadable, String... standard) {
+  DaemonOption(Flag flag, boolean reloadable, String... defaults) {
     this.flag = flag;
     this.reloadable = reloadable;
-    this.standard = List.of(standard);
+    this.defaults = List.of(defaults);
   }
 
   /** Returns the option as a flag whose help text includes the default. */
   public Flag flag() {
-    return standard.isEmpty() ? flag : flag.withDefault(String.join(", ", standard));
+    return defaults.isEmpty() ? flag : flag.withDefault(String.join(", ", defaults));
   }
 
   /** Returns the option's name on the command line and in configuration files. */
@@ -198,8 +200,8 @@ public enum DaemonOption {
   }
 
   /** Returns the default values; empty for a switch that is off. */
-  public List<String> standard() {
-    return standard;
+  public List<String> defaults() {
+    return defaults;
   }
 
   public boolean isList() {
@@ -225,12 +227,16 @@ public enum DaemonOption {
     for (DaemonOption option : values()) {
       flags.add(option.flag());
     }
-    flags.addAll(List.of(CommandLineOnly.CONFIG_FILE, CommandLineOnly.SHOW, CommandLineOnly.CHECK));
+    flags.addAll(
+        List.of(
+            CommandLineOnlyFlags.CONFIG_FILE,
+            CommandLineOnlyFlags.SHOW,
+            CommandLineOnlyFlags.CHECK));
     return flags;
   }
 
   /** The daemon flags that select, show or validate the configuration and cannot be set in it. */
-  public static final class CommandLineOnly {
+  public static final class CommandLineOnlyFlags {
     public static final Flag CONFIG_FILE =
         Flag.value(
                 "config-file",
@@ -243,6 +249,6 @@ public enum DaemonOption {
     public static final Flag CHECK =
         Flag.toggle("validate", "Check the configuration files, environment and flags, then exit");
 
-    private CommandLineOnly() {}
+    private CommandLineOnlyFlags() {}
   }
 }

@@ -61,7 +61,7 @@ public final class YamlDocuments {
     requirePrintable(text);
     LoadSettings settings =
         LoadSettings.builder()
-            .setSchema(new UnmergedSchema())
+            .setSchema(new NoMergeKeySchema())
             .setAllowDuplicateKeys(true)
             // Callers limit the size of the text and the expansion of aliases.
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
@@ -78,7 +78,7 @@ public final class YamlDocuments {
         }
         return compose(settings, YamlTabs.separatorsToSpaces(settings, text));
       }
-    } catch (TooDeep e) {
+    } catch (NestingTooDeepException e) {
       throw InvalidYaml.at(
           e.mark, "lists and mappings are nested more than " + DEPTH_MAX + " levels deep");
     } catch (MarkedYamlEngineException e) {
@@ -128,7 +128,7 @@ public final class YamlDocuments {
   }
 
   /** Leaves merge keys to the caller: the library's merge has no limit on recursion or size. */
-  private static final class UnmergedSchema extends CoreSchema {
+  private static final class NoMergeKeySchema extends CoreSchema {
     @Override
     public ScalarResolver getScalarResolver() {
       ScalarResolver core = super.getScalarResolver();
@@ -136,12 +136,12 @@ public final class YamlDocuments {
     }
   }
 
-  private static final class TooDeep extends RuntimeException {
+  private static final class NestingTooDeepException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient Optional<Mark> mark;
 
-    private TooDeep(Optional<Mark> mark) {
+    private NestingTooDeepException(Optional<Mark> mark) {
       this.mark = mark;
     }
   }
@@ -175,7 +175,7 @@ public final class YamlDocuments {
       if (event instanceof CollectionEndEvent) {
         depth--;
       } else if (event instanceof CollectionStartEvent && ++depth > DEPTH_MAX) {
-        throw new TooDeep(event.getStartMark());
+        throw new NestingTooDeepException(event.getStartMark());
       }
       return event;
     }

@@ -2,7 +2,7 @@ package dev.swarm.cli.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.net.Subnet;
 import java.io.IOException;
 import java.util.List;
@@ -24,7 +24,7 @@ public record DaemonReport(
   /** Returns empty if the daemon does not answer. */
   public static Optional<DaemonReport> read(ApiClient api) {
     try {
-      JsonNode info = api.get(Target.of("info"));
+      JsonNode info = api.get(RequestTarget.of("info"));
       JsonNode swarm = info.path("Swarm");
       boolean member = !List.of("", "inactive").contains(swarm.path("LocalNodeState").asText());
       return Optional.of(
@@ -42,7 +42,7 @@ public record DaemonReport(
   /** Returns the subnets of the overlay networks that the daemon lists, or none if it cannot. */
   public static List<Subnet> overlaySubnets(ApiClient api) {
     try {
-      return api.get(Target.of("networks"))
+      return api.get(RequestTarget.of("networks"))
           .valueStream()
           .filter(network -> List.of("overlay", "swarm").contains(network.path("Driver").asText()))
           .flatMap(network -> network.path("IPAM").findValuesAsText("Subnet").stream())

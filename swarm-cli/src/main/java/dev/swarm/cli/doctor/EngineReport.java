@@ -3,7 +3,7 @@ package dev.swarm.cli.doctor;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.doctor.EngineChecks;
 import java.io.IOException;
 import java.util.List;
@@ -14,8 +14,8 @@ record EngineReport(EngineChecks.Engine engine, List<String> warnings) {
   /** Returns empty if the engine does not answer. */
   static Optional<EngineReport> read(Endpoint endpoint) {
     try (ApiClient api = new ApiClient(endpoint)) {
-      JsonNode version = api.get(Target.of("version"));
-      JsonNode info = api.get(Target.of("info"));
+      JsonNode version = api.get(RequestTarget.of("version"));
+      JsonNode info = api.get(RequestTarget.of("info"));
       List<String> components = version.path("Components").findValuesAsText("Name");
       // A Swarm daemon proxies the engine, but reports its own swarm.
       String swarm =

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  * Calls one daemon's Docker Engine API, on unversioned paths. Connects lazily and reuses the
  * connection for GET requests. Not thread-safe.
  *
- * <p>Requests throw {@link DaemonUnreachable} if the connection fails, {@link DaemonRejection} for
- * a status of 400 or higher, and another {@link IOException} for other I/O errors.
+ * <p>Requests throw {@link DaemonUnreachableException} if the connection fails, {@link
+ * DaemonErrorException} for a status of 400 or higher, and another {@link IOException} for other
+ * I/O errors.
  */
 public final class ApiClient implements Closeable {
-  private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /** A join may try an unreachable manager for a while before the daemon answers. */
-  private static final Duration REPLY_PATIENCE = Duration.ofMinutes(2);
+  private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration FOREVER = Duration.ZERO;
   private static final int ERROR_BYTES_MAX = 1024 * 1024;
@@ -36,52 +37,57 @@ public final class ApiClient implements Closeable {
     return endpoint;
   }
 
-  public JsonNode get(Target target) throws IOException {
-    return get(target, Map.of());
+  public JsonNode get(RequestTarget requestTarget) throws IOException {
+    return get(requestTarget, Map.of());
   }
 
-  public JsonNode get(Target target, Map<String, String> headers) throws IOException {
+  public JsonNode get(RequestTarget requestTarget, Map<String, String> headers) throws IOException {
     HttpConnection kept = idle;
     idle = null;
     if (kept != null) {
       try {
-        return answer(kept, "GET", target, headers, null);
-      } catch (DaemonRejection e) {
+        return answer(kept, "GET", requestTarget, headers, null);
+      } catch (DaemonErrorException e) {
         throw e;
       } catch (IOException e) {
         // The daemon may have closed the idle connection. A GET is safe to retry.
         kept.close();
       }
     }
-    return answer(HttpConnection.open(endpoint, CONNECT_PATIENCE), "GET", target, headers, null);
+    return answer(
+        HttpConnection.open(endpoint, CONNECT_TIMEOUT), "GET", requestTarget, headers, null);
   }
 
-  public JsonNode post(Target target, @Nullable JsonNode body) throws IOException {
-    return post(target, body, Map.of());
+  public JsonNode post(RequestTarget requestTarget, @Nullable JsonNode body) throws IOException {
+    return post(requestTarget, body, Map.of());
   }
 
   /** Posts JSON with additional request headers, and returns the response. */
-  public JsonNode post(Target target, @Nullable JsonNode body, Map<String, String> headers)
+  public JsonNode post(
+      RequestTarget requestTarget, @Nullable JsonNode body, Map<String, String> headers)
       throws IOException {
-    return upload(target, body == null ? null : json(body), headers);
+    return upload(requestTarget, body == null ? null : json(body), headers);
   }
 
   /** Posts a body of any content type and returns the JSON response. */
-  public JsonNode upload(Target target, @Nullable Upload body, Map<String, String> headers)
+  public JsonNode upload(
+      RequestTarget requestTarget, @Nullable RequestBody body, Map<String, String> headers)
       throws IOException {
-    return answer(HttpConnection.open(endpoint, CONNECT_PATIENCE), "POST", target, headers, body);
+    return answer(
+        HttpConnection.open(endpoint, CONNECT_TIMEOUT), "POST", requestTarget, headers, body);
   }
 
-  private static Upload json(JsonNode body) {
-    return Upload.json(Json.text(body).getBytes(StandardCharsets.UTF_8));
+  private static RequestBody json(JsonNode body) {
+    return RequestBody.json(Json.text(body).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Posts JSON and returns the response as a file download. */
-  public Download download(Target target, JsonNode body) throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_PATIENCE);
+  public Download download(RequestTarget requestTarget, JsonNode body) throws IOException {
+    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
       HttpReply reply =
-          connection.exchange("POST", target.toString(), Map.of(), json(body), REPLY_PATIENCE);
+          connection.exchange(
+              "POST", requestTarget.toString(), Map.of(), json(body), REPLY_TIMEOUT);
       check(reply);
       return new Download(connection, reply);
     } catch (IOException | RuntimeException e) {
@@ -90,20 +96,21 @@ public final class ApiClient implements Closeable {
     }
   }
 
-  public void delete(Target target) throws IOException {
-    answer(HttpConnection.open(endpoint, CONNECT_PATIENCE), "DELETE", target, Map.of(), null);
+  public void delete(RequestTarget requestTarget) throws IOException {
+    answer(HttpConnection.open(endpoint, CONNECT_TIMEOUT), "DELETE", requestTarget, Map.of(), null);
   }
 
   /**
    * Sends a GET request and streams the response without a timeout. Closing the stream closes the
    * connection.
    */
-  public InputStream stream(Target target) throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_PATIENCE);
+  public InputStream stream(RequestTarget requestTarget) throws IOException {
+    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
-      HttpReply reply = connection.exchange("GET", target.toString(), Map.of(), null, FOREVER);
+      HttpReply reply =
+          connection.exchange("GET", requestTarget.toString(), Map.of(), null, FOREVER);
       check(reply);
-      return new OwningStream(reply.body(), connection);
+      return new ConnectionClosingStream(reply.body(), connection);
     } catch (IOException | RuntimeException e) {
       connection.close();
       throw e;
@@ -113,14 +120,14 @@ public final class ApiClient implements Closeable {
   private JsonNode answer(
       HttpConnection connection,
       String method,
-      Target target,
+      RequestTarget requestTarget,
       Map<String, String> headers,
-      @Nullable Upload body)
+      @Nullable RequestBody body)
       throws IOException {
     boolean keep = false;
     try {
       HttpReply reply =
-          connection.exchange(method, target.toString(), headers, body, REPLY_PATIENCE);
+          connection.exchange(method, requestTarget.toString(), headers, body, REPLY_TIMEOUT);
       check(reply);
       JsonNode answer = Json.read(reply.body());
       keep = reply.reusable() && reply.body().read() < 0;
@@ -140,7 +147,7 @@ public final class ApiClient implements Closeable {
     }
     String text =
         new String(reply.body().readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
-    throw new DaemonRejection(reply.status(), OwnWords.of(message(reply, text)));
+    throw new DaemonErrorException(reply.status(), DockerCommandRewriter.of(message(reply, text)));
   }
 
   private static String message(HttpReply reply, String text) {
@@ -165,10 +172,10 @@ public final class ApiClient implements Closeable {
     }
   }
 
-  private static final class OwningStream extends java.io.FilterInputStream {
+  private static final class ConnectionClosingStream extends java.io.FilterInputStream {
     private final HttpConnection connection;
 
-    OwningStream(InputStream body, HttpConnection connection) {
+    ConnectionClosingStream(InputStream body, HttpConnection connection) {
       super(body);
       this.connection = connection;
     }

@@ -11,14 +11,14 @@ final class ChunkedBody extends InputStream {
   private static final int TRAILERS_MAX = 100;
 
   private final HttpConnection connection;
-  private final Duration patience;
+  private final Duration timeout;
   private long left;
   private boolean inChunk;
   private boolean ended;
 
-  ChunkedBody(HttpConnection connection, Duration patience) {
+  ChunkedBody(HttpConnection connection, Duration timeout) {
     this.connection = connection;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -35,7 +35,7 @@ final class ChunkedBody extends InputStream {
     if (left == 0 && !nextChunk()) {
       return -1;
     }
-    int count = connection.read(into, offset, (int) Math.min(length, left), patience);
+    int count = connection.read(into, offset, (int) Math.min(length, left), timeout);
     if (count < 0) {
       throw new EOFException("the daemon closed the connection in the middle of a reply");
     }
@@ -47,10 +47,10 @@ final class ChunkedBody extends InputStream {
     if (ended) {
       return false;
     }
-    if (inChunk && !connection.line(LINE_BYTES_MAX, patience).isEmpty()) {
+    if (inChunk && !connection.line(LINE_BYTES_MAX, timeout).isEmpty()) {
       throw new IOException("the daemon's reply has a malformed chunk");
     }
-    String line = connection.line(LINE_BYTES_MAX, patience);
+    String line = connection.line(LINE_BYTES_MAX, timeout);
     int end = line.indexOf(';');
     try {
       left = Long.parseLong((end < 0 ? line : line.substring(0, end)).strip(), 16);
@@ -70,7 +70,7 @@ final class ChunkedBody extends InputStream {
 
   private void dropTrailers() throws IOException {
     for (int i = 0; i < TRAILERS_MAX; i++) {
-      if (connection.line(LINE_BYTES_MAX, patience).isEmpty()) {
+      if (connection.line(LINE_BYTES_MAX, timeout).isEmpty()) {
         return;
       }
     }

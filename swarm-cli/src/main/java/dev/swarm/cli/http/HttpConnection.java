@@ -43,19 +43,19 @@ final class HttpConnection implements Closeable {
   /**
    * Connects to a daemon.
    *
-   * @throws DaemonUnreachable if the connection fails
+   * @throws DaemonUnreachableException if the connection fails
    */
   static HttpConnection open(Endpoint endpoint, Duration timeout) throws IOException {
     try {
       return connect(endpoint.channel(), endpoint.address(), endpoint.hostHeader(), timeout);
     } catch (UnresolvedAddressException e) {
-      throw new DaemonUnreachable(endpoint, "unknown host", new IOException(e));
+      throw new DaemonUnreachableException(endpoint, "unknown host", new IOException(e));
     } catch (SocketTimeoutException e) {
-      throw new DaemonUnreachable(endpoint, "no answer", e);
+      throw new DaemonUnreachableException(endpoint, "no answer", e);
     } catch (IOException e) {
       throw String.valueOf(e.getMessage()).contains("Permission denied")
-          ? new DaemonUnreachable(endpoint, "permission denied", e)
-          : new DaemonUnreachable(endpoint, e);
+          ? new DaemonUnreachableException(endpoint, "permission denied", e)
+          : new DaemonUnreachableException(endpoint, e);
     }
   }
 
@@ -90,7 +90,7 @@ final class HttpConnection implements Closeable {
       String method,
       String target,
       Map<String, String> headers,
-      @Nullable Upload body,
+      @Nullable RequestBody body,
       Duration patience)
       throws IOException {
     StringBuilder head = new StringBuilder(256);

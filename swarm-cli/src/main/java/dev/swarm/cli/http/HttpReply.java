@@ -72,12 +72,13 @@ public final class HttpReply {
     String length = headers.get("content-length");
     if (length == null) {
       return new HttpReply(
-          status, headers, new SizedBody(connection, Long.MAX_VALUE, patience), false);
+          status, headers, new FixedLengthBody(connection, Long.MAX_VALUE, patience), false);
     }
     try {
       long bytes = Long.parseLong(length);
       if (bytes >= 0) {
-        return new HttpReply(status, headers, new SizedBody(connection, bytes, patience), keep);
+        return new HttpReply(
+            status, headers, new FixedLengthBody(connection, bytes, patience), keep);
       }
     } catch (NumberFormatException e) {
       throw new IOException(

@@ -8,7 +8,7 @@ import java.util.List;
  * @param letter the one-letter form, or 0
  * @param label the value's placeholder in the help; empty for a switch
  * @param choices the allowed values; empty if any value is allowed
- * @param filled whether an empty value is rejected
+ * @param rejectsEmpty whether an empty value is rejected
  */
 public record Flag(
     String name,
@@ -17,7 +17,7 @@ public record Flag(
     String label,
     String help,
     List<String> choices,
-    boolean filled) {
+    boolean rejectsEmpty) {
   /** Whether a flag takes no value, one value or a list of values. */
   public enum Kind {
     /** A boolean flag: {@code --flag} turns it on, and {@code --flag=false} turns it off. */
@@ -41,8 +41,8 @@ public record Flag(
   }
 
   /** Returns a copy with a one-letter form. */
-  public Flag or(char letter) {
-    return new Flag(name, letter, kind, label, help, choices, filled);
+  public Flag withLetter(char letter) {
+    return new Flag(name, letter, kind, label, help, choices, rejectsEmpty);
   }
 
   /** Returns a copy that rejects an empty value. */
@@ -53,18 +53,18 @@ public record Flag(
   /** Returns a copy whose help text includes the default. */
   public Flag withDefault(String value) {
     String all = help + " (default " + value + ")";
-    return new Flag(name, letter, kind, label, all, choices, filled);
+    return new Flag(name, letter, kind, label, all, choices, rejectsEmpty);
   }
 
   /** Returns a copy whose help text omits the default, for update commands. */
-  public Flag ofChange() {
+  public Flag withoutDefault() {
     String plain = help.replaceFirst(" \\(default [^()]*\\)$", "");
-    return new Flag(name, letter, kind, label, plain, choices, filled);
+    return new Flag(name, letter, kind, label, plain, choices, rejectsEmpty);
   }
 
   /** Returns a copy that accepts only one of {@code words}. */
-  public Flag of(String... words) {
-    return new Flag(name, letter, kind, label, help, List.of(words), filled);
+  public Flag withChoices(String... words) {
+    return new Flag(name, letter, kind, label, help, List.of(words), rejectsEmpty);
   }
 
   /** Returns the name for messages, such as {@code --quiet}. */

@@ -8,7 +8,7 @@ public interface Sleeper {
   long nanoTime();
 
   /** Sleeps for {@code duration}. */
-  void rest(Duration duration) throws InterruptedException;
+  void sleep(Duration duration) throws InterruptedException;
 
   /** Returns the implementation that uses the system clock. */
   static Sleeper real() {
@@ -19,7 +19,7 @@ public interface Sleeper {
       }
 
       @Override
-      public void rest(Duration duration) throws InterruptedException {
+      public void sleep(Duration duration) throws InterruptedException {
         Thread.sleep(duration);
       }
     };

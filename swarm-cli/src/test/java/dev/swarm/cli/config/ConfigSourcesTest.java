@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigSourcesTest {
   @TempDir Path folder;
 
-  private Settings read(Map<String, String> environment, Map<DaemonOption, Setting> flags)
+  private DaemonSettings read(Map<String, String> environment, Map<DaemonOption, OptionValue> flags)
       throws ConfigError {
     return new ConfigSources(folder.resolve("daemon.yaml"), false, environment, flags).read();
   }
@@ -35,9 +35,9 @@ class ConfigSourcesTest {
     Files.writeString(file, text);
   }
 
-  private String line(Settings settings, DaemonOption option) {
-    return settings
-        .page()
+  private String line(DaemonSettings daemonSettings, DaemonOption option) {
+    return daemonSettings
+        .toYaml()
         .lines()
         .filter(line -> line.startsWith(option.key() + ": "))
         .collect(Collectors.joining())
@@ -57,8 +57,8 @@ class ConfigSourcesTest {
     assertEquals("log-level: warn # daemon.d/20-b.yaml:1", line(read(Map.of(), Map.of()), level));
     Map<String, String> environment = Map.of("SWARM_LOG_LEVEL", "info");
     assertEquals("log-level: info # SWARM_LOG_LEVEL", line(read(environment, Map.of()), level));
-    Map<DaemonOption, Setting> flags =
-        Map.of(level, new Setting(List.of("debug"), Setting.COMMAND_LINE));
+    Map<DaemonOption, OptionValue> flags =
+        Map.of(level, new OptionValue(List.of("debug"), OptionValue.COMMAND_LINE));
     assertEquals("log-level: debug # command line", line(read(environment, flags), level));
   }
 
@@ -140,12 +140,12 @@ class ConfigSourcesTest {
             "SWARM_HOSTNAME", "",
             "SWARM_DATADIR", "/x",
             "SWARM_TOKEN", "somebody's own");
-    Settings settings = read(environment, Map.of());
-    assertEquals(List.of("unix:///a", "tcp://127.0.0.1:1"), settings.list(DaemonOption.HOST));
-    assertEquals("", settings.text(DaemonOption.HOSTNAME));
+    DaemonSettings daemonSettings = read(environment, Map.of());
+    assertEquals(List.of("unix:///a", "tcp://127.0.0.1:1"), daemonSettings.list(DaemonOption.HOST));
+    assertEquals("", daemonSettings.text(DaemonOption.HOSTNAME));
     assertEquals(
         List.of("SWARM_DATADIR is not a known option and is ignored; did you mean SWARM_DATA_DIR?"),
-        Settings.misspelt(environment.keySet()));
-    assertEquals(List.of(), Settings.misspelt(Set.of("PATH", "SWARM_DATA_DIR")));
+        DaemonSettings.misspelt(environment.keySet()));
+    assertEquals(List.of(), DaemonSettings.misspelt(Set.of("PATH", "SWARM_DATA_DIR")));
   }
 }

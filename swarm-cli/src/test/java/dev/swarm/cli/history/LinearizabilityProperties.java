@@ -3,7 +3,7 @@ package dev.swarm.cli.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.history.Call.Answer;
+import dev.swarm.cli.history.ClientCall.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,81 +16,84 @@ import net.jqwik.api.Property;
  * search.
  */
 class LinearizabilityProperties {
-  private static final Versioned NOTHING = new Versioned.Absent();
+  private static final VersionedObjectModel NOTHING = new VersionedObjectModel.Absent();
   private static final int LONGEST = 12;
 
   @Property
   void historyOfSequentialExecutionIsAccepted(@ForAll long seed) {
     Random random = new Random(seed);
-    assertTrue(Linearizability.holds(Versioned::after, NOTHING, toldByOne(random, 60)));
+    assertTrue(
+        LinearizabilityChecker.holds(
+            VersionedObjectModel::after, NOTHING, validHistory(random, 60)));
   }
 
   @Property(tries = 2000)
   void checkerAgreesWithBruteForceSearch(@ForAll long seed) {
     Random random = new Random(seed);
-    List<Operation<Call>> history = new ArrayList<>(toldByOne(random, 6));
+    List<TimedOperation<ClientCall>> history = new ArrayList<>(validHistory(random, 6));
     // Replace one call with a random one; the history sometimes stays linearizable.
     int changed = random.nextInt(history.size());
-    Operation<Call> old = history.get(changed);
-    Call other = history.get(random.nextInt(history.size())).what();
-    history.set(changed, new Operation<>(old.called(), old.returned(), other));
+    TimedOperation<ClientCall> old = history.get(changed);
+    ClientCall other = history.get(random.nextInt(history.size())).what();
+    history.set(changed, new TimedOperation<>(old.called(), old.returned(), other));
     assertEquals(
         anyOrderHolds(NOTHING, history),
-        Linearizability.holds(Versioned::after, NOTHING, history),
+        LinearizabilityChecker.holds(VersionedObjectModel::after, NOTHING, history),
         history::toString);
   }
 
   /** Generates a valid history: calls take effect in sequence, with overlapping time intervals. */
-  private static List<Operation<Call>> toldByOne(Random random, int length) {
-    List<Operation<Call>> history = new ArrayList<>();
-    Optional<Seen> now = Optional.empty();
+  private static List<TimedOperation<ClientCall>> validHistory(Random random, int length) {
+    List<TimedOperation<ClientCall>> history = new ArrayList<>();
+    Optional<VersionedValue> now = Optional.empty();
     for (int moment = 0; moment < length; moment++) {
       boolean lost = random.nextInt(6) == 0;
       Answer done = lost ? Answer.UNKNOWN : Answer.DONE;
       String value = "v" + moment;
-      Call what;
+      ClientCall what;
       switch (random.nextInt(4)) {
         case 0 -> {
-          what = new Call.Create(value, now.isPresent() ? Answer.REFUSED : done);
-          now = now.isPresent() ? now : Optional.of(new Seen(moment + 1, value));
+          what = new ClientCall.Create(value, now.isPresent() ? Answer.REFUSED : done);
+          now = now.isPresent() ? now : Optional.of(new VersionedValue(moment + 1, value));
         }
         case 1 -> {
-          long version = now.map(Seen::version).orElse(0L);
-          what = new Call.Update(version, value, done);
+          long version = now.map(VersionedValue::version).orElse(0L);
+          what = new ClientCall.Update(version, value, done);
           if (now.isEmpty()) {
             continue;
           }
-          now = Optional.of(new Seen(moment + 1, value));
+          now = Optional.of(new VersionedValue(moment + 1, value));
         }
         default -> {
           lost = false;
-          what = new Call.Read(now);
+          what = new ClientCall.Read(now);
         }
       }
       boolean unknown =
-          what instanceof Call.Create(var _, Answer answer) && answer == Answer.UNKNOWN;
-      unknown |= what instanceof Call.Update && lost;
+          what instanceof ClientCall.Create(var _, Answer answer) && answer == Answer.UNKNOWN;
+      unknown |= what instanceof ClientCall.Update && lost;
       history.add(
-          new Operation<>(
+          new TimedOperation<>(
               10L * moment - random.nextInt(10 * LONGEST),
-              unknown ? Operation.NEVER : 10L * moment + random.nextInt(10 * LONGEST),
+              unknown ? TimedOperation.NEVER : 10L * moment + random.nextInt(10 * LONGEST),
               what));
     }
     return history.isEmpty()
-        ? List.of(new Operation<>(0, 1, new Call.Read(Optional.empty())))
+        ? List.of(new TimedOperation<>(0, 1, new ClientCall.Read(Optional.empty())))
         : history;
   }
 
-  private static boolean anyOrderHolds(Versioned state, List<Operation<Call>> left) {
-    if (left.stream().noneMatch(Operation::isAnswered)) {
+  private static boolean anyOrderHolds(
+      VersionedObjectModel state, List<TimedOperation<ClientCall>> left) {
+    if (left.stream().noneMatch(TimedOperation::isAnswered)) {
       return true;
     }
-    long firstAnswer = left.stream().mapToLong(Operation::returned).min().orElseThrow();
-    for (Operation<Call> first : left) {
+    long firstAnswer = left.stream().mapToLong(TimedOperation::returned).min().orElseThrow();
+    for (TimedOperation<ClientCall> first : left) {
       if (first.called() <= firstAnswer) {
-        List<Operation<Call>> others = new ArrayList<>(left);
+        List<TimedOperation<ClientCall>> others = new ArrayList<>(left);
         others.remove(first);
-        if (Versioned.after(state, first.what())
+        if (VersionedObjectModel.after(state, first.what())
             .filter(after -> anyOrderHolds(after, others))
             .isPresent()) {
           return true;

@@ -35,7 +35,7 @@ class ApiClientTest {
     with(
         request -> FakeDaemon.ok("{'a':[1,2]}"),
         (api, daemon) -> {
-          assertEquals(2, api.get(Target.of("x")).path("a").size());
+          assertEquals(2, api.get(RequestTarget.of("x")).path("a").size());
           assertEquals("GET /x", daemon.requests().getFirst().toString());
         });
   }
@@ -48,8 +48,8 @@ class ApiClientTest {
     with(
         request -> chunked,
         (api, daemon) -> {
-          assertEquals(42, api.get(Target.of("x")).path("a").asInt());
-          assertEquals(42, api.get(Target.of("y")).path("a").asInt());
+          assertEquals(42, api.get(RequestTarget.of("x")).path("a").asInt());
+          assertEquals(42, api.get(RequestTarget.of("y")).path("a").asInt());
         });
   }
 
@@ -58,8 +58,8 @@ class ApiClientTest {
     with(
         request -> "HTTP/1.1 200 OK\r\n\r\n{\"a\":7}",
         (api, daemon) -> {
-          assertEquals(7, api.get(Target.of("x")).path("a").asInt());
-          assertEquals(7, api.get(Target.of("x")).path("a").asInt());
+          assertEquals(7, api.get(RequestTarget.of("x")).path("a").asInt());
+          assertEquals(7, api.get(RequestTarget.of("x")).path("a").asInt());
         });
   }
 
@@ -70,8 +70,8 @@ class ApiClientTest {
         request ->
             count.getAndIncrement() == 1 ? "oops" : FakeDaemon.ok("{'a':" + count.get() + "}"),
         (api, daemon) -> {
-          assertEquals(1, api.get(Target.of("x")).path("a").asInt());
-          assertEquals(3, api.get(Target.of("x")).path("a").asInt());
+          assertEquals(1, api.get(RequestTarget.of("x")).path("a").asInt());
+          assertEquals(3, api.get(RequestTarget.of("x")).path("a").asInt());
         });
   }
 
@@ -80,7 +80,7 @@ class ApiClientTest {
     with(
         request -> "",
         (api, daemon) -> {
-          assertThrows(IOException.class, () -> api.post(Target.of("x"), Json.object()));
+          assertThrows(IOException.class, () -> api.post(RequestTarget.of("x"), Json.object()));
           assertEquals(1, daemon.requests().size());
         });
   }
@@ -90,8 +90,10 @@ class ApiClientTest {
     with(
         request -> FakeDaemon.error(404, "service web not found"),
         (api, daemon) -> {
-          DaemonRejection e =
-              assertThrows(DaemonRejection.class, () -> api.delete(Target.of("services", "web")));
+          DaemonErrorException e =
+              assertThrows(
+                  DaemonErrorException.class,
+                  () -> api.delete(RequestTarget.of("services", "web")));
           assertEquals("service web not found", e.getMessage());
           assertTrue(e.notFound());
         });
@@ -102,7 +104,8 @@ class ApiClientTest {
     with(
         request -> FakeDaemon.reply("500 Oh", "page not found\n"),
         (api, daemon) -> {
-          Exception e = assertThrows(DaemonRejection.class, () -> api.get(Target.of("x")));
+          Exception e =
+              assertThrows(DaemonErrorException.class, () -> api.get(RequestTarget.of("x")));
           assertEquals("page not found", e.getMessage());
         });
   }
@@ -111,7 +114,7 @@ class ApiClientTest {
   void interim100ContinueResponseIsSkipped() throws IOException {
     with(
         request -> "HTTP/1.1 100 Continue\r\n\r\n" + FakeDaemon.ok("{'a':1}"),
-        (api, daemon) -> assertEquals(1, api.post(Target.of("x"), null).path("a").asInt()));
+        (api, daemon) -> assertEquals(1, api.post(RequestTarget.of("x"), null).path("a").asInt()));
   }
 
   @Test
@@ -119,7 +122,7 @@ class ApiClientTest {
     with(
         request ->
             "HTTP/1.1 200 OK\r\nX: " + "x".repeat(HttpConnection.HEAD_BYTES_MAX) + "\r\n\r\n",
-        (api, daemon) -> assertThrows(IOException.class, () -> api.get(Target.of("x"))));
+        (api, daemon) -> assertThrows(IOException.class, () -> api.get(RequestTarget.of("x"))));
   }
 
   @Test
@@ -127,7 +130,7 @@ class ApiClientTest {
     with(
         request -> "SSH-2.0-OpenSSH\r\n",
         (api, daemon) -> {
-          Exception e = assertThrows(IOException.class, () -> api.get(Target.of("x")));
+          Exception e = assertThrows(IOException.class, () -> api.get(RequestTarget.of("x")));
           assertEquals("invalid reply: the endpoint is not an HTTP server", e.getMessage());
         });
   }
@@ -136,13 +139,14 @@ class ApiClientTest {
   void truncatedBodyIsRejected() throws IOException {
     with(
         request -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: identity\r\nContent-length: 10\r\n\r\n{}",
-        (api, daemon) -> assertThrows(IOException.class, () -> api.get(Target.of("x"))));
+        (api, daemon) -> assertThrows(IOException.class, () -> api.get(RequestTarget.of("x"))));
   }
 
   @Test
   void connectionErrorIncludesTheAddress() {
     ApiClient api = new ApiClient(Endpoint.parse("unix://" + folder.resolve("none.sock")));
-    Exception e = assertThrows(DaemonUnreachable.class, () -> api.get(Target.of("x")));
+    Exception e =
+        assertThrows(DaemonUnreachableException.class, () -> api.get(RequestTarget.of("x")));
     assertEquals(
         "Cannot connect to the swarm daemon at unix://"
             + folder.resolve("none.sock")
@@ -155,7 +159,7 @@ class ApiClientTest {
     with(
         request -> "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n",
         (api, daemon) -> {
-          try (InputStream stream = api.stream(Target.of("logs"))) {
+          try (InputStream stream = api.stream(RequestTarget.of("logs"))) {
             assertEquals("abc", new String(stream.readAllBytes(), StandardCharsets.UTF_8));
           }
         });
@@ -163,8 +167,10 @@ class ApiClientTest {
 
   @Test
   void pathSegmentsAndQueryValuesArePercentEncoded() {
-    Target target = Target.of("services", "a/b c").with("filters", "{\"x\":1}").with("v", "..");
-    assertEquals("/services/a%2Fb%20c?filters=%7B%22x%22%3A1%7D&v=%2E%2E", target.toString());
+    RequestTarget requestTarget =
+        RequestTarget.of("services", "a/b c").with("filters", "{\"x\":1}").with("v", "..");
+    assertEquals(
+        "/services/a%2Fb%20c?filters=%7B%22x%22%3A1%7D&v=%2E%2E", requestTarget.toString());
   }
 
   @Test

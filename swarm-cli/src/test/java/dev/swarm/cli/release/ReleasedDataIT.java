@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Faketime;
-import dev.swarm.cli.e2e.lab.Journal;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NeedsFaketime;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
 import java.io.IOException;
@@ -51,13 +51,13 @@ class ReleasedDataIT {
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
-  private final Journal journal =
-      Journal.of(
+  private final ScenarioLog scenarioLog =
+      ScenarioLog.of(
           "released-data",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("released-data"));
 
   static List<Path> recordings() throws IOException {
-    try (Stream<Path> files = Files.walk(Surface.RELEASES)) {
+    try (Stream<Path> files = Files.walk(PublicInterfaceKind.RELEASES)) {
       List<Path> archives =
           files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
       assertTrue(archives.size() >= 6, "two releases recorded three variants each");
@@ -79,7 +79,7 @@ class ReleasedDataIT {
       unlock(manager);
     }
     // Compare before the worker is marked Down, because the leader then changes its tasks.
-    Until.holds("the manager leads", LIMIT, () -> manager.ask("swarm").has("ID"));
+    Poller.await("the manager leads", LIMIT, () -> manager.ask("swarm").has("ID"));
     assertEquals(List.of(), recorded().differences(manager));
     assertArrayEquals(SECRET, storedSecret(manager));
 
@@ -87,12 +87,12 @@ class ReleasedDataIT {
     for (String service : List.of("web", "limited", "sleeper")) {
       manager.swarm("service", "scale", "-d", service + "=0").ok();
     }
-    Until.holds("only the global service runs", LIMIT, () -> runningTasks(manager).size() == 1);
+    Poller.await("only the global service runs", LIMIT, () -> runningTasks(manager).size() == 1);
   }
 
   @Test
   void aBackupOfFormat1RestoresAllObjects() throws Exception {
-    unpack(Surface.RELEASES.resolve("e4b9a3fb/data-log.tar.gz"));
+    unpack(PublicInterfaceKind.RELEASES.resolve("e4b9a3fb/data-log.tar.gz"));
     LoopbackNode manager = start("replacement", MANAGER_PORT);
 
     manager
@@ -114,7 +114,7 @@ class ReleasedDataIT {
   private void assertTheWorkerResumes(LoopbackNode manager) throws IOException {
     Set<String> before = recorded().ids("tasks");
     LoopbackNode worker = start("worker", MANAGER_PORT + 1);
-    Until.holds(
+    Poller.await(
         "the process services run again",
         LIMIT,
         () -> runningTasks(manager).stream().filter(id -> !before.contains(id)).count() == 4);
@@ -132,13 +132,13 @@ class ReleasedDataIT {
   }
 
   private void unlock(LoopbackNode manager) throws IOException {
-    Until.holds(
+    Poller.await(
         "the manager is locked",
         LIMIT,
         () -> manager.ask("info").at("/Swarm/LocalNodeState").asText().equals("locked"));
     JsonNode request = new ObjectMapper().createObjectNode().put("UnlockKey", read("unlock-key"));
     try (ApiClient client = new ApiClient(manager.endpoint())) {
-      var _ = client.post(Target.of("swarm", "unlock"), request);
+      var _ = client.post(RequestTarget.of("swarm", "unlock"), request);
     }
   }
 
@@ -162,14 +162,15 @@ class ReleasedDataIT {
     Duration age =
         Duration.between(Instant.parse(read("recorded-at")), Instant.now()).minusMinutes(1);
     Map<String, String> clock = Faketime.environment("FAKETIME", "%+d".formatted(-age.toSeconds()));
-    LoopbackNode node = new LoopbackNode(name, directory, journal, port, clock);
+    LoopbackNode node = new LoopbackNode(name, directory, scenarioLog, port, clock);
     nodes.add(node);
     return node;
   }
 
   private void unpack(Path archive) {
-    journal.step(archive.toString());
-    Programs.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive.toString())).ok();
+    scenarioLog.step(archive.toString());
+    ExternalCommands.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive.toString()))
+        .ok();
   }
 
   private RecordedObjects recorded() throws IOException {

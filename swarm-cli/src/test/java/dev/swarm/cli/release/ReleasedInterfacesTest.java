@@ -32,29 +32,32 @@ class ReleasedInterfacesTest {
   static void recordIfAsked() throws Exception {
     String name = System.getProperty("release.record");
     if (name != null) {
-      Path release = Files.createDirectories(Surface.RELEASES.resolve(name));
-      for (Surface surface : Surface.values()) {
-        Files.write(surface.file(release), surface.current(), StandardOpenOption.CREATE_NEW);
+      Path release = Files.createDirectories(PublicInterfaceKind.RELEASES.resolve(name));
+      for (PublicInterfaceKind publicInterfaceKind : PublicInterfaceKind.values()) {
+        Files.write(
+            publicInterfaceKind.file(release),
+            publicInterfaceKind.current(),
+            StandardOpenOption.CREATE_NEW);
       }
     }
   }
 
   @ParameterizedTest
-  @EnumSource(Surface.class)
-  void nothingReleasedIsRemovedOrChanged(Surface surface) throws Exception {
-    Set<String> released = released(surface);
+  @EnumSource(PublicInterfaceKind.class)
+  void nothingReleasedIsRemovedOrChanged(PublicInterfaceKind publicInterfaceKind) throws Exception {
+    Set<String> released = released(publicInterfaceKind);
 
-    assertFalse(released.isEmpty(), "no release recorded " + surface);
+    assertFalse(released.isEmpty(), "no release recorded " + publicInterfaceKind);
     assertEquals(
         "",
-        String.join("\n", breaks(released, surface.current())),
+        String.join("\n", breaks(released, publicInterfaceKind.current())),
         "this change breaks programs written for a release");
   }
 
-  private static Set<String> released(Surface surface) throws IOException {
+  private static Set<String> released(PublicInterfaceKind publicInterfaceKind) throws IOException {
     Set<String> lines = new TreeSet<>();
-    try (Stream<Path> releases = Files.list(Surface.RELEASES)) {
-      for (Path file : releases.map(surface::file).filter(Files::exists).toList()) {
+    try (Stream<Path> releases = Files.list(PublicInterfaceKind.RELEASES)) {
+      for (Path file : releases.map(publicInterfaceKind::file).filter(Files::exists).toList()) {
         lines.addAll(Files.readAllLines(file));
       }
     }

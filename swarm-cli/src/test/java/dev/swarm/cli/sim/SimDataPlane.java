@@ -13,19 +13,19 @@ import java.util.concurrent.CompletionStage;
  * survives an agent restart. After a machine crash, only the desired state remains.
  */
 final class SimDataPlane implements DataPlane {
-  private final World world;
-  private final SimHost host;
-  private final Chance chance;
+  private final Simulation simulation;
+  private final SimWorkerHost host;
+  private final SimRandom simRandom;
   private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
   private NetworkView wanted = NetworkView.EMPTY;
   private NetworkView applied = NetworkView.EMPTY;
-  private int life;
+  private int generation;
   private boolean busy;
 
-  SimDataPlane(World world, SimHost host, Chance chance) {
-    this.world = world;
+  SimDataPlane(Simulation simulation, SimWorkerHost host, SimRandom simRandom) {
+    this.simulation = simulation;
     this.host = host;
-    this.chance = chance;
+    this.simRandom = simRandom;
   }
 
   /** Returns the state that the simulated kernel has now. */
@@ -42,7 +42,7 @@ final class SimDataPlane implements DataPlane {
   public CompletionStage<Void> want(NetworkView view) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (view.index() < wanted.index()) {
-      world.broken(
+      simulation.reportViolation(
           "the networks of %s went back from index %d to %d"
               .formatted(host, wanted.index(), view.index()));
     }
@@ -57,17 +57,17 @@ final class SimDataPlane implements DataPlane {
       return;
     }
     busy = true;
-    int mine = life;
+    int mine = generation;
     NetworkView next = wanted;
     List<CompletableFuture<Void>> followers = List.copyOf(waiting);
     waiting.clear();
-    Duration takes = chance.percent(90) ? chance.millis(1, 60) : chance.millis(60, 4000);
-    world
+    Duration takes = simRandom.percent(90) ? simRandom.millis(1, 60) : simRandom.millis(60, 4000);
+    simulation
         .time()
         .after(
             takes,
             () -> {
-              if (life == mine) {
+              if (generation == mine) {
                 applied = next;
                 busy = false;
                 followers.forEach(follower -> follower.complete(null));
@@ -78,7 +78,7 @@ final class SimDataPlane implements DataPlane {
 
   /** Simulates a power loss. */
   void crash() {
-    life++;
+    generation++;
     busy = false;
     waiting.clear();
     applied = NetworkView.EMPTY;

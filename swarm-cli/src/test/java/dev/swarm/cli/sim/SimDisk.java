@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /** A simulated worker disk that survives agent restarts, and can be slow or full. */
 final class SimDisk implements Disk {
-  private final World world;
-  private final Chance chance;
+  private final Simulation simulation;
+  private final SimRandom simRandom;
   private final Consumer<Duration> wait;
   private final TreeMap<String, byte[]> files = new TreeMap<>();
   private boolean full;
@@ -18,9 +18,9 @@ final class SimDisk implements Disk {
   /**
    * @param wait stalls the writing process for the given time
    */
-  SimDisk(World world, Chance chance, Consumer<Duration> wait) {
-    this.world = world;
-    this.chance = chance;
+  SimDisk(Simulation simulation, SimRandom simRandom, Consumer<Duration> wait) {
+    this.simulation = simulation;
+    this.simRandom = simRandom;
     this.wait = wait;
   }
 
@@ -29,8 +29,8 @@ final class SimDisk implements Disk {
   }
 
   private void sync() {
-    if (world.faults().slowDisks() && world.faultsAreOn() && chance.oneIn(8)) {
-      wait.accept(chance.millis(5, 1500));
+    if (simulation.faults().slowDisks() && simulation.faultsAreOn() && simRandom.oneIn(8)) {
+      wait.accept(simRandom.millis(5, 1500));
     }
   }
 

@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * also checks that running containers never exceed the machine's resources.
  */
 final class SimEngine implements Engine {
-  private final World world;
-  private final SimHost host;
-  private final Chance chance;
+  private final Simulation simulation;
+  private final SimWorkerHost host;
+  private final SimRandom simRandom;
   private final Resources resources;
   private final boolean namesRuntime;
   private final TreeMap<String, Container> containers = new TreeMap<>();
@@ -87,16 +87,16 @@ final class SimEngine implements Engine {
     }
   }
 
-  SimEngine(World world, SimHost host, Chance chance) {
-    this.world = world;
+  SimEngine(Simulation simulation, SimWorkerHost host, SimRandom simRandom) {
+    this.simulation = simulation;
     this.host = host;
-    this.chance = chance;
+    this.simRandom = simRandom;
     resources =
         Resources.newBuilder()
-            .setNanoCpus((2 + chance.below(3)) * 1_000_000_000L)
-            .setMemoryBytes((2L + chance.below(3)) << 30)
+            .setNanoCpus((2 + simRandom.below(3)) * 1_000_000_000L)
+            .setMemoryBytes((2L + simRandom.below(3)) << 30)
             .build();
-    namesRuntime = chance.percent(70);
+    namesRuntime = simRandom.percent(70);
   }
 
   Resources resources() {
@@ -145,7 +145,7 @@ final class SimEngine implements Engine {
 
   private <T> CompletionStage<T> later(Duration delay, java.util.function.Supplier<T> result) {
     CompletableFuture<T> stage = new CompletableFuture<>();
-    world
+    simulation
         .time()
         .after(
             delay,
@@ -171,7 +171,7 @@ final class SimEngine implements Engine {
       engine.addPlugins(
           PluginDescription.newBuilder().setType(Node.RUNTIME_PLUGIN).setName("container"));
     }
-    if (world.networks().isPresent()) {
+    if (simulation.networks().isPresent()) {
       engine.addPlugins(
           PluginDescription.newBuilder()
               .setType(Node.NETWORK_PLUGIN)
@@ -182,7 +182,7 @@ final class SimEngine implements Engine {
             Platform.newBuilder().setOs("linux").setArchitecture("x86_64").build(),
             resources,
             engine.build());
-    return later(chance.millis(0, 10), () -> offer);
+    return later(simRandom.millis(0, 10), () -> offer);
   }
 
   @Override
@@ -194,13 +194,13 @@ final class SimEngine implements Engine {
     Places.missing(task, host.dataPlane().applied())
         .ifPresent(
             network ->
-                world.broken(
+                simulation.reportViolation(
                     "task %s is made on %s before network %s knows it there"
                         .formatted(task.getId(), host, network)));
-    Container made = new Container(task, world.plants(Bug.UNHEARD_END));
+    Container made = new Container(task, simulation.hasBug(InjectedBug.UNHEARD_END));
     containers.put(task.getId(), made);
-    boolean fails = world.tasksFail() && chance.oneIn(20);
-    Duration pull = chance.percent(80) ? chance.millis(2, 50) : chance.millis(50, 4000);
+    boolean fails = simulation.tasksFail() && simRandom.oneIn(20);
+    Duration pull = simRandom.percent(80) ? simRandom.millis(2, 50) : simRandom.millis(50, 4000);
     return later(
         pull,
         () -> {
@@ -229,12 +229,12 @@ final class SimEngine implements Engine {
     if (container.phase == Phase.RUNNING || container.phase == Phase.EXITED) {
       return CompletableFuture.completedStage(container.unit());
     }
-    world.laws().overlaps().starting(task, host, stopping());
+    simulation.invariants().overlaps().starting(task, host, stopping());
     container.phase = Phase.STARTING;
     int operation = ++container.operation;
-    boolean fails = world.tasksFail() && chance.oneIn(25);
+    boolean fails = simulation.tasksFail() && simRandom.oneIn(25);
     return later(
-        chance.millis(2, 300),
+        simRandom.millis(2, 300),
         () -> {
           if (container.operation != operation) {
             throw new EngineException("the task was stopped");
@@ -244,9 +244,9 @@ final class SimEngine implements Engine {
             throw new EngineException("starting container failed");
           }
           container.phase = Phase.RUNNING;
-          checkRoom();
-          world.alone().ifPresent(law -> law.started(task, host));
-          liveOn(container);
+          checkCapacity();
+          simulation.atMostOneTaskInvariant().ifPresent(law -> law.started(task, host));
+          scheduleExit(container);
           return container.unit();
         });
   }
@@ -258,18 +258,18 @@ final class SimEngine implements Engine {
         .toList();
   }
 
-  private void liveOn(Container container) {
+  private void scheduleExit(Container container) {
     String command = container.task.getSpec().getContainer().getCommandList().toString();
     if (command.contains("finish")) {
-      world.time().after(chance.millis(500, 8000), () -> container.exit(0));
-    } else if (world.tasksFail() && chance.percent(40)) {
-      int code = chance.oneIn(4) ? 0 : 1;
-      world
+      simulation.time().after(simRandom.millis(500, 8000), () -> container.exit(0));
+    } else if (simulation.tasksFail() && simRandom.percent(40)) {
+      int code = simRandom.oneIn(4) ? 0 : 1;
+      simulation
           .time()
           .after(
-              chance.millis(20, 20_000),
+              simRandom.millis(20, 20_000),
               () -> {
-                if (world.tasksFail()) {
+                if (simulation.tasksFail()) {
                   container.exit(code);
                 }
               });
@@ -277,7 +277,7 @@ final class SimEngine implements Engine {
   }
 
   /** Checks that the running containers fit the machine and do not share a host port. */
-  private void checkRoom() {
+  private void checkCapacity() {
     long nanoCpus = 0;
     long memoryBytes = 0;
     Set<Integer> ports = new HashSet<>();
@@ -289,13 +289,14 @@ final class SimEngine implements Engine {
       nanoCpus += reserved.getNanoCpus();
       memoryBytes += reserved.getMemoryBytes();
       for (PortConfig port : container.task.getEndpoint().getPortsList()) {
-        if (RoomLaw.isOfNode(port) && !ports.add(port.getPublishedPort())) {
-          world.broken("two programs have port " + port.getPublishedPort() + " on " + host);
+        if (NodeCapacityInvariant.isFixedHostPort(port) && !ports.add(port.getPublishedPort())) {
+          simulation.reportViolation(
+              "two programs have port " + port.getPublishedPort() + " on " + host);
         }
       }
     }
     if (nanoCpus > resources.getNanoCpus() || memoryBytes > resources.getMemoryBytes()) {
-      world.broken(
+      simulation.reportViolation(
           "programs on %s take %d nanoCpus of %d and %d bytes of %d"
               .formatted(
                   host,
@@ -325,20 +326,20 @@ final class SimEngine implements Engine {
   public CompletionStage<Unit> stop(Task task) {
     Container container = containers.get(task.getId());
     if (container == null) {
-      return later(chance.millis(0, 5), () -> Unit.NONE);
+      return later(simRandom.millis(0, 5), () -> Unit.NONE);
     }
     container.operation++;
     container.stopping = true;
-    if (world.faults().enginesFail() && world.faultsAreOn() && chance.oneIn(20)) {
+    if (simulation.faults().enginesFail() && simulation.faultsAreOn() && simRandom.oneIn(20)) {
       return later(
-          chance.millis(1, 500),
+          simRandom.millis(1, 500),
           () -> {
             throw new EngineException("the engine does not answer");
           });
     }
     Duration grace = shutdownTime(container);
-    if (world.plants(Bug.EARLY_STOP_REPLY)) {
-      world.time().after(grace, () -> container.exit(143));
+    if (simulation.hasBug(InjectedBug.EARLY_STOP_REPLY)) {
+      simulation.time().after(grace, () -> container.exit(143));
       return CompletableFuture.completedStage(container.unit());
     }
     return later(
@@ -350,10 +351,12 @@ final class SimEngine implements Engine {
   }
 
   private Duration shutdownTime(Container container) {
-    if (world.faults().slowShutdowns() && container.phase == Phase.RUNNING && chance.oneIn(3)) {
-      return chance.oneIn(3) ? StatefulSpecs.STOP_GRACE : chance.millis(5000, 20_000);
+    if (simulation.faults().slowShutdowns()
+        && container.phase == Phase.RUNNING
+        && simRandom.oneIn(3)) {
+      return simRandom.oneIn(3) ? StatefulSpecGenerator.STOP_GRACE : simRandom.millis(5000, 20_000);
     }
-    return chance.percent(80) ? chance.millis(2, 100) : chance.millis(100, 5000);
+    return simRandom.percent(80) ? simRandom.millis(2, 100) : simRandom.millis(100, 5000);
   }
 
   @Override
@@ -363,7 +366,7 @@ final class SimEngine implements Engine {
       container.operation++;
     }
     return later(
-        chance.millis(1, 50),
+        simRandom.millis(1, 50),
         () -> {
           Container gone = containers.remove(taskId);
           if (gone != null) {
@@ -378,7 +381,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletionStage<List<String>> list() {
-    return later(chance.millis(0, 20), () -> List.copyOf(containers.keySet()));
+    return later(simRandom.millis(0, 20), () -> List.copyOf(containers.keySet()));
   }
 
   @Override

@@ -30,10 +30,10 @@ import java.util.concurrent.CompletionStage;
  * restart them.
  */
 final class SimManager {
-  private final World world;
+  private final Simulation simulation;
   private final int index;
-  private final SimLog log;
-  private final Chance chance;
+  private final SimReplicatedLog log;
+  private final SimRandom simRandom;
   private final Clock clock;
   private Duration ahead; // clock offset from the true time
   private Optional<Process> process = Optional.empty();
@@ -41,23 +41,25 @@ final class SimManager {
   private boolean certified = true; // whether it believes it has the manager role
   private boolean entering;
 
-  SimManager(World world, int index, SimLog log, Chance chance) {
-    this.world = world;
+  SimManager(Simulation simulation, int index, SimReplicatedLog log, SimRandom simRandom) {
+    this.simulation = simulation;
     this.index = index;
     this.log = log;
-    this.chance = chance;
+    this.simRandom = simRandom;
     ahead =
-        world.faults().skewedClocks() ? chance.millis(0, 3000).minusMillis(1500) : Duration.ZERO;
+        simulation.faults().skewedClocks()
+            ? simRandom.millis(0, 3000).minusMillis(1500)
+            : Duration.ZERO;
     clock =
         new Clock() {
           @Override
           public Instant now() {
-            return world.time().now().plus(ahead);
+            return simulation.time().now().plus(ahead);
           }
 
           @Override
           public long nanoTime() {
-            return world.time().nanoTime();
+            return simulation.time().nanoTime();
           }
         };
   }
@@ -78,7 +80,7 @@ final class SimManager {
   }
 
   private void begin() {
-    world.note("m" + index + " starts");
+    simulation.note("m" + index + " starts");
     Process started = new Process();
     process = Optional.of(started);
     started.start();
@@ -90,10 +92,10 @@ final class SimManager {
 
   /** Periodically starts or stops the manager to match its node's role. */
   void followRole() {
-    world
+    simulation
         .time()
         .after(
-            chance.millis(200, 1500),
+            simRandom.millis(200, 1500),
             () -> {
               followLog();
               followRole();
@@ -105,13 +107,16 @@ final class SimManager {
     if (!up) {
       return;
     }
-    boolean votes = world.raft().votes(index);
-    if (process.isPresent() && !votes && !entering && !world.plants(Bug.DEAD_MANAGER)) {
-      world.note("m" + index + " is out of the log");
+    boolean votes = simulation.raft().votes(index);
+    if (process.isPresent()
+        && !votes
+        && !entering
+        && !simulation.hasBug(InjectedBug.DEAD_MANAGER)) {
+      simulation.note("m" + index + " is out of the log");
       end();
     }
     Optional<Process> leader =
-        world.managers().stream()
+        simulation.managers().stream()
             .flatMap(manager -> manager.process().stream())
             .filter(Process::leads)
             .findFirst();
@@ -131,7 +136,7 @@ final class SimManager {
     } else if (entering) {
       entering = !votes;
       if (entering) {
-        leader.get().enter(new ReplicatedLog.Peer(log.id(), World.address(index)));
+        leader.get().enter(new ReplicatedLog.Peer(log.id(), Simulation.address(index)));
       }
     }
   }
@@ -149,7 +154,7 @@ final class SimManager {
   void crash(boolean powerless) {
     process.ifPresent(
         running -> {
-          world.note("m" + index + (powerless ? " loses its power" : " crashes"));
+          simulation.note("m" + index + (powerless ? " loses its power" : " crashes"));
           up = false;
           process = Optional.empty();
           running.kill();
@@ -165,8 +170,8 @@ final class SimManager {
   /** Suspends all of the manager's threads, including Raft, for {@code length}. */
   void stall(Duration length) {
     starve(length);
-    log.standStill(length);
-    cutOff(length, false, false);
+    log.stall(length);
+    partition(length, false, false);
   }
 
   /** Stalls the event loops for {@code length}, while the Raft log keeps working. */
@@ -178,24 +183,24 @@ final class SimManager {
    * Partitions this manager from the others for {@code length}. {@code isHeard} keeps the outgoing
    * direction open, and {@code hears} the incoming one.
    */
-  void cutOff(Duration length, boolean isHeard, boolean hears) {
-    for (SimManager other : world.managers()) {
+  void partition(Duration length, boolean isHeard, boolean hears) {
+    for (SimManager other : simulation.managers()) {
       if (other != this && !isHeard) {
-        world.network().cut(new SimNetwork.Way(index, other.index), length);
+        simulation.network().cut(new SimNetwork.DirectedLink(index, other.index), length);
       }
       if (other != this && !hears) {
-        world.network().cut(new SimNetwork.Way(other.index, index), length);
+        simulation.network().cut(new SimNetwork.DirectedLink(other.index, index), length);
       }
     }
   }
 
   /** One run of the manager process, holding all the state that a crash loses. */
   final class Process {
-    private final List<SimLoop> loops = new ArrayList<>();
-    private final List<Runnable> deathbed = new ArrayList<>();
+    private final List<SimEventLoop> loops = new ArrayList<>();
+    private final List<Runnable> deathListeners = new ArrayList<>();
     private final ControlLoop control;
     private final Dispatcher dispatcher;
-    private final SimLoop port;
+    private final SimEventLoop port;
     private final List<CommitListener> keepers = new ArrayList<>();
     private Optional<RoleKeeper> roles = Optional.empty();
     private boolean alive = true;
@@ -204,29 +209,30 @@ final class SimManager {
     private Process() {
       Rules sound = Controllers.ALL;
       port = loop();
-      control = new ControlLoop(log, loop(), clock, world.ids(), world.plan(sound));
+      control = new ControlLoop(log, loop(), clock, simulation.ids(), simulation.plan(sound));
       dispatcher =
           new Dispatcher(
               control,
               loop(),
               clock,
-              world.ids(),
+              simulation.ids(),
               this::peers,
-              (addr, timeout) -> world.answers(index, addr),
-              task -> world.time().after(chance.millis(1, 800), task),
+              (addr, timeout) -> simulation.answers(index, addr),
+              task -> simulation.time().after(simRandom.millis(1, 800), task),
               this::caughtUp);
       control.listen(dispatcher);
-      control.listen(SilencesHeard.by(this, world));
+      control.listen(SimHeartbeatAgePoller.create(this, simulation));
       control.listen(dispatcher.heard());
-      if (world.faults().rolesChange()) {
+      if (simulation.faults().rolesChange()) {
         RoleKeeper keeper =
             new RoleKeeper(log, control, loop(), log.id(), dispatcher::managersChanged);
         control.listen(keeper);
         keepers.add(keeper);
         roles = Optional.of(keeper);
       }
-      if (world.faults().rootsRotate()) {
-        RootKeeper keeper = new RootKeeper(world.keeping(control), loop(), world.roots());
+      if (simulation.faults().rootsRotate()) {
+        RootKeeper keeper =
+            new RootKeeper(simulation.rotationRequests(control), loop(), simulation.roots());
         control.listen(keeper);
         keepers.add(keeper);
       }
@@ -238,9 +244,9 @@ final class SimManager {
             @Override
             public void leading(boolean now) {
               if (now) {
-                world.led();
+                simulation.countLeaderChange();
               }
-              world.note("m" + index + (now ? " leads" : " leads no more"));
+              simulation.note("m" + index + (now ? " leads" : " leads no more"));
               leads = now;
             }
           });
@@ -253,12 +259,12 @@ final class SimManager {
     /** Simulates waiting for received messages to be handled, which takes at most 50 ms. */
     private CompletionStage<Void> caughtUp() {
       CompletableFuture<Void> heard = new CompletableFuture<>();
-      world.time().after(chance.millis(0, 50), () -> heard.complete(null));
+      simulation.time().after(simRandom.millis(0, 50), () -> heard.complete(null));
       return heard;
     }
 
-    private SimLoop loop() {
-      SimLoop loop = new SimLoop(world, chance.split());
+    private SimEventLoop loop() {
+      SimEventLoop loop = new SimEventLoop(simulation, simRandom.split());
       loops.add(loop);
       return loop;
     }
@@ -267,7 +273,7 @@ final class SimManager {
       try {
         log.start(control.stateMachine());
       } catch (IOException e) {
-        world.fault(e);
+        simulation.reportException(e);
       }
     }
 
@@ -284,9 +290,9 @@ final class SimManager {
 
     private void kill() {
       alive = false;
-      loops.forEach(SimLoop::kill);
-      List.copyOf(deathbed).forEach(Runnable::run);
-      deathbed.clear();
+      loops.forEach(SimEventLoop::kill);
+      List.copyOf(deathListeners).forEach(Runnable::run);
+      deathListeners.clear();
     }
 
     /** Queues a client request on the process's own event loop, so that a stall delays it. */
@@ -296,11 +302,11 @@ final class SimManager {
 
     /** Runs {@code task} when the process dies. */
     void atDeath(Runnable task) {
-      deathbed.add(task);
+      deathListeners.add(task);
     }
 
     void forgetAtDeath(Runnable task) {
-      deathbed.remove(task);
+      deathListeners.remove(task);
     }
 
     /** Returns the stateful components, for the memory leak check. */
@@ -317,7 +323,7 @@ final class SimManager {
     }
 
     int timers() {
-      return loops.stream().mapToInt(SimLoop::timers).sum();
+      return loops.stream().mapToInt(SimEventLoop::timers).sum();
     }
 
     boolean isAlive() {

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 
 /** Simulates message latency, and network partitions that cut off workers or managers. */
 final class SimNetwork {
-  private final World world;
-  private final Chance chance;
-  private final Map<Pair, Integer> cuts = new TreeMap<>();
-  private final Map<Pair, List<Runnable>> waiting = new TreeMap<>();
-  private final Map<Way, Integer> silent = new HashMap<>();
+  private final Simulation simulation;
+  private final SimRandom simRandom;
+  private final Map<WorkerManagerPair, Integer> cuts = new TreeMap<>();
+  private final Map<WorkerManagerPair, List<Runnable>> waiting = new TreeMap<>();
+  private final Map<DirectedLink, Integer> blockedLinks = new HashMap<>();
 
-  record Pair(int host, int manager) implements Comparable<Pair> {
+  record WorkerManagerPair(int host, int manager) implements Comparable<WorkerManagerPair> {
     @Override
-    public int compareTo(Pair other) {
+    public int compareTo(WorkerManagerPair other) {
       return host != other.host
           ? Integer.compare(host, other.host)
           : Integer.compare(manager, other.manager);
@@ -25,67 +25,69 @@ final class SimNetwork {
   }
 
   /** One direction of the link between two managers. */
-  record Way(int from, int to) {}
+  record DirectedLink(int from, int to) {}
 
-  SimNetwork(World world, Chance chance) {
-    this.world = world;
-    this.chance = chance;
+  SimNetwork(Simulation simulation, SimRandom simRandom) {
+    this.simulation = simulation;
+    this.simRandom = simRandom;
   }
 
   Duration latency() {
-    return chance.percent(98) ? chance.millis(0, 2) : chance.millis(2, 80);
+    return simRandom.percent(98) ? simRandom.millis(0, 2) : simRandom.millis(2, 80);
   }
 
-  boolean isCut(Pair pair) {
-    return cuts.containsKey(pair);
+  boolean isCut(WorkerManagerPair workerManagerPair) {
+    return cuts.containsKey(workerManagerPair);
   }
 
   /** Decides at random whether a connection survives a partition or is reset. */
   boolean survivesCut() {
-    return chance.percent(60);
+    return simRandom.percent(60);
   }
 
   /** Partitions a worker from a manager for {@code length}. Partitions may overlap. */
-  void cut(Pair pair, Duration length) {
-    cuts.merge(pair, 1, Integer::sum);
-    world.time().after(length, () -> heal(pair));
+  void cut(WorkerManagerPair workerManagerPair, Duration length) {
+    cuts.merge(workerManagerPair, 1, Integer::sum);
+    simulation.time().after(length, () -> heal(workerManagerPair));
   }
 
   /** Partitions {@code host} from all managers. */
-  void isolate(SimHost host, Duration length) {
-    world.note(host + " is partitioned for " + length);
-    world.managers().forEach(manager -> cut(new Pair(host.index(), manager.index()), length));
+  void isolate(SimWorkerHost host, Duration length) {
+    simulation.note(host + " is partitioned for " + length);
+    simulation
+        .managers()
+        .forEach(manager -> cut(new WorkerManagerPair(host.index(), manager.index()), length));
   }
 
-  boolean isCut(Way way) {
-    return silent.containsKey(way);
+  boolean isCut(DirectedLink directedLink) {
+    return blockedLinks.containsKey(directedLink);
   }
 
   /** Drops messages from one manager to another for {@code length}. */
-  void cut(Way way, Duration length) {
-    silent.merge(way, 1, Integer::sum);
-    world.raft().look();
-    world
+  void cut(DirectedLink directedLink, Duration length) {
+    blockedLinks.merge(directedLink, 1, Integer::sum);
+    simulation.raft().electIfNeeded();
+    simulation
         .time()
         .after(
             length,
             () -> {
-              silent.merge(way, -1, (a, b) -> a + b == 0 ? null : a + b);
-              world.raft().look();
-              world.raft().tellAll();
+              blockedLinks.merge(directedLink, -1, (a, b) -> a + b == 0 ? null : a + b);
+              simulation.raft().electIfNeeded();
+              simulation.raft().replicateToAll();
             });
   }
 
-  private void heal(Pair pair) {
-    if (cuts.merge(pair, -1, (a, b) -> a + b == 0 ? null : a + b) == null) {
-      List<Runnable> woken = waiting.remove(pair);
+  private void heal(WorkerManagerPair workerManagerPair) {
+    if (cuts.merge(workerManagerPair, -1, (a, b) -> a + b == 0 ? null : a + b) == null) {
+      List<Runnable> woken = waiting.remove(workerManagerPair);
       if (woken != null) {
         woken.forEach(Runnable::run);
       }
     }
   }
 
-  void whenHealed(Pair pair, Runnable task) {
-    waiting.computeIfAbsent(pair, p -> new ArrayList<>()).add(task);
+  void whenHealed(WorkerManagerPair workerManagerPair, Runnable task) {
+    waiting.computeIfAbsent(workerManagerPair, p -> new ArrayList<>()).add(task);
   }
 }

@@ -32,7 +32,7 @@ class SimulationTest {
   private static final int STATEFUL_SEEDS = 100;
 
   /** An injected bug must be detected within this many runs. */
-  private static final int SEEDS_A_BUG = 80;
+  private static final int SEEDS_PER_BUG = 80;
 
   private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");
   private static Level levelBefore = Level.WARN;
@@ -52,33 +52,33 @@ class SimulationTest {
   void clusterKeepsInvariantsAndConvergesUnderRandomFaults() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
-      new World(only).live();
+      new Simulation(only).simulate();
       return;
     }
-    live(Integer.getInteger("sim.seeds", SEEDS), World::new);
+    runAll(Integer.getInteger("sim.seeds", SEEDS), Simulation::new);
   }
 
   @Test
   void concurrentClientRequestsAreLinearizable() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
-      World.withClients(only).live();
+      Simulation.withClients(only).simulate();
       return;
     }
-    live(Integer.getInteger("sim.seeds", SEEDS) / WITH_CLIENTS_ONE_IN, World::withClients);
+    runAll(Integer.getInteger("sim.seeds", SEEDS) / WITH_CLIENTS_ONE_IN, Simulation::withClients);
   }
 
   @Test
   void failoverDoesNotEndangerStatefulServices() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
-      World.stateful(only).live();
+      Simulation.stateful(only).simulate();
       return;
     }
-    live(Integer.getInteger("sim.seeds", STATEFUL_SEEDS), World::stateful);
+    runAll(Integer.getInteger("sim.seeds", STATEFUL_SEEDS), Simulation::stateful);
   }
 
-  private static void live(int seeds, LongFunction<World> worlds) {
+  private static void runAll(int seeds, LongFunction<Simulation> worlds) {
     long first = Long.getLong("sim.first", 1);
     List<AssertionError> failures =
         LongStream.range(first, first + seeds)
@@ -91,9 +91,9 @@ class SimulationTest {
     }
   }
 
-  private static Optional<AssertionError> failureOf(World world) {
+  private static Optional<AssertionError> failureOf(Simulation simulation) {
     try {
-      world.live();
+      simulation.simulate();
       return Optional.empty();
     } catch (AssertionError failure) {
       System.out.println(headOf(failure)); // print now, in case the test run is aborted
@@ -117,28 +117,28 @@ class SimulationTest {
 
   @Test
   void caRotationCompletesIfLeaderDiesWhileNodesRenew() {
-    new World(52434).live();
+    new Simulation(52434).simulate();
   }
 
   @Test
   void sameSeedProducesSameTrace() {
     for (long seed = 1; seed <= 5; seed++) {
-      assertEquals(new World(seed).live(), new World(seed).live());
+      assertEquals(new Simulation(seed).simulate(), new Simulation(seed).simulate());
     }
-    assertNotEquals(new World(1).live(), new World(2).live());
+    assertNotEquals(new Simulation(1).simulate(), new Simulation(2).simulate());
   }
 
   @ParameterizedTest
-  @EnumSource(Bug.class)
-  void simulationDetectsInjectedBug(Bug bug) {
+  @EnumSource(InjectedBug.class)
+  void simulationDetectsInjectedBug(InjectedBug injectedBug) {
     boolean found = false;
-    for (long seed = 1; seed <= SEEDS_A_BUG && !found; seed++) {
+    for (long seed = 1; seed <= SEEDS_PER_BUG && !found; seed++) {
       try {
-        bug.world(seed).live();
+        injectedBug.newSimulation(seed).simulate();
       } catch (AssertionError caught) {
-        found = headOf(caught).contains(bug.violation());
+        found = headOf(caught).contains(injectedBug.violation());
       }
     }
-    assertTrue(found, bug + " was not found");
+    assertTrue(found, injectedBug + " was not found");
   }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 class SoakTest {
   /** The warm-up time, after which caches are full. */
-  private static final Duration AT_FIRST = Duration.ofMinutes(4);
+  private static final Duration WARM_UP = Duration.ofMinutes(4);
 
   /** The tolerated growth, for transient items such as a timer or a restarting session. */
   private static final int SLACK = 12;
@@ -43,11 +43,11 @@ class SoakTest {
   @ValueSource(longs = 2)
   void collectionsDoNotGrowDuringLongSimulation(long seed) {
     Duration length = Duration.parse(System.getProperty("sim.soak", "PT10M"));
-    List<Map<String, Integer>> held = World.lasting(seed).liveOn(List.of(AT_FIRST, length));
+    List<Map<String, Integer>> held = Simulation.forSoak(seed).soak(List.of(WARM_UP, length));
     Map<String, Integer> first = held.getFirst();
     for (String part : List.of("manager.loop", "manager.dispatcher", "core.store", "worker.task")) {
       assertTrue(first.keySet().stream().anyMatch(f -> f.startsWith("dev.swarm." + part)), part);
     }
-    assertEquals(List.of(), Footprint.grown(first, held.getLast(), SLACK));
+    assertEquals(List.of(), CollectionSizeScanner.grown(first, held.getLast(), SLACK));
   }
 }

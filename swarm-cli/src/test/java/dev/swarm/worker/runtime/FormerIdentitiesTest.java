@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.FakeDaemon.Request;
-import dev.swarm.cli.node.daemon.NodesInOneProcess;
+import dev.swarm.cli.node.daemon.InProcessNodes;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.manager.RandomIds;
@@ -205,7 +205,7 @@ class FormerIdentitiesTest {
       assertFalse(engine.requests().isEmpty());
       engineFails = false;
 
-      NodesInOneProcess.await("the namespaces are removed", () -> !removedNamespaces.isEmpty());
+      InProcessNodes.await("the namespaces are removed", () -> !removedNamespaces.isEmpty());
     }
 
     assertEquals(REMOVAL, changes());

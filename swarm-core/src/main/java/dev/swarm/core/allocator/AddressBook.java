@@ -14,9 +14,9 @@ import java.util.Queue;
  */
 public final class AddressBook {
   private final Snapshot snapshot;
-  private final Map<String, Page> pages = new HashMap<>();
+  private final Map<String, NetworkAllocations> pages = new HashMap<>();
 
-  private static final class Page {
+  private static final class NetworkAllocations {
     private final AddressPool pool;
     private Addresses taken;
 
@@ -25,7 +25,7 @@ public final class AddressBook {
 
     private boolean exhausted;
 
-    Page(AddressPool pool, Addresses taken) {
+    NetworkAllocations(AddressPool pool, Addresses taken) {
       this.pool = pool;
       this.taken = taken;
     }
@@ -40,9 +40,11 @@ public final class AddressBook {
    * network.
    */
   public Optional<String> draw(Network network, String wanted) {
-    Page page = page(network);
-    Optional<String> drawn = page.pool.find(wanted, page.taken);
-    drawn.ifPresent(address -> page.taken = page.taken.plus(Addresses.bare(address)));
+    NetworkAllocations networkAllocations = page(network);
+    Optional<String> drawn = networkAllocations.pool.find(wanted, networkAllocations.taken);
+    drawn.ifPresent(
+        address ->
+            networkAllocations.taken = networkAllocations.taken.plus(Addresses.bare(address)));
     return drawn;
   }
 
@@ -51,9 +53,10 @@ public final class AddressBook {
     return page(network).pool.covers(address);
   }
 
-  private Page page(Network network) {
+  private NetworkAllocations page(Network network) {
     return pages.computeIfAbsent(
-        network.id(), id -> new Page(AddressPool.of(network), snapshot.addressesOf(network.id())));
+        network.id(),
+        id -> new NetworkAllocations(AddressPool.of(network), snapshot.addressesOf(network.id())));
   }
 
   /** Allocates a free address, in CIDR notation; empty if the network is full. */
@@ -65,15 +68,15 @@ public final class AddressBook {
    * Whether the next {@code count} allocations will succeed. A full network is searched only once.
    */
   boolean has(Network network, int count) {
-    Page page = page(network);
-    while (page.spare.size() < count && !page.exhausted) {
-      Optional<String> free = page.pool.next(page.taken);
-      page.exhausted = free.isEmpty();
+    NetworkAllocations networkAllocations = page(network);
+    while (networkAllocations.spare.size() < count && !networkAllocations.exhausted) {
+      Optional<String> free = networkAllocations.pool.next(networkAllocations.taken);
+      networkAllocations.exhausted = free.isEmpty();
       if (free.isPresent()) {
-        page.taken = page.taken.plus(Addresses.bare(free.get()));
-        page.spare.add(free.get());
+        networkAllocations.taken = networkAllocations.taken.plus(Addresses.bare(free.get()));
+        networkAllocations.spare.add(free.get());
       }
     }
-    return page.spare.size() >= count;
+    return networkAllocations.spare.size() >= count;
   }
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** The IP address ranges of one network from which tasks, services and nodes get addresses. */
 final class AddressPool {
-  private final List<Part> parts = new ArrayList<>();
+  private final List<SubnetRange> parts = new ArrayList<>();
 
   /**
    * One subnet of the network.
@@ -22,7 +22,7 @@ final class AddressPool {
    * @param kept the addresses that are never allocated: the gateway and the user's reserved
    *     addresses
    */
-  private record Part(Subnet subnet, BigInteger first, BigInteger last, Set<String> kept) {
+  private record SubnetRange(Subnet subnet, BigInteger first, BigInteger last, Set<String> kept) {
     private Optional<String> next(Addresses taken) {
       BigInteger size = last.subtract(first).add(BigInteger.ONE);
       if (size.signum() <= 0) {
@@ -63,7 +63,7 @@ final class AddressPool {
       Subnet.parse(config.getSubnet()).ifPresent(subnet -> pool.add(subnet, config));
     }
     // A task gets one address, and IPv4 is preferred.
-    pool.parts.sort(java.util.Comparator.comparingInt(part -> part.subnet().width()));
+    pool.parts.sort(java.util.Comparator.comparingInt(subnetRange -> subnetRange.subnet().width()));
     return pool;
   }
 
@@ -77,7 +77,7 @@ final class AddressPool {
             reserved ->
                 Subnet.address(reserved).ifPresent(address -> kept.add(address.getHostAddress())));
     Subnet range = Subnet.parse(config.getRange()).filter(subnet::contains).orElse(subnet);
-    parts.add(new Part(subnet, usableFirst(subnet, range), usableLast(subnet, range), kept));
+    parts.add(new SubnetRange(subnet, usableFirst(subnet, range), usableLast(subnet, range), kept));
   }
 
   /** Returns the lowest address of {@code range}, excluding the subnet's network address. */
@@ -96,16 +96,17 @@ final class AddressPool {
   }
 
   boolean covers(String address) {
-    return parts.stream().anyMatch(part -> part.subnet.find(address).isPresent());
+    return parts.stream().anyMatch(subnetRange -> subnetRange.subnet.find(address).isPresent());
   }
 
   /** Returns {@code wanted} in CIDR notation if it is in the pool and free. */
   Optional<String> find(String wanted, Addresses taken) {
-    for (Part part : parts) {
-      Optional<String> text = part.subnet.find(wanted).map(part.subnet::text);
+    for (SubnetRange subnetRange : parts) {
+      Optional<String> text = subnetRange.subnet.find(wanted).map(subnetRange.subnet::text);
       if (text.isPresent()) {
-        boolean free = !taken.taken().contains(text.get()) && !part.kept.contains(text.get());
-        return free ? Optional.of(text.get() + "/" + part.subnet.bits()) : Optional.empty();
+        boolean free =
+            !taken.taken().contains(text.get()) && !subnetRange.kept.contains(text.get());
+        return free ? Optional.of(text.get() + "/" + subnetRange.subnet.bits()) : Optional.empty();
       }
     }
     return Optional.empty();
@@ -113,8 +114,8 @@ final class AddressPool {
 
   /** Returns the next free address after the last allocated one, in CIDR notation. */
   Optional<String> next(Addresses taken) {
-    for (Part part : parts) {
-      Optional<String> found = part.next(taken);
+    for (SubnetRange subnetRange : parts) {
+      Optional<String> found = subnetRange.next(taken);
       if (found.isPresent()) {
         return found;
       }

@@ -80,7 +80,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     if (!driver.isEmpty() && !driver.equals(OVERLAY)) {
       return new NetworkPlan(nodeLocal(spec), Optional.empty());
     }
-    return new Maker(spec, snapshot).make(hostNetworks);
+    return new Planner(spec, snapshot).make(hostNetworks);
   }
 
   /** Returns a network's allocated subnets. */
@@ -97,7 +97,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return made.build();
   }
 
-  private static final class Maker {
+  private static final class Planner {
     private final NetworkSpec spec;
     private final Snapshot snapshot;
     private final List<Subnet> subnetsTaken = new ArrayList<>();
@@ -106,7 +106,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     private final List<Subnet> subnetsHeld = new ArrayList<>();
     private final Set<Integer> idsHeld = new HashSet<>();
 
-    Maker(NetworkSpec spec, Snapshot snapshot) {
+    Planner(NetworkSpec spec, Snapshot snapshot) {
       this.spec = spec;
       this.snapshot = snapshot;
       for (Network network : snapshot.networks().values()) {
@@ -140,7 +140,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
       if (configs.isEmpty()) {
         Optional<Subnet> free =
             freeSubnet(hostNetworks.stream().flatMap(text -> Subnet.parse(text).stream()))
-                .or(() -> freeSubnet(hostNetworks.stream().flatMap(Maker::hostAddress)))
+                .or(() -> freeSubnet(hostNetworks.stream().flatMap(Planner::hostAddress)))
                 .or(() -> freeSubnet(Stream.empty()));
         if (free.isEmpty()) {
           return refuse(

@@ -201,7 +201,7 @@ public final class EntryCodec {
     dev.swarm.log.v1.Change.Builder wire = dev.swarm.log.v1.Change.newBuilder();
     switch (change) {
       case Change.PutCluster put -> wire.setPutCluster(ToWire.cluster(put.cluster()));
-      case Change.PutNode put -> wire.setPutNode(Nodes.encode(put.node()));
+      case Change.PutNode put -> wire.setPutNode(NodeCodec.encode(put.node()));
       case Change.RemoveNode remove -> wire.setRemoveNode(remove.id().value());
       case Change.PutService put -> wire.setPutService(ToWire.service(put.service()));
       case Change.RemoveService remove -> wire.setRemoveService(remove.id().value());
@@ -211,12 +211,13 @@ public final class EntryCodec {
       case Change.RemoveSecret remove -> wire.setRemoveSecret(remove.id());
       case Change.PutConfig put -> wire.setPutConfig(ToWire.config(put.config()));
       case Change.RemoveConfig remove -> wire.setRemoveConfig(remove.id());
-      case Change.CreateTask create -> wire.setCreateTask(StoredTasks.encode(create));
-      case Change.AdvanceTask advance -> wire.setAdvanceTask(StoredTasks.encode(advance));
-      case Change.AssignTask assign -> wire.setAssignTask(StoredTasks.encode(assign));
-      case Change.AttachTask attach -> wire.setAttachTask(StoredTasks.encode(attach));
+      case Change.CreateTask create -> wire.setCreateTask(TaskCodec.encode(create));
+      case Change.AdvanceTask advance -> wire.setAdvanceTask(TaskCodec.encode(advance));
+      case Change.AssignTask assign -> wire.setAssignTask(TaskCodec.encode(assign));
+      case Change.AttachTask attach -> wire.setAttachTask(TaskCodec.encode(attach));
       case Change.RemoveTask remove -> wire.setRemoveTask(remove.id().value());
-      case Change.PutInvitation put -> wire.setPutInvitation(Invitations.encode(put.invitation()));
+      case Change.PutInvitation put ->
+          wire.setPutInvitation(JoinTokenCodec.encode(put.invitation()));
       case Change.RemoveInvitation remove -> wire.setRemoveInvitation(remove.id());
     }
     return wire.build();
@@ -225,7 +226,7 @@ public final class EntryCodec {
   private static Change decode(dev.swarm.log.v1.Change wire) {
     return switch (wire.getKindCase()) {
       case PUT_CLUSTER -> new Change.PutCluster(FromWire.cluster(wire.getPutCluster()));
-      case PUT_NODE -> new Change.PutNode(Nodes.decode(wire.getPutNode()));
+      case PUT_NODE -> new Change.PutNode(NodeCodec.decode(wire.getPutNode()));
       case REMOVE_NODE -> new Change.RemoveNode(new NodeId(wire.getRemoveNode()));
       case PUT_SERVICE -> new Change.PutService(FromWire.service(wire.getPutService()));
       case REMOVE_SERVICE -> new Change.RemoveService(new ServiceId(wire.getRemoveService()));
@@ -235,12 +236,13 @@ public final class EntryCodec {
       case REMOVE_SECRET -> new Change.RemoveSecret(wire.getRemoveSecret());
       case PUT_CONFIG -> new Change.PutConfig(FromWire.config(wire.getPutConfig()));
       case REMOVE_CONFIG -> new Change.RemoveConfig(wire.getRemoveConfig());
-      case CREATE_TASK -> StoredTasks.decode(wire.getCreateTask());
-      case ADVANCE_TASK -> StoredTasks.decode(wire.getAdvanceTask());
-      case ASSIGN_TASK -> StoredTasks.decode(wire.getAssignTask());
-      case ATTACH_TASK -> StoredTasks.decode(wire.getAttachTask());
+      case CREATE_TASK -> TaskCodec.decode(wire.getCreateTask());
+      case ADVANCE_TASK -> TaskCodec.decode(wire.getAdvanceTask());
+      case ASSIGN_TASK -> TaskCodec.decode(wire.getAssignTask());
+      case ATTACH_TASK -> TaskCodec.decode(wire.getAttachTask());
       case REMOVE_TASK -> new Change.RemoveTask(new TaskId(wire.getRemoveTask()));
-      case PUT_INVITATION -> new Change.PutInvitation(Invitations.decode(wire.getPutInvitation()));
+      case PUT_INVITATION ->
+          new Change.PutInvitation(JoinTokenCodec.decode(wire.getPutInvitation()));
       case REMOVE_INVITATION -> new Change.RemoveInvitation(wire.getRemoveInvitation());
       case KIND_NOT_SET ->
           throw new UnreadableEntryException(

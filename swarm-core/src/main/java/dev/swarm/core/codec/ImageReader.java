@@ -48,7 +48,7 @@ public final class ImageReader {
   private static final int RECORD_BYTES_MAX = 64 << 20;
 
   private final InputStream in;
-  private final StoredTasks.Reader taskReader = new StoredTasks.Reader();
+  private final TaskCodec.Reader taskReader = new TaskCodec.Reader();
 
   private ImageReader(InputStream in) {
     this.in = in;
@@ -81,7 +81,7 @@ public final class ImageReader {
     }
     List<Node> nodes = new ArrayList<>();
     for (NodeRecord record : many(header.getNodes(), NodeRecord.parser())) {
-      nodes.add(Nodes.decode(record));
+      nodes.add(NodeCodec.decode(record));
     }
     List<Service> services = new ArrayList<>();
     for (ServiceRecord record : many(header.getServices(), ServiceRecord.parser())) {
@@ -122,7 +122,7 @@ public final class ImageReader {
     }
     List<Invitation> invitations = new ArrayList<>();
     for (InvitationRecord record : many(header.getInvitations(), InvitationRecord.parser())) {
-      invitations.add(Invitations.decode(record));
+      invitations.add(JoinTokenCodec.decode(record));
     }
     List<SnapshotImage.VolumeNode> volumeNodes = new ArrayList<>();
     for (VolumeNodeRecord record : many(header.getVolumeNodes(), VolumeNodeRecord.parser())) {
@@ -181,7 +181,7 @@ public final class ImageReader {
   private static SnapshotImage.SlotHistory slot(SlotRecord record) {
     return new SnapshotImage.SlotHistory(
         new ServiceId(record.getServiceId()),
-        StoredTasks.slot(record.getReplica(), record.getSlotNodeId()),
+        TaskCodec.slot(record.getReplica(), record.getSlotNodeId()),
         new SlotTasks(
             record.getTaskIdsList().stream().map(TaskId::new).toList(),
             record.getRestartsEpochMillisList().stream().map(Instant::ofEpochMilli).toList(),

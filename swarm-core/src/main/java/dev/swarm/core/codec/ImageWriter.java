@@ -78,7 +78,7 @@ public final class ImageWriter {
       put(template(template));
     }
     for (var node : sorted(snapshot.nodes(), Comparator.comparing(n -> n.id()))) {
-      put(Nodes.encode(node));
+      put(NodeCodec.encode(node));
     }
     for (Service service : services) {
       put(
@@ -88,7 +88,7 @@ public final class ImageWriter {
               .build());
     }
     for (Task task : tasks) {
-      put(StoredTasks.encode(task, number(task.template())));
+      put(TaskCodec.encode(task, number(task.template())));
     }
     for (ServiceId service : snapshot.tasksOf().keys().stream().sorted().toList()) {
       putSlots(service, snapshot.tasksOf(service));
@@ -128,7 +128,7 @@ public final class ImageWriter {
       put(ToWire.network(network));
     }
     for (var invitation : sorted(snapshot.invitations(), Comparator.comparing(i -> i.id()))) {
-      put(Invitations.encode(invitation));
+      put(JoinTokenCodec.encode(invitation));
     }
     for (ServiceId service : snapshot.volumeNodes().keys().stream().sorted().toList()) {
       putVolumeNodes(service, snapshot.volumeNodes().getOrDefault(service, Table.empty()));
@@ -140,7 +140,7 @@ public final class ImageWriter {
       put(
           VolumeNodeRecord.newBuilder()
               .setServiceId(service.value())
-              .setReplica(StoredTasks.replica(entry.getKey()))
+              .setReplica(TaskCodec.replica(entry.getKey()))
               .setNodeId(entry.getValue().value())
               .build());
     }
@@ -182,8 +182,8 @@ public final class ImageWriter {
       SlotRecord.Builder record =
           SlotRecord.newBuilder()
               .setServiceId(service.value())
-              .setReplica(StoredTasks.replica(slot))
-              .setSlotNodeId(StoredTasks.slotNode(slot))
+              .setReplica(TaskCodec.replica(slot))
+              .setSlotNodeId(TaskCodec.slotNode(slot))
               .setRestartVersion(slotTasks.restartVersion());
       slotTasks.tasks().forEach(id -> record.addTaskIds(id.value()));
       slotTasks.restarts().forEach(at -> record.addRestartsEpochMillis(at.toEpochMilli()));

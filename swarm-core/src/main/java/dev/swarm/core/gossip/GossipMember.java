@@ -35,20 +35,20 @@ public final class GossipMember {
 
   private final String name;
   private final Outbox out = new Outbox();
-  private final Members members;
+  private final SwimMembership swimMembership;
   private final NetworkTables tables;
-  private final Map<MemberAddress, Search> sought = new TreeMap<>();
+  private final Map<MemberAddress, JoinRetry> sought = new TreeMap<>();
   private long nextExchange;
   private long now;
 
   /** The time of the next attempt to contact a peer, and the backoff after it. */
-  private record Search(long at, long pause) {
-    static Search from(long now) {
-      return new Search(now, SOUGHT_AGAIN_AFTER);
+  private record JoinRetry(long at, long pause) {
+    static JoinRetry from(long now) {
+      return new JoinRetry(now, SOUGHT_AGAIN_AFTER);
     }
 
-    Search next(long now) {
-      return new Search(now + pause, Math.min(2 * pause, SOUGHT_AGAIN_MAX));
+    JoinRetry next(long now) {
+      return new JoinRetry(now + pause, Math.min(2 * pause, SOUGHT_AGAIN_MAX));
     }
   }
 
@@ -61,13 +61,13 @@ public final class GossipMember {
   public GossipMember(String name, MemberAddress address, RandomGenerator random, long now) {
     this.name = name;
     this.now = now;
-    members = new Members(name, address, random, out, this::went);
-    tables = new NetworkTables(name, members, random, out);
+    swimMembership = new SwimMembership(name, address, random, out, this::went);
+    tables = new NetworkTables(name, swimMembership, random, out);
     nextExchange = now + random.nextInt(EXCHANGE_EVERY);
   }
 
   private void went(String node) {
-    tables.went(node);
+    tables.leftNetwork(node);
   }
 
   public String name() {
@@ -77,7 +77,7 @@ public final class GossipMember {
   /** Sets the peers to contact, with exponential backoff, until they are members. */
   public void seek(Set<MemberAddress> partners) {
     sought.keySet().retainAll(partners);
-    partners.forEach(partner -> sought.putIfAbsent(partner, Search.from(now)));
+    partners.forEach(partner -> sought.putIfAbsent(partner, JoinRetry.from(now)));
   }
 
   /** Returns the live NetworkDB entries of a joined network. */
@@ -96,7 +96,7 @@ public final class GossipMember {
   /** Sets the networks that this member joins, with the entries that it publishes on each. */
   public List<Sending> have(SortedMap<String, ? extends Collection<TableRow>> rows, long later) {
     now = later;
-    tables.have(rows, now);
+    tables.publish(rows, now);
     return out.take();
   }
 
@@ -117,12 +117,12 @@ public final class GossipMember {
       throws MalformedException {
     now = later;
     switch (message) {
-      case Alive alive -> members.alive(alive, now);
-      case Suspect suspect -> members.suspect(suspect, now);
-      case Dead dead -> members.dead(dead, now);
-      case IndirectPing ping -> members.ask(ping, from, now);
-      case Ack ack -> members.answered(ack.sequence(), now);
-      case User user -> tables.hear(user.payload(), from, now);
+      case Alive alive -> swimMembership.alive(alive, now);
+      case Suspect suspect -> swimMembership.suspect(suspect, now);
+      case Dead dead -> swimMembership.dead(dead, now);
+      case IndirectPing ping -> swimMembership.ask(ping, from, now);
+      case Ack ack -> swimMembership.answered(ack.sequence(), now);
+      case User user -> tables.receive(user.payload(), from, now);
       case Ping _, Nack _, Failure _, Exchange _ -> {}
     }
     return out.take();
@@ -148,7 +148,7 @@ public final class GossipMember {
               ? Optional.of(new Ack(ping.sequence()))
               : Optional.empty();
       case User user -> {
-        tables.hear(user.payload(), from, now);
+        tables.receive(user.payload(), from, now);
         yield Optional.empty();
       }
       case Alive _, Suspect _, Dead _, IndirectPing _, Ack _, Nack _, Failure _ -> Optional.empty();
@@ -160,19 +160,19 @@ public final class GossipMember {
     now = later;
     switch (message) {
       case Exchange exchange -> merge(exchange, from);
-      case Ack ack -> members.answered(ack.sequence(), now);
+      case Ack ack -> swimMembership.answered(ack.sequence(), now);
       case Alive _, Suspect _, Dead _, IndirectPing _, Ping _, Nack _, User _, Failure _ -> {}
     }
   }
 
   private Exchange exchange(boolean joins) {
-    return new Exchange(joins, members.all(), tables.state(joins));
+    return new Exchange(joins, swimMembership.all(), tables.state(joins));
   }
 
   private void merge(Exchange other, MemberAddress from) throws MalformedException {
-    members.merge(other.peers(), now);
+    swimMembership.merge(other.peers(), now);
     if (!other.state().isEmpty()) {
-      tables.hear(other.state(), from, now);
+      tables.receive(other.state(), from, now);
       tables.met();
     }
   }
@@ -180,28 +180,28 @@ public final class GossipMember {
   /** Runs the timers and returns all pending messages. */
   public List<Sending> tick(long later) {
     now = later;
-    members.tick(now);
+    swimMembership.tick(now);
     tables.tick(now);
     sought.replaceAll(
-        (partner, search) -> {
-          if (members.isThere(partner)) {
-            return Search.from(now);
+        (partner, joinRetry) -> {
+          if (swimMembership.isLive(partner)) {
+            return JoinRetry.from(now);
           }
-          if (now < search.at()) {
-            return search;
+          if (now < joinRetry.at()) {
+            return joinRetry;
           }
           out.add(new Sending.Asking(partner, exchange(true)));
-          return search.next(now);
+          return joinRetry.next(now);
         });
     if (now >= nextExchange) {
-      int further = (members.count() - 1) / MANY_MEMBERS;
+      int further = (swimMembership.count() - 1) / MANY_MEMBERS;
       nextExchange =
           now + EXCHANGE_EVERY * (1L + Integer.SIZE - Integer.numberOfLeadingZeros(further));
-      members
-          .some(1)
+      swimMembership
+          .randomMembers(1)
           .forEach(
               node ->
-                  members
+                  swimMembership
                       .addressOf(node)
                       .ifPresent(to -> out.add(new Sending.Asking(to, exchange(false)))));
     }
@@ -216,6 +216,6 @@ public final class GossipMember {
   /** Queues a leave announcement, which the next tick or two will send. */
   public void leave() {
     tables.leave();
-    members.leave();
+    swimMembership.leave();
   }
 }

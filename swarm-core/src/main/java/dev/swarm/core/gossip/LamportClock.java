@@ -16,7 +16,7 @@ final class LamportClock {
   }
 
   /** Advances the clock past a received time. Returns false if that time is out of range. */
-  boolean hear(long heard) {
+  boolean witness(long heard) {
     if (heard < 0 || heard > MAX) {
       return false;
     }

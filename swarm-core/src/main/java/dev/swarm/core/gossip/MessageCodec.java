@@ -100,7 +100,7 @@ public final class MessageCodec {
         read(from, nested + 1);
       }
       case PACKED -> {
-        byte[] unpacked = Lzw.unpack(Packed.read(from).bytes("Buf"), unpackable);
+        byte[] unpacked = Lzw.unpack(MsgPack.read(from).bytes("Buf"), unpackable);
         unpackable -= unpacked.length;
         read(ByteBuffer.wrap(unpacked), nested + 1);
       }
@@ -122,12 +122,12 @@ public final class MessageCodec {
       case USER -> Optional.of(new User(payload(from)));
       case EXCHANGE -> stream ? Optional.of(exchange(from)) : Optional.empty();
       case PING, INDIRECT_PING, ACK, NACK, SUSPECT, ALIVE, DEAD, FAILURE ->
-          message(type, Packed.read(from));
+          message(type, MsgPack.read(from));
       default -> Optional.empty();
     };
   }
 
-  private static Optional<Message> message(int type, Packed in) {
+  private static Optional<Message> message(int type, MsgPack in) {
     return switch (type) {
       case PING ->
           Optional.of(
@@ -156,12 +156,12 @@ public final class MessageCodec {
     };
   }
 
-  private static Optional<MemberAddress> replyTo(Packed in) {
+  private static Optional<MemberAddress> replyTo(MsgPack in) {
     return MemberAddress.read(in.bytes("SourceAddr"), in.number("SourcePort"));
   }
 
   private ByteString payload(ByteBuffer from) throws MalformedException {
-    long length = stream ? Packed.read(from).number("UserMsgLen") : from.remaining();
+    long length = stream ? MsgPack.read(from).number("UserMsgLen") : from.remaining();
     return ByteString.copyFrom(bytes(from, length));
   }
 
@@ -176,7 +176,7 @@ public final class MessageCodec {
   }
 
   private static Exchange exchange(ByteBuffer from) throws MalformedException {
-    Packed header = Packed.read(from);
+    MsgPack header = MsgPack.read(from);
     long count = header.number("Nodes");
     if (count < 0 || count > PEERS_MAX) {
       throw new MalformedException(
@@ -184,7 +184,7 @@ public final class MessageCodec {
     }
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Packed peer = Packed.read(from);
+      MsgPack peer = MsgPack.read(from);
       int state = (int) peer.number("State");
       if (state < 0 || state >= State.values().length) {
         throw new MalformedException("the gossip message has an unknown member state: " + state);
@@ -210,7 +210,7 @@ public final class MessageCodec {
           typed(
               PING,
               source(
-                  new Packed.Writer()
+                  new MsgPack.Writer()
                       .message(ping.replyTo().isPresent() ? 5 : 2)
                       .with("Node", ping.node())
                       .with("SeqNo", ping.sequence()),
@@ -220,7 +220,7 @@ public final class MessageCodec {
           typed(
               INDIRECT_PING,
               source(
-                      new Packed.Writer()
+                      new MsgPack.Writer()
                           .message(ping.replyTo().isPresent() ? 8 : 5)
                           .with("Nack", ping.wantsNack())
                           .with("Node", ping.node())
@@ -232,15 +232,15 @@ public final class MessageCodec {
       case Ack ack ->
           typed(
               ACK,
-              new Packed.Writer().message(2).withNothing("Payload").with("SeqNo", ack.sequence()));
-      case Nack nack -> typed(NACK, new Packed.Writer().message(1).with("SeqNo", nack.sequence()));
+              new MsgPack.Writer().message(2).withNothing("Payload").with("SeqNo", ack.sequence()));
+      case Nack nack -> typed(NACK, new MsgPack.Writer().message(1).with("SeqNo", nack.sequence()));
       case Suspect suspect ->
           typed(SUSPECT, accusation(suspect.from(), suspect.incarnation(), suspect.node()));
       case Dead dead -> typed(DEAD, accusation(dead.from(), dead.incarnation(), dead.node()));
       case Alive alive ->
           typed(
               ALIVE,
-              new Packed.Writer()
+              new MsgPack.Writer()
                   .message(6)
                   .with("Addr", alive.address().ipBytes())
                   .with("Incarnation", alive.incarnation())
@@ -250,13 +250,13 @@ public final class MessageCodec {
                   .with("Vsn", VERSIONS));
       case User user -> joined(new byte[] {USER}, user.payload().toByteArray());
       case Failure failure ->
-          typed(FAILURE, new Packed.Writer().message(1).with("Error", failure.text()));
+          typed(FAILURE, new MsgPack.Writer().message(1).with("Error", failure.text()));
       case Exchange exchange -> write(exchange);
     };
   }
 
-  private static Packed.Writer source(
-      Packed.Writer ping, Optional<MemberAddress> replyTo, String from) {
+  private static MsgPack.Writer source(
+      MsgPack.Writer ping, Optional<MemberAddress> replyTo, String from) {
     replyTo.ifPresent(
         address ->
             ping.with("SourceAddr", address.ipBytes())
@@ -265,8 +265,8 @@ public final class MessageCodec {
     return ping;
   }
 
-  private static Packed.Writer accusation(String from, long incarnation, String node) {
-    return new Packed.Writer()
+  private static MsgPack.Writer accusation(String from, long incarnation, String node) {
+    return new MsgPack.Writer()
         .message(3)
         .with("From", from)
         .with("Incarnation", incarnation)
@@ -277,7 +277,7 @@ public final class MessageCodec {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(EXCHANGE);
     out.writeBytes(
-        new Packed.Writer()
+        new MsgPack.Writer()
             .message(3)
             .with("Join", exchange.joins())
             .with("Nodes", exchange.peers().size())
@@ -285,7 +285,7 @@ public final class MessageCodec {
             .done());
     for (Peer peer : exchange.peers()) {
       out.writeBytes(
-          new Packed.Writer()
+          new MsgPack.Writer()
               .message(7)
               .with("Addr", peer.address().ipBytes())
               .with("Incarnation", peer.incarnation())
@@ -304,7 +304,7 @@ public final class MessageCodec {
   public static byte[] writeStream(Message message) {
     return message instanceof User user
         ? joined(
-            typed(USER, new Packed.Writer().message(1).with("UserMsgLen", user.payload().size())),
+            typed(USER, new MsgPack.Writer().message(1).with("UserMsgLen", user.payload().size())),
             user.payload().toByteArray())
         : write(message);
   }
@@ -328,7 +328,7 @@ public final class MessageCodec {
     return out.toByteArray();
   }
 
-  private static byte[] typed(int type, Packed.Writer body) {
+  private static byte[] typed(int type, MsgPack.Writer body) {
     return joined(new byte[] {(byte) type}, body.done());
   }
 

@@ -32,11 +32,11 @@ import java.util.random.RandomGenerator;
  * has an owner, and the update with the highest Lamport time wins. Bulk syncs with random members
  * repair missed updates.
  */
-final class NetworkTables implements Attachments.Watcher {
+final class NetworkTables implements NetworkMemberships.Watcher {
   private static final int ROWS_MAX = 200_000;
   private static final int VALUE_BYTES_MAX = 64 << 10;
   private static final int TOLD_AT_ONCE = 3;
-  private static final int EVENTS_BYTES_MAX = Members.DATAGRAM_BYTES_MAX - 5;
+  private static final int EVENTS_BYTES_MAX = SwimMembership.DATAGRAM_BYTES_MAX - 5;
   private static final int EVENT_BYTES = 4;
   private static final int EVENTS_MAX = 100;
   private static final int DELETED_FOR = 1_800_000;
@@ -66,13 +66,13 @@ final class NetworkTables implements Attachments.Watcher {
   }
 
   private final String self;
-  private final Members members;
+  private final SwimMembership swimMembership;
   private final RandomGenerator random;
   private final Outbox out;
-  private final Attachments attachments;
+  private final NetworkMemberships networkMemberships;
   private final LamportClock clock = new LamportClock();
   private final SortedMap<String, Map<RowKey, Row>> mine = new TreeMap<>();
-  private final Map<String, Rumours> rumours = new HashMap<>();
+  private final Map<String, BroadcastQueue> broadcasts = new HashMap<>();
 
   /**
    * This member's tombstones on networks that it left. Peers may not notice the leave before it
@@ -84,39 +84,39 @@ final class NetworkTables implements Attachments.Watcher {
   private final Map<String, Long> toSync = new TreeMap<>();
 
   /** The networks that have been bulk-synced, or that have no other member. */
-  private final Set<String> heardOf = new HashSet<>();
+  private final Set<String> syncedNetworks = new HashSet<>();
 
   /** The last result of {@link #news}. The next field lists the networks that changed since. */
-  private final SortedMap<String, List<TableRow>> told = new TreeMap<>();
+  private final SortedMap<String, List<TableRow>> lastReported = new TreeMap<>();
 
   private final Set<String> changed = new HashSet<>();
   private boolean metSomebody;
   private long nextSync;
 
-  NetworkTables(String self, Members members, RandomGenerator random, Outbox out) {
+  NetworkTables(String self, SwimMembership swimMembership, RandomGenerator random, Outbox out) {
     this.self = self;
-    this.members = members;
+    this.swimMembership = swimMembership;
     this.random = random;
     this.out = out;
-    attachments = new Attachments(self, members, this);
+    networkMemberships = new NetworkMemberships(self, swimMembership, this);
   }
 
   // Local entries.
 
   /** Sets the networks that this member joins, with the entries that it publishes on each. */
-  void have(SortedMap<String, ? extends Collection<TableRow>> wanted, long now) {
+  void publish(SortedMap<String, ? extends Collection<TableRow>> wanted, long now) {
     for (String gone : List.copyOf(mine.keySet())) {
       if (!wanted.containsKey(gone)) {
-        have(gone, List.of(), now);
+        publish(gone, List.of(), now);
         Map<RowKey, Row> rows = mine.remove(gone);
         if (rows != null) {
           rows.values().removeIf(row -> !row.owner().equals(self));
           left.put(gone, rows);
         }
-        rumours.remove(gone);
-        heardOf.remove(gone);
+        broadcasts.remove(gone);
+        syncedNetworks.remove(gone);
         changed.add(gone);
-        attachments.set(gone, false, now);
+        networkMemberships.set(gone, false, now);
       }
     }
     wanted.forEach(
@@ -124,9 +124,9 @@ final class NetworkTables implements Attachments.Watcher {
           if (!mine.containsKey(network)) {
             Map<RowKey, Row> before = left.remove(network);
             mine.put(network, before == null ? new HashMap<>() : before);
-            rumours.put(network, new Rumours());
-            attachments.set(network, true, now);
-            List<String> there = attachments.on(network);
+            broadcasts.put(network, new BroadcastQueue());
+            networkMemberships.set(network, true, now);
+            List<String> there = networkMemberships.on(network);
             there.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
             if (!there.isEmpty()) {
               // Sync with one member immediately: it has all entries, and a task may be waiting for
@@ -134,11 +134,11 @@ final class NetworkTables implements Attachments.Watcher {
               syncWith(there.get(random.nextInt(there.size())), now);
             }
           }
-          have(network, rows, now);
+          publish(network, rows, now);
         });
   }
 
-  private void have(String network, Collection<TableRow> wanted, long now) {
+  private void publish(String network, Collection<TableRow> wanted, long now) {
     Map<RowKey, Row> rows = mine.getOrDefault(network, Map.of());
     Set<RowKey> kept = new HashSet<>();
     for (TableRow row : wanted) {
@@ -159,7 +159,7 @@ final class NetworkTables implements Attachments.Watcher {
 
   private void put(String network, RowKey key, Row row, long now) {
     Map<RowKey, Row> rows = mine.get(network);
-    Rumours news = rumours.get(network);
+    BroadcastQueue news = broadcasts.get(network);
     if (rows != null && news != null && (rows.containsKey(key) || rows.size() < ROWS_MAX)) {
       rows.put(key, row);
       news.add(key, event(network, row, now).toByteArray());
@@ -176,8 +176,8 @@ final class NetworkTables implements Attachments.Watcher {
   Optional<SortedMap<String, List<TableRow>>> news() {
     if (metSomebody) {
       for (String network : mine.keySet()) {
-        if (!heardOf.contains(network) && attachments.on(network).isEmpty()) {
-          heardOf.add(network);
+        if (!syncedNetworks.contains(network) && networkMemberships.on(network).isEmpty()) {
+          syncedNetworks.add(network);
           changed.add(network);
         }
       }
@@ -187,14 +187,14 @@ final class NetworkTables implements Attachments.Watcher {
       Map<RowKey, Row> rows = mine.get(network);
       if (rows == null) {
         changed.remove(network);
-        news |= told.remove(network) != null;
-      } else if (heardOf.contains(network)) {
+        news |= lastReported.remove(network) != null;
+      } else if (syncedNetworks.contains(network)) {
         changed.remove(network);
-        told.put(network, ofOthers(rows.values()));
+        lastReported.put(network, ofOthers(rows.values()));
         news = true;
       }
     }
-    return news ? Optional.of(new TreeMap<>(told)) : Optional.empty();
+    return news ? Optional.of(new TreeMap<>(lastReported)) : Optional.empty();
   }
 
   private List<TableRow> ofOthers(Collection<Row> rows) {
@@ -221,7 +221,7 @@ final class NetworkTables implements Attachments.Watcher {
 
   /** Broadcasts that this member leaves, so that others drop its entries. */
   void leave() {
-    attachments.leave();
+    networkMemberships.leave();
   }
 
   // Received messages.
@@ -232,15 +232,15 @@ final class NetworkTables implements Attachments.Watcher {
    * @param from the sender's address, for replying to a bulk sync from a member that is not known
    *     yet
    */
-  void hear(ByteString message, MemberAddress from, long now) throws MalformedException {
+  void receive(ByteString message, MemberAddress from, long now) throws MalformedException {
     try {
       GossipMessage read = GossipMessage.parseFrom(message);
       ByteString data = read.getData();
       switch (read.getType()) {
-        case NODE_EVENT -> attachments.hear(NodeEvent.parseFrom(data));
-        case NETWORK_EVENT -> attachments.hear(NetworkEvent.parseFrom(data), now);
+        case NODE_EVENT -> networkMemberships.receive(NodeEvent.parseFrom(data));
+        case NETWORK_EVENT -> networkMemberships.receive(NetworkEvent.parseFrom(data), now);
         case TABLE_EVENT -> row(TableEvent.parseFrom(data), now);
-        case PUSH_PULL -> attachments.hear(NetworkPushPull.parseFrom(data), now);
+        case PUSH_PULL -> networkMemberships.receive(NetworkPushPull.parseFrom(data), now);
         case BULK_SYNC -> sync(BulkSync.parseFrom(data), from, now);
         case COMPOUND -> rows(Compound.parseFrom(data), now);
         case INVALID, UNRECOGNIZED -> {} // a newer Docker Engine may send other types
@@ -260,7 +260,7 @@ final class NetworkTables implements Attachments.Watcher {
   }
 
   @Override
-  public void came(String node, String network, long now) {
+  public void joinedNetwork(String node, String network, long now) {
     if (!node.equals(self) && mine.containsKey(network)) {
       // The new member syncs with the members it knows of, which may not include this one yet.
       toSync.putIfAbsent(node, now + SYNC_AWAITED);
@@ -268,7 +268,7 @@ final class NetworkTables implements Attachments.Watcher {
   }
 
   @Override
-  public void went(String node, String network) {
+  public void leftNetwork(String node, String network) {
     Map<RowKey, Row> rows = mine.get(network);
     if (rows != null) {
       if (rows.values().removeIf(row -> row.owner().equals(node))) {
@@ -278,17 +278,17 @@ final class NetworkTables implements Attachments.Watcher {
   }
 
   /** Drops the memberships and entries of a dead or departed member. */
-  void went(String node) {
-    attachments.went(node);
+  void leftNetwork(String node) {
+    networkMemberships.removeMember(node);
   }
 
   private void row(TableEvent event, long now) {
     Map<RowKey, Row> rows = mine.get(event.getNetworkId());
     RowKey key = new RowKey(event.getTableName(), event.getKey());
-    if (!clock.hear(event.getLTime())
+    if (!clock.witness(event.getLTime())
         || rows == null
         || event.getNodeName().equals(self)
-        || !attachments.isOn(event.getNetworkId(), event.getNodeName())
+        || !networkMemberships.isOn(event.getNetworkId(), event.getNodeName())
         || event.getValue().size() > VALUE_BYTES_MAX) {
       return;
     }
@@ -313,19 +313,19 @@ final class NetworkTables implements Attachments.Watcher {
 
   // Full-state sync.
 
-  /** Serializes all memberships; see {@link Attachments#state}. */
+  /** Serializes all memberships; see {@link NetworkMemberships#state}. */
   ByteString state(boolean joins) {
-    return attachments.state(joins);
+    return networkMemberships.state(joins);
   }
 
   private void sync(BulkSync sync, MemberAddress from, long now)
       throws InvalidProtocolBufferException {
-    if (!clock.hear(sync.getLTime())) {
+    if (!clock.witness(sync.getLTime())) {
       return;
     }
     if (sync.getUnsolicited()) {
       // Reply first: the sender's tasks wait for the reply.
-      MemberAddress asking = members.addressOf(sync.getNodeName()).orElse(from);
+      MemberAddress asking = swimMembership.addressOf(sync.getNodeName()).orElse(from);
       sendAll(asking, sync.getNetworksList(), false, now);
       toSync.remove(sync.getNodeName());
     }
@@ -334,7 +334,7 @@ final class NetworkTables implements Attachments.Watcher {
       rows(Compound.parseFrom(rows.getData()), now);
     }
     for (String network : sync.getNetworksList()) {
-      if (mine.containsKey(network) && heardOf.add(network)) {
+      if (mine.containsKey(network) && syncedNetworks.add(network)) {
         changed.add(network);
       }
     }
@@ -353,20 +353,20 @@ final class NetworkTables implements Attachments.Watcher {
             .setUnsolicited(asks)
             .setNodeName(self)
             .addAllNetworks(networks)
-            .setPayload(Envelope.of(GossipMessage.Type.COMPOUND, all.build()).toByteString())
+            .setPayload(MessageEnvelope.of(GossipMessage.Type.COMPOUND, all.build()).toByteString())
             .build();
-    out.add(new Sending.Telling(to, Envelope.user(GossipMessage.Type.BULK_SYNC, sync)));
+    out.add(new Sending.Telling(to, MessageEnvelope.user(GossipMessage.Type.BULK_SYNC, sync)));
   }
 
   private void syncWith(String node, long now) {
     Set<String> shared = new TreeSet<>();
     for (String network : mine.keySet()) {
-      if (attachments.isOn(network, node)) {
+      if (networkMemberships.isOn(network, node)) {
         shared.add(network);
       }
     }
     if (!shared.isEmpty()) {
-      members.addressOf(node).ifPresent(to -> sendAll(to, shared, true, now));
+      swimMembership.addressOf(node).ifPresent(to -> sendAll(to, shared, true, now));
     }
   }
 
@@ -379,13 +379,13 @@ final class NetworkTables implements Attachments.Watcher {
         syncWith(each.getKey(), now);
       }
     }
-    rumours.forEach((network, news) -> tellOthers(network, news));
+    broadcasts.forEach((network, news) -> sendBroadcasts(network, news));
     if (now >= nextSync) {
       nextSync = now + SYNC_EVERY;
       forgetDeleted(now);
       Set<String> partners = new TreeSet<>();
       for (String network : mine.keySet()) {
-        List<String> there = attachments.on(network);
+        List<String> there = networkMemberships.on(network);
         if (!there.isEmpty() && there.stream().noneMatch(partners::contains)) {
           partners.add(there.get(random.nextInt(there.size())));
         }
@@ -398,14 +398,14 @@ final class NetworkTables implements Attachments.Watcher {
     mine.values().forEach(rows -> rows.values().removeIf(row -> now >= row.goneAt()));
     left.values().forEach(rows -> rows.values().removeIf(row -> now >= row.goneAt()));
     left.values().removeIf(Map::isEmpty);
-    attachments.forgetLeft(now);
+    networkMemberships.forgetLeft(now);
   }
 
-  private void tellOthers(String network, Rumours news) {
+  private void sendBroadcasts(String network, BroadcastQueue news) {
     if (news.isEmpty()) {
       return;
     }
-    List<String> there = new ArrayList<>(attachments.on(network));
+    List<String> there = new ArrayList<>(networkMemberships.on(network));
     if (there.isEmpty()) {
       news.clear(); // a member that joins later gets a bulk sync
       return;
@@ -413,18 +413,18 @@ final class NetworkTables implements Attachments.Watcher {
     Collections.shuffle(there, random);
     Compound.Builder events = Compound.newBuilder();
     for (byte[] event :
-        news.tell(
-            EVENTS_BYTES_MAX - Members.PART_OF_DATAGRAM,
+        news.nextBatch(
+            EVENTS_BYTES_MAX - SwimMembership.PART_OF_DATAGRAM,
             EVENT_BYTES,
             EVENTS_MAX,
-            Rumours.timesFor(there.size()))) {
+            BroadcastQueue.retransmitLimit(there.size()))) {
       events.addMessages(Simple.newBuilder().setPayload(ByteString.copyFrom(event)));
     }
     if (events.getMessagesCount() > 0) {
-      User told = Envelope.user(GossipMessage.Type.COMPOUND, events.build());
+      User told = MessageEnvelope.user(GossipMessage.Type.COMPOUND, events.build());
       there.stream()
           .limit(TOLD_AT_ONCE)
-          .flatMap(node -> members.addressOf(node).stream())
+          .flatMap(node -> swimMembership.addressOf(node).stream())
           .forEach(to -> out.datagram(to, told));
     }
   }
@@ -447,6 +447,6 @@ final class NetworkTables implements Attachments.Watcher {
           .setType(TableEvent.Type.DELETE)
           .setResidualReapTime((int) Math.max(1, (row.goneAt() - now) / 1000));
     }
-    return Envelope.of(GossipMessage.Type.TABLE_EVENT, event.build());
+    return MessageEnvelope.of(GossipMessage.Type.TABLE_EVENT, event.build());
   }
 }

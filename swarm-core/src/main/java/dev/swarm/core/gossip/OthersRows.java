@@ -43,7 +43,7 @@ public final class OthersRows {
   private final NetworkState own;
   private final IpAddress here;
   private final Set<Ipv4> taken = new HashSet<>();
-  private final Map<Ipv4, Place> places = new TreeMap<>();
+  private final Map<Ipv4, PeerLocation> places = new TreeMap<>();
   private final Table.Builder<TaskId, NetworkEndpoint> endpoints;
   private final Table.Builder<ServiceId, NetworkService> services;
   private final Table.Builder<NodeId, NetworkNode> nodes;
@@ -52,7 +52,7 @@ public final class OthersRows {
    * The location of a remote address: its host's data path address, and any non-default MAC
    * address.
    */
-  private record Place(IpAddress host, Optional<MacAddress> given) {}
+  private record PeerLocation(IpAddress host, Optional<MacAddress> given) {}
 
   private OthersRows(NetworkState own, NetworkNode self) {
     this.own = own;
@@ -118,9 +118,9 @@ public final class OthersRows {
     for (Ipv4 address : silent) {
       add(new TaskId(address.toString()), address, ServiceId.NONE, List.of(), List.of(), false);
     }
-    for (Place place : places.values()) {
-      NodeId node = idOf(place);
-      nodes.put(node, new NetworkNode(node, place.host(), Optional.empty(), true));
+    for (PeerLocation peerLocation : places.values()) {
+      NodeId node = idOf(peerLocation);
+      nodes.put(node, new NetworkNode(node, peerLocation.host(), Optional.empty(), true));
     }
     return new NetworkState(own.shape(), endpoints.build(), services.build(), nodes.build());
   }
@@ -129,8 +129,8 @@ public final class OthersRows {
    * Uses the host address as node ID: gossip has no node IDs, and member names change at each
    * start.
    */
-  private static NodeId idOf(Place place) {
-    return new NodeId(place.host().toString());
+  private static NodeId idOf(PeerLocation peerLocation) {
+    return new NodeId(peerLocation.host().toString());
   }
 
   private void place(TableRow row) {
@@ -146,7 +146,7 @@ public final class OthersRows {
         Optional<MacAddress> given =
             MacAddress.parse(peer.getEndpointMac())
                 .filter(mac -> mac.isOfOne() && !mac.equals(byRule));
-        places.put(address.get(), new Place(host.get(), given));
+        places.put(address.get(), new PeerLocation(host.get(), given));
       }
     } catch (InvalidProtocolBufferException e) {
       return; // ignore a malformed entry
@@ -194,15 +194,15 @@ public final class OthersRows {
       List<String> names,
       List<String> aliases,
       boolean serves) {
-    Place place = Objects.requireNonNull(places.get(address));
+    PeerLocation peerLocation = Objects.requireNonNull(places.get(address));
     if (!own.endpoints().contains(id)) {
       endpoints.put(
           id,
           new NetworkEndpoint(
               id,
               address,
-              place.given(),
-              idOf(place),
+              peerLocation.given(),
+              idOf(peerLocation),
               service,
               names.stream().filter(OthersRows::isName).toList(),
               aliases.stream().filter(OthersRows::isName).toList(),

@@ -33,7 +33,7 @@ public final class HealthRules {
       problems.add(
           "several nodes went down together, which usually means a network partition: their tasks"
               + " are rescheduled in "
-              + Amounts.time(Duration.between(facts.at(), facts.tasksStayUntil()))
+              + HumanUnits.time(Duration.between(facts.at(), facts.tasksStayUntil()))
               + " unless the nodes return");
     }
     facts.managers().forEach(manager -> ManagerRules.judge(manager, facts, changes, problems));
@@ -45,7 +45,7 @@ public final class HealthRules {
     judgeNodes(facts, problems);
     facts.setAside().forEach(what -> problems.add(setAside(what)));
     judgeServices(facts, problems);
-    facts.pending().forEach(tasks -> PendingRules.judge(tasks, facts.at(), problems));
+    facts.pending().forEach(tasks -> PendingTaskRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkRules.judge(network, problems));
     Status status =
         changes ? problems.isEmpty() ? Status.HEALTHY : Status.DEGRADED : Status.NO_QUORUM;
@@ -63,7 +63,8 @@ public final class HealthRules {
     }
     for (NodeWaits.Wait wait : facts.waits()) {
       problems.add(
-          WaitRules.describe(wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
+          DownNodeWaitRules.describe(
+              wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
     }
   }
 

@@ -39,8 +39,8 @@ final class ManagerRules {
           "%s has %s left on the disk that holds its Raft log (log size: %s): free up space in its --data-dir; a manager stops if it cannot write the log"
               .formatted(
                   who,
-                  Amounts.bytes(answer.disk().freeBytes()),
-                  Amounts.bytes(answer.disk().logBytes())));
+                  HumanUnits.bytes(answer.disk().freeBytes()),
+                  HumanUnits.bytes(answer.disk().logBytes())));
     }
   }
 
@@ -55,7 +55,7 @@ final class ManagerRules {
     } else if (answer.commit().took().compareTo(SLOW) > 0) {
       problems.add(
           "a test write to the Raft log through %s took %s: check for a slow disk or network between the managers"
-              .formatted(who, Amounts.time(answer.commit().took())));
+              .formatted(who, HumanUnits.time(answer.commit().took())));
     }
   }
 

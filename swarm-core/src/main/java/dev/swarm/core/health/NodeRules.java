@@ -24,12 +24,12 @@ final class NodeRules {
     if (down && !node.drained()) {
       problems.add(
           "%s has been down for %s: start its daemon; if the node is permanently gone, run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(who, Amounts.time(Duration.between(node.since(), now)), called));
+              .formatted(who, HumanUnits.time(Duration.between(node.since(), now)), called));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
           "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
-              .formatted(who, Amounts.time(Duration.between(node.since(), now))));
+              .formatted(who, HumanUnits.time(Duration.between(node.since(), now))));
     }
     if (node.engineAway() && !down) {
       problems.add(
@@ -48,7 +48,7 @@ final class NodeRules {
                     "the clock of %s is %s %s the leader's: enable time synchronization on both (chrony, systemd-timesyncd)"
                         .formatted(
                             who,
-                            Amounts.time(ahead.abs()),
+                            HumanUnits.time(ahead.abs()),
                             ahead.isNegative() ? "behind" : "ahead of")));
   }
 
@@ -74,7 +74,7 @@ final class NodeRules {
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
           "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"
-              .formatted(node.name(), Amounts.time(left)));
+              .formatted(node.name(), HumanUnits.time(left)));
     }
   }
 }

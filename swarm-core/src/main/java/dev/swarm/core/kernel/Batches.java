@@ -9,32 +9,33 @@ public final class Batches {
   /** The line limit that keeps each invocation short. Atomic nftables batches are exempt. */
   private static final int LINES_MAX = 20_000;
 
-  private record Place(Tool tool, String namespace) {}
+  private record BatchTarget(Tool tool, String namespace) {}
 
   private Batches() {}
 
   public static List<Batch> of(List<KernelCommand> commands) {
     List<Batch> batches = new ArrayList<>();
     List<String> lines = new ArrayList<>();
-    Place open = new Place(Tool.IP, KernelState.HOST);
+    BatchTarget open = new BatchTarget(Tool.IP, KernelState.HOST);
     boolean rowsOnly = true;
     for (KernelCommand command : commands) {
-      Place place = place(command);
-      if (!place.equals(open) || (lines.size() >= LINES_MAX && open.tool != Tool.NFT)) {
+      BatchTarget batchTarget = place(command);
+      if (!batchTarget.equals(open) || (lines.size() >= LINES_MAX && open.tool != Tool.NFT)) {
         close(open, lines, rowsOnly, batches);
-        open = place;
+        open = batchTarget;
         rowsOnly = true;
       }
       rowsOnly &= isRow(command);
-      CommandText.write(command, lines);
+      KernelCommandFormatter.write(command, lines);
     }
     close(open, lines, rowsOnly, batches);
     return batches;
   }
 
-  private static void close(Place place, List<String> lines, boolean rowsOnly, List<Batch> into) {
+  private static void close(
+      BatchTarget batchTarget, List<String> lines, boolean rowsOnly, List<Batch> into) {
     if (!lines.isEmpty()) {
-      into.add(new Batch(place.tool, place.namespace, lines, rowsOnly));
+      into.add(new Batch(batchTarget.tool, batchTarget.namespace, lines, rowsOnly));
       lines.clear();
     }
   }
@@ -72,17 +73,17 @@ public final class Batches {
    * Returns a command's tool and namespace. Devices are created from the host, where most have one
    * end.
    */
-  private static Place place(KernelCommand command) {
+  private static BatchTarget place(KernelCommand command) {
     return switch (command) {
       case KernelCommand.AddNamespace _, KernelCommand.DeleteNamespace _, KernelCommand.AddLink _ ->
-          new Place(Tool.IP, KernelState.HOST);
-      case KernelCommand.PutSetting put -> new Place(Tool.SYSCTL, put.namespace());
+          new BatchTarget(Tool.IP, KernelState.HOST);
+      case KernelCommand.PutSetting put -> new BatchTarget(Tool.SYSCTL, put.namespace());
       case KernelCommand.SetPort _,
           KernelCommand.PutBridgeRow _,
           KernelCommand.DeleteBridgeRow _,
           KernelCommand.PutTunnelRow _,
           KernelCommand.DeleteTunnelRow _ ->
-          new Place(Tool.BRIDGE, command.namespace());
+          new BatchTarget(Tool.BRIDGE, command.namespace());
       case KernelCommand.SetLink _,
           KernelCommand.DeleteLink _,
           KernelCommand.AddAddress _,
@@ -93,10 +94,10 @@ public final class Batches {
           KernelCommand.DeleteRoute _,
           KernelCommand.AddRule _,
           KernelCommand.DeleteRule _ ->
-          new Place(Tool.IP, command.namespace());
-      case KernelCommand.ForgetFlows forget -> new Place(Tool.CONNTRACK, forget.namespace());
-      case KernelCommand.DeleteFlows delete -> new Place(Tool.CONNTRACK, delete.namespace());
-      case KernelCommand.Nft nft -> new Place(Tool.NFT, nft.namespace());
+          new BatchTarget(Tool.IP, command.namespace());
+      case KernelCommand.ForgetFlows forget -> new BatchTarget(Tool.CONNTRACK, forget.namespace());
+      case KernelCommand.DeleteFlows delete -> new BatchTarget(Tool.CONNTRACK, delete.namespace());
+      case KernelCommand.Nft nft -> new BatchTarget(Tool.NFT, nft.namespace());
     };
   }
 }

@@ -53,12 +53,12 @@ public record ChangedParts(NetworkView before, NetworkView after) {
           NetworkState old = before.networks().get(id);
           NetworkState state = after.networks().get(id);
           if (old != null && state != null) {
-            Concerned concerned =
-                new Concerned(
+            AffectedObjects affectedObjects =
+                new AffectedObjects(
                     List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
-            NetworkState part = concerned.in(old, dataPaths);
+            NetworkState part = affectedObjects.in(old, dataPaths);
             earlier.put(id, part);
-            later.put(id, old == state ? part : concerned.in(state, dataPaths));
+            later.put(id, old == state ? part : affectedObjects.in(state, dataPaths));
           }
         });
     return new ChangedParts(

@@ -23,27 +23,28 @@ import java.util.TreeSet;
  */
 public final class DesiredKernel {
   /** A cached namespace, with the inputs from which it was computed. */
-  private record Made(
+  private record CachedNamespace(
       NetworkState from, NodeFacts facts, SortedMap<Ipv4, String> ports, Namespace namespace) {}
 
-  private Map<String, Made> remembered = new HashMap<>();
+  private Map<String, CachedNamespace> remembered = new HashMap<>();
 
   /** Returns the desired kernel state for this view and node. */
   public KernelState of(NetworkView view, NodeFacts facts) {
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
-    Map<String, Made> made = new HashMap<>();
+    Map<String, CachedNamespace> made = new HashMap<>();
     NodeFacts common = facts.withPorts(Collections.emptySortedMap());
     view.networks()
         .forEach(
             (id, state) -> {
               SortedMap<Ipv4, String> ports = facts.portsOn(id);
-              Made now = remembered.get(id);
+              CachedNamespace now = remembered.get(id);
               if (now == null
                   || now.from != state
                   || !now.facts.equals(common)
                   || !now.ports.equals(ports)) {
                 NetworkState reached = facts.tellsStock() ? state : state.withoutStock();
-                now = new Made(state, common, ports, OverlayNamespace.of(reached, facts));
+                now =
+                    new CachedNamespace(state, common, ports, OverlayNamespace.of(reached, facts));
               }
               made.put(id, now);
               namespaces.put(facts.namespaceOf(id), now.namespace());

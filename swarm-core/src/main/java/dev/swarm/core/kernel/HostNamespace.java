@@ -64,9 +64,9 @@ final class HostNamespace {
         KernelNames.HOST_UPLINK,
         Link.of(
             new Link.Uplink(KernelNames.INNER_UPLINK, facts.namespaceOf(ingress.shape().id())),
-            Uplink.MTU));
+            IngressUplink.MTU));
     into.addresses.add(
-        new LinkAddress(KernelNames.HOST_UPLINK, Uplink.prefix(Uplink.HOST_ADDRESS)));
+        new LinkAddress(KernelNames.HOST_UPLINK, IngressUplink.prefix(IngressUplink.HOST_ADDRESS)));
   }
 
   /**
@@ -102,7 +102,7 @@ final class HostNamespace {
     table.set("ports", "inet_proto . inet_service", everywhere);
     table.set("bound_ports", "inet_proto . inet_service . ipv4_addr", bound);
     String port = "fib daddr type local meta l4proto . th dport ";
-    String dnat = " dnat to " + Uplink.INNER_ADDRESS;
+    String dnat = " dnat to " + IngressUplink.INNER_ADDRESS;
     String anyAddress = port + "@ports" + dnat;
     String oneAddress = port + ". ip daddr @bound_ports" + dnat;
     // NAT precedes the kernel's check that loopback addresses are not used on other interfaces.
@@ -126,7 +126,7 @@ final class HostNamespace {
     FROM_CONTAINERS.forEach(from -> rules.add(TO_INGRESS + from + asNode));
     rules.add(
         "ip saddr %s oifname != \"%s\" masquerade"
-            .formatted(Uplink.INNER_ADDRESS, KernelNames.HOST_UPLINK));
+            .formatted(IngressUplink.INNER_ADDRESS, KernelNames.HOST_UPLINK));
     table.chain("post", POSTROUTING, rules);
   }
 }

@@ -43,8 +43,8 @@ final class IngressNamespace {
   static void add(NetworkMembers members, NodeFacts facts, Namespace.Builder into) {
     IngressNamespace ingress = new IngressNamespace(members, facts, into);
     ingress.uplink();
-    ingress.waysToTasks();
-    ingress.waysBack();
+    ingress.addTaskNeighbours();
+    ingress.addReturnRoutes();
     into.tables.put(KernelNames.TABLE, ingress.table());
     IngressIsolation.addBridged(ingress.nativeNodes(), into);
   }
@@ -52,19 +52,20 @@ final class IngressNamespace {
   private void uplink() {
     into.links.put(
         KernelNames.INNER_UPLINK,
-        Link.of(new Link.Uplink(KernelNames.HOST_UPLINK, KernelState.HOST), Uplink.MTU));
+        Link.of(new Link.Uplink(KernelNames.HOST_UPLINK, KernelState.HOST), IngressUplink.MTU));
     into.addresses.add(
-        new LinkAddress(KernelNames.INNER_UPLINK, Uplink.prefix(Uplink.INNER_ADDRESS)));
+        new LinkAddress(
+            KernelNames.INNER_UPLINK, IngressUplink.prefix(IngressUplink.INNER_ADDRESS)));
     into.routes.put(
         new RouteKey(RouteKey.MAIN, ANYWHERE),
-        new Route(Uplink.HOST_ADDRESS, KernelNames.INNER_UPLINK));
+        new Route(IngressUplink.HOST_ADDRESS, KernelNames.INNER_UPLINK));
   }
 
   /**
    * Sends packets for a remote task to its node's bridge. Docker Engine nodes cannot route them, so
    * their tasks are addressed directly, with source NAT.
    */
-  private void waysToTasks() {
+  private void addTaskNeighbours() {
     if (members.own().isEmpty()) {
       return; // a device without addresses has no neighbours
     }
@@ -90,11 +91,11 @@ final class IngressNamespace {
     }
   }
 
-  private void waysBack() {
+  private void addReturnRoutes() {
     if (members.own().isEmpty()) {
       return; // without its own address, this node cannot route to other nodes
     }
-    for (NetworkNode node : waysIn()) {
+    for (NetworkNode node : entryNodes()) {
       node.address()
           .ifPresent(
               address -> {
@@ -108,7 +109,7 @@ final class IngressNamespace {
   }
 
   /** Returns the other native nodes, which forward packets with the client's address unchanged. */
-  private List<NetworkNode> waysIn() {
+  private List<NetworkNode> entryNodes() {
     return members.others().stream().filter(node -> !node.stock()).toList();
   }
 
@@ -124,7 +125,7 @@ final class IngressNamespace {
   private NftTable table() {
     NftTableBuilder table = new NftTableBuilder();
     SortedMap<String, String> marks = new TreeMap<>();
-    for (NetworkNode node : waysIn()) {
+    for (NetworkNode node : entryNodes()) {
       node.address()
           .ifPresent(
               address ->
@@ -150,7 +151,7 @@ final class IngressNamespace {
     table.set("nodes", "ipv4_addr", nativeNodes());
     table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
     IngressIsolation.addRouted(members, table);
-    ResolverPort.add(members, table);
+    DnsPortRules.add(members, table);
     ports(table);
     return table.build();
   }
@@ -179,7 +180,7 @@ final class IngressNamespace {
   /** The ingress addresses of the other native nodes. */
   private SortedMap<String, String> nativeNodes() {
     SortedMap<String, String> addresses = new TreeMap<>();
-    waysIn().stream()
+    entryNodes().stream()
         .flatMap(node -> node.address().stream())
         .forEach(address -> addresses.put(address.toString(), ""));
     return addresses;
@@ -232,7 +233,7 @@ final class IngressNamespace {
           "oifname \"up0\" ip saddr "
               + subnet.subnet()
               + " ct direction original snat to "
-              + Uplink.INNER_ADDRESS);
+              + IngressUplink.INNER_ADDRESS);
     }
     return rules;
   }

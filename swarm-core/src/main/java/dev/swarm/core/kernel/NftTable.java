@@ -58,7 +58,7 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
 
     /** A chain of these rules. */
     public static NftChain of(Optional<Hook> hook, List<String> texts) {
-      return new NftChain(hook, texts.stream().map(Fingerprint::of).toList(), texts);
+      return new NftChain(hook, texts.stream().map(RuleFingerprint::of).toList(), texts);
     }
 
     @Override

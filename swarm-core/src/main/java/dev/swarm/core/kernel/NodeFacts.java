@@ -117,7 +117,7 @@ public record NodeFacts(
 
   /** The source address that tasks see for clients on this node. */
   Ipv4 sourceIpv4() {
-    return localAddress instanceof Ipv4 ipv4 ? ipv4 : Uplink.HOST_ADDRESS;
+    return localAddress instanceof Ipv4 ipv4 ? ipv4 : IngressUplink.HOST_ADDRESS;
   }
 
   public SortedMap<Ipv4, String> portsOn(String network) {

@@ -47,7 +47,7 @@ final class VirtualIpTable {
     table.chain("pre", NftTableBuilder.DESTINATION, destinations(members));
     table.chain("post", NftTableBuilder.SOURCE, sources(members, repliesSeen));
     table.chain("no_backend", INPUT, withoutBackend(members));
-    ResolverPort.add(members, table);
+    DnsPortRules.add(members, table);
     into.tables.put(KernelNames.TABLE, table.build());
   }
 

@@ -58,14 +58,14 @@ public final class Controllers implements Rules {
   }
 
   /** Whether orchestration resumed after a restore, so that all skipped keys must be reconciled. */
-  private static boolean goesOn(Delta.Changed<Cluster> changed) {
+  private static boolean hasResumed(Delta.Changed<Cluster> changed) {
     return changed.before().filter(Cluster::holdsStill).isPresent()
         && changed.after().filter(Cluster::holdsStill).isEmpty();
   }
 
   @Override
   public void wake(Snapshot now, Delta delta, Consumer<? super Key> wake) {
-    if (delta.clusters().stream().anyMatch(Controllers::goesOn)) {
+    if (delta.clusters().stream().anyMatch(Controllers::hasResumed)) {
       all(now).forEach(wake);
       return;
     }

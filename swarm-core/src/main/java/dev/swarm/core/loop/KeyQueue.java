@@ -13,13 +13,13 @@ import java.util.List;
  */
 public final class KeyQueue {
   /** The maximum number of keys reconciled per loop iteration. */
-  private static final int KEYS_A_TURN = 20_000;
+  private static final int KEYS_PER_ITERATION = 20_000;
 
   private final Rules rules;
   private final KeyEvents events;
   private final PendingKeys pending = new PendingKeys();
   private final Timers timers = new Timers();
-  private final SetAside setAside = new SetAside();
+  private final QuarantinedKeys quarantined = new QuarantinedKeys();
 
   public KeyQueue(Rules rules, KeyEvents events) {
     this.rules = rules;
@@ -30,7 +30,7 @@ public final class KeyQueue {
   public void clear() {
     pending.clear();
     timers.clear();
-    setAside.clear();
+    quarantined.clear();
   }
 
   /** Queues the keys that a change affects. */
@@ -55,30 +55,30 @@ public final class KeyQueue {
 
   /** Returns the keys that are quarantined because their controller throws. */
   public List<Key> failing() {
-    return setAside.keys();
+    return quarantined.keys();
   }
 
   /** Reconciles queued keys, at least one, until the draft reaches {@code bytesMax}. */
   public void reconcile(Draft draft, int bytesMax) {
     timers.due(draft.now()).forEach(pending::add);
-    for (int looked = 0; looked < KEYS_A_TURN && !pending.isEmpty(); looked++) {
+    for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {
       if (looked > 0 && draft.bytes() >= bytesMax) {
         return;
       }
       Key key = pending.poll();
       try {
-        if (!look(key, draft)) {
+        if (!reconcileKey(key, draft)) {
           return;
         }
       } catch (RuntimeException | Error fault) {
         events.failed(key, fault);
-        timers.set(key, setAside.retryAt(key, draft.now()));
+        timers.set(key, quarantined.retryAt(key, draft.now()));
       }
     }
   }
 
   /** Reconciles one key, and returns whether its whole plan fit into the entry. */
-  private boolean look(Key key, Draft draft) {
+  private boolean reconcileKey(Key key, Draft draft) {
     Snapshot before = draft.snapshot();
     Plan plan = rules.reconcile(before, key, draft.now());
     int count = draft.carryOut(plan.commands(), this::wake);
@@ -87,7 +87,7 @@ public final class KeyQueue {
       pending.add(key);
     }
     timers.set(key, plan.wakeAt());
-    if (setAside.succeeded(key)) {
+    if (quarantined.succeeded(key)) {
       events.recovered(key);
     }
     if (count > 0) {

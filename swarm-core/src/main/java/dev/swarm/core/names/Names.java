@@ -22,15 +22,15 @@ import java.util.Optional;
  */
 public final class Names {
   /** Docker Engine's search order: non-internal networks first, then by name. */
-  private static final Comparator<NetworkNames> ORDER =
-      Comparator.<NetworkNames, Boolean>comparing(names -> names.shape().internal())
+  private static final Comparator<NetworkDnsZone> ORDER =
+      Comparator.<NetworkDnsZone, Boolean>comparing(names -> names.shape().internal())
           .thenComparing(names -> names.shape().name())
           .thenComparing(names -> names.shape().id());
 
   private final NodeId self;
-  private final Map<String, NetworkNames> networks;
+  private final Map<String, NetworkDnsZone> networks;
 
-  private Names(NodeId self, Map<String, NetworkNames> networks) {
+  private Names(NodeId self, Map<String, NetworkDnsZone> networks) {
     this.self = self;
     this.networks = networks;
   }
@@ -47,15 +47,15 @@ public final class Names {
 
   /** Returns the resolver for a newer view, reusing the records of unchanged services. */
   public Names after(NetworkView view) {
-    Map<String, NetworkNames> next = new HashMap<>();
+    Map<String, NetworkDnsZone> next = new HashMap<>();
     view.networks().forEach((id, state) -> next.put(id, names(id, state)));
     return new Names(self, next);
   }
 
-  private NetworkNames names(String id, NetworkState state) {
-    NetworkNames known = networks.get(id);
+  private NetworkDnsZone names(String id, NetworkState state) {
+    NetworkDnsZone known = networks.get(id);
     if (known == null) {
-      return NetworkNames.of(state, self);
+      return NetworkDnsZone.of(state, self);
     }
     return known.isOf(state) ? known : known.after(state, self);
   }
@@ -73,10 +73,10 @@ public final class Names {
     if (who.isEmpty()) {
       return new Answer.Stranger();
     }
-    List<NetworkNames> its = new ArrayList<>(networks.values());
+    List<NetworkDnsZone> its = new ArrayList<>(networks.values());
     its.removeIf(names -> !names.has(who.get()));
     its.sort(ORDER);
-    List<NetworkNames> named = its.stream().filter(names -> !names.shape().ingress()).toList();
+    List<NetworkDnsZone> named = its.stream().filter(names -> !names.shape().ingress()).toList();
     Optional<Answer> local =
         switch (question.kind()) {
           case ADDRESS, EMPTY -> named(named, question, turn);
@@ -85,11 +85,12 @@ public final class Names {
         };
     return local.orElseGet(
         () ->
-            new Answer.Elsewhere(network, asking, its.stream().map(NetworkNames::shape).toList()));
+            new Answer.Elsewhere(
+                network, asking, its.stream().map(NetworkDnsZone::shape).toList()));
   }
 
   /** Absent if no container or service on the networks has the address. */
-  private static Optional<Answer> pointer(List<NetworkNames> networks, Ipv4 address) {
+  private static Optional<Answer> pointer(List<NetworkDnsZone> networks, Ipv4 address) {
     return networks.stream()
         .flatMap(names -> names.nameOf(address).stream())
         .findFirst()
@@ -97,13 +98,14 @@ public final class Names {
   }
 
   /** Absent if no network knows the name. */
-  private static Optional<Answer> named(List<NetworkNames> networks, Question question, int turn) {
+  private static Optional<Answer> named(
+      List<NetworkDnsZone> networks, Question question, int turn) {
     boolean known = false;
     String name = question.name();
     // Try the whole name on every network, then split it as name.network.
     for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
       String network = end == name.length() ? "" : name.substring(end + 1);
-      for (NetworkNames names : networks) {
+      for (NetworkDnsZone names : networks) {
         if (!network.isEmpty() && !network.equalsIgnoreCase(names.shape().name())) {
           continue;
         }

@@ -40,7 +40,7 @@ public final class AssignedNetworks {
       Optional<Ipv4> own = address(attachment);
       if (own.isPresent() && (!network.isEncrypted() || canEncrypt)) {
         NetworkNode self = new NetworkNode(new NodeId(node.getId()), dataPath, own);
-        NetworkRecords.shape(network)
+        NetworkStateExtractor.shape(network)
             .ifPresent(shape -> all.put(shape.id(), state(shape, node, self, tasks)));
       }
     }
@@ -99,7 +99,7 @@ public final class AssignedNetworks {
     return new NetworkService(
         new ServiceId(task.getServiceId()),
         task.getServiceAnnotations().getName(),
-        NetworkRecords.virtualIp(task.getEndpoint(), shape.id()),
-        shape.ingress() ? NetworkRecords.ports(task.getEndpoint()) : List.of());
+        NetworkStateExtractor.virtualIp(task.getEndpoint(), shape.id()),
+        shape.ingress() ? NetworkStateExtractor.ports(task.getEndpoint()) : List.of());
   }
 }

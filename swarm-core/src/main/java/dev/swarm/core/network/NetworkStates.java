@@ -48,33 +48,33 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
   /** Builds all states from a snapshot by scanning every object. */
   public static NetworkStates of(Snapshot snapshot) {
-    Touched touched = new Touched();
-    touched.networks.addAll(snapshot.networks().keys());
-    snapshot.services().values().forEach(service -> touched.service(snapshot, service));
-    snapshot.nodes().values().forEach(node -> touched.node(snapshot, node));
-    snapshot.tasks().values().forEach(touched::task);
-    return EMPTY.after(snapshot, touched).states;
+    DirtyObjects dirtyObjects = new DirtyObjects();
+    dirtyObjects.networks.addAll(snapshot.networks().keys());
+    snapshot.services().values().forEach(service -> dirtyObjects.service(snapshot, service));
+    snapshot.nodes().values().forEach(node -> dirtyObjects.node(snapshot, node));
+    snapshot.tasks().values().forEach(dirtyObjects::task);
+    return EMPTY.after(snapshot, dirtyObjects).states;
   }
 
   /** Applies the deltas that produced {@code snapshot}. */
   public Step after(Snapshot snapshot, List<Delta> deltas) {
-    Touched touched = new Touched();
-    deltas.forEach(delta -> touch(snapshot, delta, touched));
-    return after(snapshot, touched);
+    DirtyObjects dirtyObjects = new DirtyObjects();
+    deltas.forEach(delta -> touch(snapshot, delta, dirtyObjects));
+    return after(snapshot, dirtyObjects);
   }
 
-  private void touch(Snapshot snapshot, Delta delta, Touched touched) {
-    delta.networks().forEach(changed -> touched.networks.add(changed.latest().id()));
+  private void touch(Snapshot snapshot, Delta delta, DirtyObjects dirtyObjects) {
+    delta.networks().forEach(changed -> dirtyObjects.networks.add(changed.latest().id()));
     for (Delta.Changed<Service> changed : delta.services()) {
-      changed.before().ifPresent(service -> touched.service(snapshot, service));
-      changed.after().ifPresent(service -> touched.service(snapshot, service));
+      changed.before().ifPresent(service -> dirtyObjects.service(snapshot, service));
+      changed.after().ifPresent(service -> dirtyObjects.service(snapshot, service));
     }
     for (Delta.Changed<Node> changed : delta.nodes()) {
-      changed.before().ifPresent(node -> touched.node(snapshot, node));
-      changed.after().ifPresent(node -> touched.node(snapshot, node));
+      changed.before().ifPresent(node -> dirtyObjects.node(snapshot, node));
+      changed.after().ifPresent(node -> dirtyObjects.node(snapshot, node));
       if (changed.before().isPresent()
           && changed.after().isPresent()
-          && NetworkRecords.isAlike(changed.before().get(), changed.after().get())) {
+          && NetworkStateExtractor.isAlike(changed.before().get(), changed.after().get())) {
         continue;
       }
       // A node's tasks lose and regain their endpoints with the node, and their hostnames may
@@ -83,25 +83,26 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           .tasksOn(changed.latest().id())
           .tasks()
           .keys()
-          .forEach(id -> snapshot.tasks().find(id).ifPresent(touched::task));
+          .forEach(id -> snapshot.tasks().find(id).ifPresent(dirtyObjects::task));
     }
     for (Delta.Changed<Task> changed : delta.tasks()) {
-      changed.before().ifPresent(touched::task);
-      changed.after().ifPresent(touched::task);
+      changed.before().ifPresent(dirtyObjects::task);
+      changed.after().ifPresent(dirtyObjects::task);
     }
     for (Delta.Changed<Network> changed : delta.networks()) {
       if (!networks.contains(changed.latest().id())) {
-        touched.all(snapshot, changed.latest().id());
+        dirtyObjects.all(snapshot, changed.latest().id());
       }
     }
   }
 
-  private Step after(Snapshot snapshot, Touched touched) {
+  private Step after(Snapshot snapshot, DirtyObjects dirtyObjects) {
     Table.Builder<String, NetworkState> next = networks.edit();
     SortedMap<String, NetworkChange> changes = new TreeMap<>();
     SortedSet<String> replaced = new TreeSet<>();
-    for (String id : touched.networks) {
-      Optional<NetworkShape> shape = snapshot.networks().find(id).flatMap(NetworkRecords::shape);
+    for (String id : dirtyObjects.networks) {
+      Optional<NetworkShape> shape =
+          snapshot.networks().find(id).flatMap(NetworkStateExtractor::shape);
       NetworkState known = next.get(id);
       if (shape.isEmpty()) {
         if (known != null) {
@@ -111,7 +112,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
         continue;
       }
       NetworkState before = known == null ? NetworkState.of(shape.get()) : known;
-      NetworkChange change = change(snapshot, before, shape.get(), touched);
+      NetworkChange change = change(snapshot, before, shape.get(), dirtyObjects);
       if (known == null || !change.isEmpty()) {
         next.put(id, before.apply(change));
       }
@@ -125,22 +126,22 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
   }
 
   private static NetworkChange change(
-      Snapshot snapshot, NetworkState before, NetworkShape shape, Touched touched) {
+      Snapshot snapshot, NetworkState before, NetworkShape shape, DirtyObjects dirtyObjects) {
     String id = shape.id();
     return new NetworkChange(
         before.shape().equals(shape) ? Optional.empty() : Optional.of(shape),
         different(
             before.endpoints(),
-            touched.tasks.getOrDefault(id, new TreeSet<>()),
-            task -> NetworkRecords.endpoint(snapshot, id, task)),
+            dirtyObjects.tasks.getOrDefault(id, new TreeSet<>()),
+            task -> NetworkStateExtractor.endpoint(snapshot, id, task)),
         different(
             before.services(),
-            touched.services.getOrDefault(id, new TreeSet<>()),
-            service -> NetworkRecords.service(snapshot, shape, service)),
+            dirtyObjects.services.getOrDefault(id, new TreeSet<>()),
+            service -> NetworkStateExtractor.service(snapshot, shape, service)),
         different(
             before.nodes(),
-            touched.nodes.getOrDefault(id, new TreeSet<>()),
-            node -> NetworkRecords.node(snapshot, id, node)));
+            dirtyObjects.nodes.getOrDefault(id, new TreeSet<>()),
+            node -> NetworkStateExtractor.node(snapshot, id, node)));
   }
 
   private static <K extends Comparable<K>, V> SortedMap<K, Optional<V>> different(
@@ -185,7 +186,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
   }
 
   /** The IDs of the objects to recompute, by network. */
-  private static final class Touched {
+  private static final class DirtyObjects {
     final SortedSet<String> networks = new TreeSet<>();
     final Map<String, SortedSet<TaskId>> tasks = new TreeMap<>();
     final Map<String, SortedSet<ServiceId>> services = new TreeMap<>();
@@ -199,7 +200,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     }
 
     void service(Snapshot snapshot, Service service) {
-      for (String network : NetworkRecords.networksOf(snapshot, service)) {
+      for (String network : NetworkStateExtractor.networksOf(snapshot, service)) {
         add(services, network, service.id());
       }
     }

@@ -25,9 +25,9 @@ import java.util.TreeMap;
 public final class UpdateReader {
   private static final int PORT_MAX = 65_535;
 
-  private SortedMap<String, Collected> collected = new TreeMap<>();
+  private SortedMap<String, PartialUpdate> collected = new TreeMap<>();
 
-  private static final class Collected {
+  private static final class PartialUpdate {
     boolean anew;
     boolean gone;
     Optional<NetworkShape> shape = Optional.empty();
@@ -55,7 +55,7 @@ public final class UpdateReader {
   }
 
   private void collect(NetworkPiece piece) {
-    Collected into = collected.computeIfAbsent(piece.getNetworkId(), _ -> new Collected());
+    PartialUpdate into = collected.computeIfAbsent(piece.getNetworkId(), _ -> new PartialUpdate());
     into.anew |= piece.getAnew();
     into.gone |= piece.getGone();
     if (piece.hasDescription()) {
@@ -81,7 +81,7 @@ public final class UpdateReader {
     }
   }
 
-  private static ViewChange.News news(String id, Collected all) {
+  private static ViewChange.News news(String id, PartialUpdate all) {
     if (all.gone) {
       return new ViewChange.Gone();
     }

@@ -70,14 +70,15 @@ public final class NodeWaits {
     if (service == null) {
       return Optional.empty();
     }
-    return switch (Fitness.of(snapshot, task, service, now)) {
-      case Fitness.Held(Instant until) -> {
+    return switch (TaskDisposition.of(snapshot, task, service, now)) {
+      case TaskDisposition.Held(Instant until) -> {
         Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
         yield Optional.of(one(snapshot, service, task, kind, until));
       }
-      case Fitness.Stranded _ ->
+      case TaskDisposition.StrandedOnDownNode _ ->
           Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
-      case Fitness.Fit _, Fitness.Ended _, Fitness.Leaves _ -> Optional.empty();
+      case TaskDisposition.Stays _, TaskDisposition.Ended _, TaskDisposition.Evicted _ ->
+          Optional.empty();
     };
   }
 

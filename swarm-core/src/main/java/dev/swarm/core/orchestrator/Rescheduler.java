@@ -90,11 +90,11 @@ final class Rescheduler {
     }
     List<Command> shutdowns = new ArrayList<>();
     for (Task old : runnable) {
-      Fitness fitness = Fitness.of(snapshot, old, service, now);
-      if (fitness instanceof Fitness.Held(Instant until)) {
+      TaskDisposition taskDisposition = TaskDisposition.of(snapshot, old, service, now);
+      if (taskDisposition instanceof TaskDisposition.Held(Instant until)) {
         plan.wakeAt(until);
       }
-      if (!(fitness instanceof Fitness.Stranded(Cause why))
+      if (!(taskDisposition instanceof TaskDisposition.StrandedOnDownNode(Cause why))
           || JobReconciler.isOfEarlierRun(service, old)) {
         return Optional.empty();
       }

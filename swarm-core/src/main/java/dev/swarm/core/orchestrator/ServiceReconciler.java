@@ -70,7 +70,7 @@ public final class ServiceReconciler {
 
   private static void update(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     if (plan.isEmpty()) {
-      Updater.advance(snapshot, service, now, plan);
+      RollingUpdater.advance(snapshot, service, now, plan);
     } else if (!snapshot.tasksOf(service.id()).outdated().isEmpty()) {
       plan.more(); // the update continues once the slots are reconciled
     }
@@ -86,7 +86,7 @@ public final class ServiceReconciler {
         snapshot
             .tasks()
             .find(id)
-            .ifPresent(task -> Retirement.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
+            .ifPresent(task -> TaskRemoval.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
       }
     }
   }
@@ -163,7 +163,7 @@ public final class ServiceReconciler {
     }
     snapshot
         .tasksIn(service.id(), slot)
-        .forEach(task -> Retirement.add(snapshot, task, cause, plan));
+        .forEach(task -> TaskRemoval.add(snapshot, task, cause, plan));
   }
 
   /**

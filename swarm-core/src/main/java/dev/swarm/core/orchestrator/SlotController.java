@@ -133,13 +133,17 @@ public final class SlotController implements Controller<SlotKey> {
 
   private static boolean movesTasks(Changed<Service> changed) {
     return changed.before().isPresent()
-        && !changed.before().map(StayRules::of).equals(changed.after().map(StayRules::of));
+        && !changed
+            .before()
+            .map(EvictionCriteria::of)
+            .equals(changed.after().map(EvictionCriteria::of));
   }
 
   /** The parts of a service that decide whether a task may stay on its node. */
-  private record StayRules(List<Constraint> constraints, String runtime, String rescheduleAfter) {
-    static StayRules of(Service service) {
-      return new StayRules(
+  private record EvictionCriteria(
+      List<Constraint> constraints, String runtime, String rescheduleAfter) {
+    static EvictionCriteria of(Service service) {
+      return new EvictionCriteria(
           service.template().policy().constraints(),
           service.template().policy().runtime(),
           service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""));

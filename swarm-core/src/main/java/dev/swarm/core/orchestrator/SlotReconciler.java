@@ -61,7 +61,7 @@ public final class SlotReconciler {
     }
     Optional<Service> service = snapshot.services().find(serviceId);
     if (service.isEmpty()) {
-      tasks.forEach(task -> Retirement.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
+      tasks.forEach(task -> TaskRemoval.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
       return plan.build();
     }
     if (tasks.size() == 1 && isSettled(service.get(), tasks.getFirst())) {
@@ -71,7 +71,7 @@ public final class SlotReconciler {
     if (plan.isEmpty()) {
       startHeld(service.get(), tasks);
     }
-    forgetHistory(service.get(), tasks);
+    pruneHistory(service.get(), tasks);
     return plan.build();
   }
 
@@ -79,7 +79,7 @@ public final class SlotReconciler {
     return task.isRunnable()
         && task.desired() != TaskState.READY
         && !JobReconciler.isOfEarlierRun(service, task)
-        && Fitness.of(snapshot, task, service, now) instanceof Fitness.Fit;
+        && TaskDisposition.of(snapshot, task, service, now) instanceof TaskDisposition.Stays;
   }
 
   /**
@@ -108,16 +108,16 @@ public final class SlotReconciler {
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
       switch (fitness(service, task, runnable)) {
-        case Fitness.Fit _, Fitness.Stranded _ -> staying.add(task);
-        case Fitness.Held(Instant until) -> {
+        case TaskDisposition.Stays _, TaskDisposition.StrandedOnDownNode _ -> staying.add(task);
+        case TaskDisposition.Held(Instant until) -> {
           staying.add(task);
           plan.wakeAt(until);
         }
-        case Fitness.Ended(Cause how) -> {
+        case TaskDisposition.Ended(Cause how) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, how));
           ended = Optional.of(task);
         }
-        case Fitness.Leaves(Cause why) -> {
+        case TaskDisposition.Evicted(Cause why) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, why));
           left = Optional.of(task);
           because = why;
@@ -143,13 +143,13 @@ public final class SlotReconciler {
    * Classifies a task. {@link Rescheduler} replaces a stranded task, unless an update has already
    * placed another.
    */
-  private Fitness fitness(Service service, Task task, List<Task> runnable) {
-    Fitness fitness = Fitness.of(snapshot, task, service, now);
-    return fitness instanceof Fitness.Stranded(Cause why)
+  private TaskDisposition fitness(Service service, Task task, List<Task> runnable) {
+    TaskDisposition taskDisposition = TaskDisposition.of(snapshot, task, service, now);
+    return taskDisposition instanceof TaskDisposition.StrandedOnDownNode(Cause why)
             && runnable.stream()
                 .anyMatch(other -> other.occupiesNode() && !snapshot.down().contains(other.node()))
-        ? new Fitness.Leaves(why)
-        : fitness;
+        ? new TaskDisposition.Evicted(why)
+        : taskDisposition;
   }
 
   /**
@@ -205,7 +205,7 @@ public final class SlotReconciler {
     }
     int failures = RestartDelay.failuresAfter(ended, now);
     boolean delayed = !RestartDelay.isNone(policy, failures);
-    boolean waits = delayed || Handover.isPending(snapshot, serviceId, slot);
+    boolean waits = delayed || ReplacementStartGate.isPending(snapshot, serviceId, slot);
     boolean failedEarly = ended.state() == TaskState.REJECTED || ended.desired() == TaskState.READY;
     plan.add(
         new Command.Create(
@@ -213,7 +213,7 @@ public final class SlotReconciler {
             slot,
             node,
             waits ? TaskState.READY : service.template().goal(),
-            Attempt.after(true, failures, Fitness.end(ended)),
+            Attempt.after(true, failures, TaskDisposition.end(ended)),
             delayed && failedEarly));
   }
 
@@ -227,8 +227,8 @@ public final class SlotReconciler {
     boolean alike = service.template().isCurrent(old);
     int failures = alike ? RestartDelay.failuresAfter(old, now) : 0;
     boolean held =
-        Handover.mustStopFirst(snapshot, old)
-            || Handover.isPending(snapshot, service.id(), old.slot());
+        ReplacementStartGate.mustStopFirst(snapshot, old)
+            || ReplacementStartGate.isPending(snapshot, service.id(), old.slot());
     return new Command.Create(
         service.id(),
         old.slot(),
@@ -252,7 +252,7 @@ public final class SlotReconciler {
       if (tasks.subList(0, i).stream().anyMatch(Task::isRunnable)) {
         return; // an update in progress stops it first, see Updater
       }
-      Instant startAt = Handover.startAt(snapshot, service, held);
+      Instant startAt = ReplacementStartGate.startAt(snapshot, service, held);
       if (startAt.isAfter(now)) {
         plan.wakeAt(startAt);
       } else {
@@ -268,19 +268,19 @@ public final class SlotReconciler {
         : Command.start(held.id(), goal);
   }
 
-  private void forgetHistory(Service service, List<Task> tasks) {
+  private void pruneHistory(Service service, List<Task> tasks) {
     tasks.stream()
-        .filter(SlotReconciler::isNothing)
+        .filter(SlotReconciler::isDisposable)
         .forEach(
             task -> {
               Cause why =
                   task.desired() == TaskState.REMOVE ? Cause.Plain.LET_GO : Cause.Plain.CALLED_OFF;
-              Retirement.add(snapshot, task, why, plan);
+              TaskRemoval.add(snapshot, task, why, plan);
             });
     long limit = historyLimit(snapshot.cluster());
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);
-    Optional<Task> evidence = evidence(service, tasks);
-    Optional<Task> word = lastWord(service, tasks);
+    Optional<Task> evidence = newestUpdateFailure(service, tasks);
+    Optional<Task> word = decidingTask(service, tasks);
     Optional<Task> volume =
         surplus > 0 ? VolumeNodes.onlyEvidence(snapshot, serviceId, slot) : Optional.empty();
     // The newest task is kept regardless of the limit: it records whether the slot is finished.
@@ -294,7 +294,7 @@ public final class SlotReconciler {
           || StoppingTasks.failedToStop(task, tasks.getLast())) {
         continue;
       }
-      if (task.isDead() && !isNothing(task)) {
+      if (task.isDead() && !isDisposable(task)) {
         plan.add(Command.remove(task.id(), new Cause.HistoryFull(limit)));
         surplus--;
       }
@@ -302,17 +302,17 @@ public final class SlotReconciler {
   }
 
   /** Whether the task is marked for removal, or was cancelled before it was assigned. */
-  private static boolean isNothing(Task task) {
+  private static boolean isDisposable(Task task) {
     return task.desired() == TaskState.REMOVE
         || (!task.isRunnable() && task.state().isBefore(TaskState.ASSIGNED));
   }
 
   /** Returns the slot's newest failed task during an update, which needs it to count failures. */
-  private static Optional<Task> evidence(Service service, List<Task> tasks) {
+  private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();
     return tasks.stream()
         .filter(task -> updating)
-        .filter(task -> Updater.failed(service, task))
+        .filter(task -> RollingUpdater.failed(service, task))
         .reduce((older, newer) -> newer);
   }
 
@@ -328,7 +328,7 @@ public final class SlotReconciler {
    * Returns the task whose outcome decides whether the slot is finished: the newest, if it has the
    * current spec. After a rollback, it is the old task that outlived the update.
    */
-  private static Optional<Task> lastWord(Service service, List<Task> tasks) {
+  private static Optional<Task> decidingTask(Service service, List<Task> tasks) {
     for (Task task : tasks.reversed()) {
       boolean newest = task == tasks.getLast();
       if (service.template().isCurrent(task)
@@ -344,7 +344,7 @@ public final class SlotReconciler {
    * evaluated at the task's end time, so the result does not change as the window moves.
    */
   static boolean isFinished(Snapshot snapshot, Service service, Slot slot) {
-    Optional<Task> word = lastWord(service, snapshot.tasksIn(service.id(), slot));
+    Optional<Task> word = decidingTask(service, snapshot.tasksIn(service.id(), slot));
     if (word.isEmpty()) {
       return false;
     }

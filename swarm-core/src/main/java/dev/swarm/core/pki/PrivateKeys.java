@@ -50,7 +50,7 @@ public final class PrivateKeys {
    * Lazily holds the Bouncy Castle provider for key encryption, without installing it globally.
    * Creating it is slow, and most nodes never use autolock.
    */
-  private static final class Crypto {
+  private static final class BouncyCastleHolder {
     private static final Provider PROVIDER = new BouncyCastleProvider();
   }
 
@@ -79,7 +79,7 @@ public final class PrivateKeys {
     try {
       var encryptor =
           new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC)
-              .setProvider(Crypto.PROVIDER)
+              .setProvider(BouncyCastleHolder.PROVIDER)
               .setPRF(PKCS8Generator.PRF_HMACSHA256)
               .setIterationCount(PASSPHRASE_ROUNDS)
               .setRandom(random)
@@ -111,7 +111,7 @@ public final class PrivateKeys {
     try {
       var decryptor =
           new JceOpenSSLPKCS8DecryptorProviderBuilder()
-              .setProvider(Crypto.PROVIDER)
+              .setProvider(BouncyCastleHolder.PROVIDER)
               .build(passphrase.toCharArray());
       return fromPkcs8(
           new PKCS8EncryptedPrivateKeyInfo(blocks.getFirst().der())

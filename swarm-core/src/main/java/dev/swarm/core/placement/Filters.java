@@ -26,8 +26,8 @@ public final class Filters {
           new ConstraintFilter(),
           new PlatformFilter(),
           new HostAddressFilter(),
-          new NetworkReachFilter(),
-          new NetworkHeldFilter(),
+          new NetworkReachabilityFilter(),
+          new NetworkConflictFilter(),
           new OverlayFailureFilter());
 
   private static final List<Filter.Selecting> SELECTING =

@@ -18,7 +18,7 @@ public final class Room {
   private long nanoCpus;
   private long memoryBytes;
   private List<NodePort> portsTaken = List.of();
-  private @Nullable GenericRoom generic;
+  private @Nullable GenericResourcePool generic;
 
   public Room(Node node, NodeLoad load, ServiceId service) {
     this.node = node;
@@ -48,9 +48,9 @@ public final class Room {
   }
 
   /** Built lazily, because few services reserve generic resources. */
-  private GenericRoom generic() {
+  private GenericResourcePool generic() {
     if (generic == null) {
-      generic = new GenericRoom(node, load);
+      generic = new GenericResourcePool(node, load);
     }
     return generic;
   }

@@ -113,12 +113,12 @@ final class BatchPlacement {
       if (choice.isEmpty()) {
         break;
       }
-      Candidate candidate = choice.get().candidate();
-      if (!advanceToAllowed(tasks, candidate.node())) {
+      CandidateNode candidateNode = choice.get().candidate();
+      if (!advanceToAllowed(tasks, candidateNode.node())) {
         choice.get().passOver();
         continue;
       }
-      Optional<TaskNetworks.Places> places = networks.attach(candidate.node());
+      Optional<TaskNetworks.Places> places = networks.attach(candidateNode.node());
       if (places.isEmpty()) {
         exhausted = true;
         if (networks.isFull()) {
@@ -127,8 +127,8 @@ final class BatchPlacement {
         choice.get().passOver(); // a node that is already attached needs fewer addresses
         continue;
       }
-      assign(tasks.removeFirst(), candidate, places.get());
-      choice.get().giveBack(filters.admit(candidate.room()));
+      assign(tasks.removeFirst(), candidateNode, places.get());
+      choice.get().giveBack(filters.admit(candidateNode.room()));
     }
     if (tasks.isEmpty()) {
       return;
@@ -154,12 +154,13 @@ final class BatchPlacement {
     return false;
   }
 
-  private void assign(Task task, Candidate candidate, TaskNetworks.Places places) {
+  private void assign(Task task, CandidateNode candidateNode, TaskNetworks.Places places) {
     NodeId volumeLeftOn =
         VolumeAffinity.volumeNode(snapshot, task)
-            .filter(node -> !node.equals(candidate.node().id()))
+            .filter(node -> !node.equals(candidateNode.node().id()))
             .orElse(NodeId.NONE);
-    Scheduler.assign(task, candidate.node(), places, candidate.take(policy), volumeLeftOn, plan);
+    Scheduler.assign(
+        task, candidateNode.node(), places, candidateNode.take(policy), volumeLeftOn, plan);
     placed = true;
   }
 
@@ -173,10 +174,10 @@ final class BatchPlacement {
     }
   }
 
-  private List<Candidate> candidates(Filters filters) {
+  private List<CandidateNode> candidates(Filters filters) {
     Map<NodeId, Integer> leaving = leaving();
     long specVersion = service.template().specVersion();
-    List<Candidate> fit = new ArrayList<>();
+    List<CandidateNode> fit = new ArrayList<>();
     for (NodeTasks tasks : snapshot.tasksOn().values()) {
       Node node = tasks.node();
       if (node == null || !filters.admit(node)) {
@@ -186,14 +187,14 @@ final class BatchPlacement {
       if (filters.admit(room)) {
         int fewer = leaving.isEmpty() ? 0 : leaving.getOrDefault(node.id(), 0);
         boolean failing = tasks.isFailing(service.id(), specVersion, now);
-        fit.add(new Candidate(room, tasks.load().active(), fewer, failing));
+        fit.add(new CandidateNode(room, tasks.load().active(), fewer, failing));
       }
     }
     if (!networks.isOpen()) {
       return fit;
     }
-    List<Candidate> nativeNodes =
-        fit.stream().filter(candidate -> candidate.node().carriesOverlaysAsTold()).toList();
+    List<CandidateNode> nativeNodes =
+        fit.stream().filter(candidateNode -> candidateNode.node().carriesOverlaysAsTold()).toList();
     boolean apart = nativeNodes.stream().anyMatch(one -> NetworkReach.isAlone(one.node()));
     return apart ? nativeNodes : fit;
   }

@@ -10,16 +10,16 @@ final class CandidateQueue {
   /** The low bits of a heap entry hold the candidate's position; the high bits hold its rank. */
   private static final int POSITION_BITS = 21;
 
-  private final Candidate[] candidates;
+  private final CandidateNode[] candidates;
   private final long[] heap;
   private int size;
 
-  CandidateQueue(List<Candidate> candidates) {
+  CandidateQueue(List<CandidateNode> candidates) {
     if (candidates.size() > 1 << POSITION_BITS) {
       throw new IllegalArgumentException(
           "at most " + (1 << POSITION_BITS) + " nodes can be ranked by the scheduler");
     }
-    this.candidates = candidates.toArray(new Candidate[0]);
+    this.candidates = candidates.toArray(new CandidateNode[0]);
     size = this.candidates.length;
     heap = new long[size];
     for (int i = 0; i < size; i++) {
@@ -45,12 +45,12 @@ final class CandidateQueue {
     return (int) (best & ((1L << POSITION_BITS) - 1));
   }
 
-  Candidate candidate(int position) {
+  CandidateNode candidate(int position) {
     return candidates[position];
   }
 
   /** Reinserts a polled candidate with its current rank. */
-  void giveBack(int position) {
+  void reinsert(int position) {
     heap[size] = number(position);
     int child = size++;
     while (child > 0) {

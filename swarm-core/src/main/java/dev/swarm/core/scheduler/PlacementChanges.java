@@ -42,13 +42,13 @@ public final class PlacementChanges {
   private void on(Delta delta) {
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
-        changed.after().ifPresent(this::whatFitsOn);
+        changed.after().ifPresent(this::wakeServicesThatFit);
         withLocalVolumes();
       }
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
-    if (FreedAddresses.anyIn(delta) || EncryptionSupport.isExtendedBy(delta)) {
+    if (AddressReleaseDetector.anyIn(delta) || EncryptionSupport.isExtendedBy(delta)) {
       inOrder().forEach(wake);
     }
   }
@@ -57,25 +57,25 @@ public final class PlacementChanges {
     boolean waited = changed.before().filter(Task::isUnscheduled).isPresent();
     boolean waits = changed.after().filter(Task::isUnscheduled).isPresent();
     boolean left = Delta.leftItsNode(changed);
-    if ((waits && !waited) || left || givenUp(changed) || changed.after().isEmpty()) {
+    if ((waits && !waited) || left || stoppedBeingRunnable(changed) || changed.after().isEmpty()) {
       ifListed(changed.latest().serviceId());
     }
     if (left) {
-      now.nodes().find(changed.latest().node()).ifPresent(this::whatFitsOn);
+      now.nodes().find(changed.latest().node()).ifPresent(this::wakeServicesThatFit);
     }
   }
 
   /** Whether the task stopped counting towards its service's per-node replica limit. */
-  private static boolean givenUp(Changed<Task> changed) {
+  private static boolean stoppedBeingRunnable(Changed<Task> changed) {
     return changed.before().filter(Task::isRunnable).isPresent()
         && changed.after().filter(Task::isRunnable).isEmpty();
   }
 
-  private void whatFitsOn(Node node) {
+  private void wakeServicesThatFit(Node node) {
     var tasks = now.tasksOn(node.id());
     for (ServiceId id : inOrder()) {
       Service service = now.services().get(id);
-      if (service != null && (isMixed(id) || Filters.couldTake(node, tasks, service))) {
+      if (service != null && (hasOutdatedTasks(id) || Filters.couldTake(node, tasks, service))) {
         wake.accept(id);
       }
     }
@@ -89,14 +89,14 @@ public final class PlacementChanges {
     for (ServiceId id : inOrder()) {
       Service service = now.services().get(id);
       if (service != null
-          && (isMixed(id) || Storage.of(service.spec().getTask()) == Storage.LOCAL)) {
+          && (hasOutdatedTasks(id) || Storage.of(service.spec().getTask()) == Storage.LOCAL)) {
         wake.accept(id);
       }
     }
   }
 
   /** Whether the service has tasks of an older spec, whose requirements may differ. */
-  private boolean isMixed(ServiceId id) {
+  private boolean hasOutdatedTasks(ServiceId id) {
     return !now.tasksOf(id).outdated().isEmpty();
   }
 

@@ -44,7 +44,7 @@ public final class Scheduler {
    * The task limit per pass. It is high because assignments are small and every pass filters all
    * nodes.
    */
-  static final int TASKS_A_PASS = 10_000;
+  static final int TASKS_PER_PASS = 10_000;
 
   private Scheduler() {}
 
@@ -69,7 +69,7 @@ public final class Scheduler {
         continue;
       }
       // Past the bound the order is that of the ids' hashes, which Java fixes for strings.
-      if (++looked > TASKS_A_PASS) {
+      if (++looked > TASKS_PER_PASS) {
         cut = true;
         break;
       }
@@ -153,7 +153,7 @@ public final class Scheduler {
     // Native nodes go first: the first task on a network may decide which nodes can join. See
     // NetworkReach.
     tasks.sort(
-        Comparator.comparing((Task task) -> !isOurs(snapshot.nodes().get(task.node())))
+        Comparator.comparing((Task task) -> !isNativeOverlayNode(snapshot.nodes().get(task.node())))
             .thenComparing(Scheduler::inOrder));
     Set<NodeId> given = new HashSet<>();
     AddressBook book = new AddressBook(snapshot);
@@ -193,7 +193,7 @@ public final class Scheduler {
     }
   }
 
-  private static boolean isOurs(@Nullable Node node) {
+  private static boolean isNativeOverlayNode(@Nullable Node node) {
     return node != null && node.carriesOverlaysAsTold();
   }
 

@@ -24,9 +24,9 @@ final class SpreadTree {
   private final String value;
   private int tasks;
 
-  private SpreadTree(String value, List<Candidate> candidates, List<String> labels) {
+  private SpreadTree(String value, List<CandidateNode> candidates, List<String> labels) {
     this.value = value;
-    tasks = candidates.stream().mapToInt(Candidate::ofService).sum();
+    tasks = candidates.stream().mapToInt(CandidateNode::ofService).sum();
     branches =
         new PriorityQueue<>(
             Comparator.<SpreadTree>comparingInt(branch -> branch.tasks)
@@ -36,17 +36,17 @@ final class SpreadTree {
       return;
     }
     queue = new CandidateQueue(List.of());
-    TreeMap<String, List<Candidate>> byValue = new TreeMap<>();
-    for (Candidate candidate : candidates) {
+    TreeMap<String, List<CandidateNode>> byValue = new TreeMap<>();
+    for (CandidateNode candidateNode : candidates) {
       byValue
-          .computeIfAbsent(valueOf(candidate.node(), labels.getFirst()), v -> new ArrayList<>())
-          .add(candidate);
+          .computeIfAbsent(valueOf(candidateNode.node(), labels.getFirst()), v -> new ArrayList<>())
+          .add(candidateNode);
     }
     List<String> rest = labels.subList(1, labels.size());
     byValue.forEach((v, members) -> branches.add(new SpreadTree(v, members, rest)));
   }
 
-  static SpreadTree of(List<Candidate> candidates, List<String> labels) {
+  static SpreadTree of(List<CandidateNode> candidates, List<String> labels) {
     return new SpreadTree("", candidates, labels);
   }
 
@@ -74,7 +74,7 @@ final class SpreadTree {
    *
    * @param position of the candidate in its branch's queue
    */
-  record Choice(Candidate candidate, int position, List<SpreadTree> path) {
+  record Choice(CandidateNode candidate, int position, List<SpreadTree> path) {
     Choice through(SpreadTree parent) {
       List<SpreadTree> longer = new ArrayList<>(path);
       longer.add(parent);
@@ -86,7 +86,7 @@ final class SpreadTree {
      */
     void giveBack(boolean another) {
       if (another) {
-        path.getFirst().queue.giveBack(position);
+        path.getFirst().queue.reinsert(position);
       }
       putBack(1);
     }

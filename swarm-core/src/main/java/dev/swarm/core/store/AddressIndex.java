@@ -79,10 +79,10 @@ final class AddressIndex {
   }
 
   /** Clears the removal record of an earlier network with the same ID. */
-  void networkMade(String network) {
+  void networkCreated(String network) {
     Addresses found = byNetwork.get(network);
     if (found != null && found.removed().isPresent()) {
-      byNetwork.put(network, found.of(Optional.empty()));
+      byNetwork.put(network, found.withRemovedNetwork(Optional.empty()));
     }
   }
 
@@ -92,7 +92,7 @@ final class AddressIndex {
     if (left != null && left.taken().isEmpty()) {
       byNetwork.remove(network.id());
     } else if (left != null) {
-      byNetwork.put(network.id(), left.of(Optional.of(network)));
+      byNetwork.put(network.id(), left.withRemovedNetwork(Optional.of(network)));
     }
   }
 

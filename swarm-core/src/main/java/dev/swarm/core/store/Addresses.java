@@ -53,7 +53,7 @@ public record Addresses(
   }
 
   /** Returns a copy with the removed network set or cleared. */
-  Addresses of(Optional<Network> gone) {
+  Addresses withRemovedNetwork(Optional<Network> gone) {
     return new Addresses(taken, last, holders, present, gone);
   }
 

@@ -141,7 +141,7 @@ public record Snapshot(
 
   /** Applies the changes of Raft entry {@code index}. The result is the same on every manager. */
   public Step apply(long index, Instant at, List<Change> changes) {
-    return new SnapshotEdit(this, index, at).apply(changes);
+    return new SnapshotEditor(this, index, at).apply(changes);
   }
 
   /** See {@link Cluster#holdsStill}. */

@@ -87,6 +87,6 @@ public record SnapshotImage(
 
   /** Rebuilds the in-memory snapshot, including its indexes. */
   public Snapshot toSnapshot() {
-    return new SnapshotEdit(Snapshot.EMPTY, index, at).restore(this);
+    return new SnapshotEditor(Snapshot.EMPTY, index, at).restore(this);
   }
 }

@@ -27,11 +27,11 @@ final class TaskIndex {
   private final Table.Builder<TaskId, Task> tasks;
   private final Table.Builder<ServiceId, ServiceTasks> tasksOf;
   private final Table.Builder<NodeId, NodeTasks> tasksOn;
-  private final Map<ServiceId, ServiceTasksEdit> openServices = new LinkedHashMap<>();
-  private final Map<NodeId, NodeTasksEdit> openNodes = new LinkedHashMap<>();
+  private final Map<ServiceId, ServiceTasksBuilder> openServices = new LinkedHashMap<>();
+  private final Map<NodeId, NodeTasksBuilder> openNodes = new LinkedHashMap<>();
   private final Table.Builder<ServiceId, ServiceId> waiting;
   private final Table.Builder<NodeId, NodeId> down;
-  private final GroupedEdit<TaskId, TaskId> onDownNodes;
+  private final GroupedTableBuilder<TaskId, TaskId> onDownNodes;
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
@@ -54,7 +54,7 @@ final class TaskIndex {
     tasksOf = base.tasksOf().edit();
     tasksOn = base.tasksOn().edit();
     waiting = base.waiting().edit();
-    onDownNodes = new GroupedEdit<>(base.onDownNodes());
+    onDownNodes = new GroupedTableBuilder<>(base.onDownNodes());
   }
 
   @Nullable Task get(TaskId id) {
@@ -109,7 +109,7 @@ final class TaskIndex {
     }
   }
 
-  private void close(ServiceId id, ServiceTasksEdit edit) {
+  private void close(ServiceId id, ServiceTasksBuilder edit) {
     if (edit.slots.isEmpty()) {
       tasksOf.remove(id);
     } else {
@@ -117,7 +117,7 @@ final class TaskIndex {
     }
   }
 
-  private void close(NodeId id, NodeTasksEdit edit) {
+  private void close(NodeId id, NodeTasksBuilder edit) {
     if (edit.isEmpty()) {
       tasksOn.remove(id);
     } else {
@@ -125,21 +125,21 @@ final class TaskIndex {
     }
   }
 
-  ServiceTasksEdit tasksOf(ServiceId id) {
-    ServiceTasksEdit open = openServices.get(id);
+  ServiceTasksBuilder tasksOf(ServiceId id) {
+    ServiceTasksBuilder open = openServices.get(id);
     if (open == null) {
       ServiceTasks base = tasksOf.get(id);
-      open = new ServiceTasksEdit(base == null ? ServiceTasks.EMPTY : base);
+      open = new ServiceTasksBuilder(base == null ? ServiceTasks.EMPTY : base);
       openServices.put(id, open);
     }
     return open;
   }
 
-  NodeTasksEdit tasksOn(NodeId id) {
-    NodeTasksEdit open = openNodes.get(id);
+  NodeTasksBuilder tasksOn(NodeId id) {
+    NodeTasksBuilder open = openNodes.get(id);
     if (open == null) {
       NodeTasks base = tasksOn.get(id);
-      open = new NodeTasksEdit(base == null ? NodeTasks.EMPTY : base);
+      open = new NodeTasksBuilder(base == null ? NodeTasks.EMPTY : base);
       openNodes.put(id, open);
     }
     return open;
@@ -170,7 +170,7 @@ final class TaskIndex {
   private void putOutdated(ServiceId id, ServiceTasks index, Table<Slot, Slot> outdated) {
     openServices.put(
         id,
-        new ServiceTasksEdit(
+        new ServiceTasksBuilder(
             new ServiceTasks(
                 index.slots(),
                 index.runnable(),
@@ -208,7 +208,7 @@ final class TaskIndex {
   private void indexByService(@Nullable Task before, @Nullable Task after) {
     Task either = after != null ? after : Objects.requireNonNull(before);
     ServiceId service = either.serviceId();
-    ServiceTasksEdit index = tasksOf(service);
+    ServiceTasksBuilder index = tasksOf(service);
     boolean wasUnscheduled = before != null && before.isUnscheduled();
     boolean isUnscheduled = after != null && after.isUnscheduled();
     if (isUnscheduled && !wasUnscheduled) {
@@ -229,13 +229,14 @@ final class TaskIndex {
       SlotTasks slot = index.slot(either.slot());
       index.markRunnable(either.slot(), anyRunnable(slot));
       if (!isRunnable || isOutdated(either)) {
-        ServiceTasksEdit.mark(index.outdated, either.slot(), anyOutdated(slot));
+        ServiceTasksBuilder.mark(index.outdated, either.slot(), anyOutdated(slot));
       }
     } else if (before != null
         && isRunnable
         && TaskTemplate.lacksImage(before) != TaskTemplate.lacksImage(either)
         && isOutdated(before) != isOutdated(either)) {
-      ServiceTasksEdit.mark(index.outdated, either.slot(), anyOutdated(index.slot(either.slot())));
+      ServiceTasksBuilder.mark(
+          index.outdated, either.slot(), anyOutdated(index.slot(either.slot())));
     }
   }
 
@@ -279,14 +280,14 @@ final class TaskIndex {
       if (before != null && !moved && sameLoad(before, after)) {
         return;
       }
-      NodeTasksEdit index = tasksOn(is);
+      NodeTasksBuilder index = tasksOn(is);
       if (moved) {
         index.tasks.put(after.id(), after.id());
       } else if (before != null) {
         index.count(before, -1);
       }
       index.count(after, 1);
-      if (endedBadly(after) && (before == null || !endedBadly(before))) {
+      if (failedOrRejected(after) && (before == null || !failedOrRejected(before))) {
         index.failed(after, at);
       }
     }
@@ -295,10 +296,10 @@ final class TaskIndex {
   private static boolean sameLoad(Task before, Task after) {
     return before.occupiesNode() == after.occupiesNode()
         && before.isRunnable() == after.isRunnable()
-        && endedBadly(before) == endedBadly(after);
+        && failedOrRejected(before) == failedOrRejected(after);
   }
 
-  private static boolean endedBadly(Task task) {
+  private static boolean failedOrRejected(Task task) {
     return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
   }
 }

@@ -14,19 +14,19 @@ final class Parser {
   private static final int DEPTH_MAX = 100;
 
   private final String source;
-  private final Functions functions;
+  private final TemplateFunctions templateFunctions;
   private final List<Token> tokens;
   private int at;
   private int depth;
 
-  private Parser(String source, Functions functions) {
+  private Parser(String source, TemplateFunctions templateFunctions) {
     this.source = source;
-    this.functions = functions;
+    this.templateFunctions = templateFunctions;
     this.tokens = Lexer.lex(source);
   }
 
-  static List<Part> parse(String source, Functions functions) {
-    Parser parser = new Parser(source, functions);
+  static List<Part> parse(String source, TemplateFunctions templateFunctions) {
+    Parser parser = new Parser(source, templateFunctions);
     List<Part> parts = parser.parts();
     if (parser.at < parser.tokens.size()) {
       Token token = parser.tokens.get(parser.at);
@@ -160,7 +160,7 @@ final class Parser {
     Token token = current("a value");
     if (token.kind() == Kind.WORD && !isConstant(token.text())) {
       at++;
-      if (!functions.exists(token.text())) {
+      if (!templateFunctions.exists(token.text())) {
         throw error(token.offset(), "function \"" + token.text() + "\" not defined");
       }
       List<Expression> arguments = new ArrayList<>();
@@ -227,7 +227,7 @@ final class Parser {
           token.text().equals("nil") ? Nothing.NIL : (Object) token.text().equals("true");
       return new Expression.Constant(value, token.offset());
     }
-    if (!functions.exists(token.text())) {
+    if (!templateFunctions.exists(token.text())) {
       throw error(token.offset(), "function \"" + token.text() + "\" not defined");
     }
     return new Expression.Call(token.text(), List.of(), token.offset());

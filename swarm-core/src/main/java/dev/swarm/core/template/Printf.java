@@ -37,12 +37,12 @@ final class Printf {
     return switch (verb.group(5)) {
       case "s", "v", "d", "t" ->
           precision == null
-              ? Functions.show(argument)
-              : cut(Functions.show(argument), Integer.parseInt(precision));
-      case "q" -> quoted(Functions.show(argument));
-      case "x" -> Functions.decimal(argument).toBigInteger().toString(16);
+              ? TemplateFunctions.show(argument)
+              : cut(TemplateFunctions.show(argument), Integer.parseInt(precision));
+      case "q" -> quoted(TemplateFunctions.show(argument));
+      case "x" -> TemplateFunctions.decimal(argument).toBigInteger().toString(16);
       case "f" ->
-          Functions.decimal(argument)
+          TemplateFunctions.decimal(argument)
               .setScale(precision == null ? 6 : Integer.parseInt(precision), RoundingMode.HALF_EVEN)
               .toPlainString();
       default -> throw new IllegalArgumentException("printf does not support %" + verb.group(5));

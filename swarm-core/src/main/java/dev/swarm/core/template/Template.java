@@ -32,12 +32,12 @@ public final class Template {
 
   private final String source;
   private final List<Part> parts;
-  private final Functions functions;
+  private final TemplateFunctions templateFunctions;
 
-  private Template(String source, List<Part> parts, Functions functions) {
+  private Template(String source, List<Part> parts, TemplateFunctions templateFunctions) {
     this.source = source;
     this.parts = parts;
-    this.functions = functions;
+    this.templateFunctions = templateFunctions;
   }
 
   /**
@@ -45,8 +45,8 @@ public final class Template {
    * @throws TemplateError with the position and cause
    */
   public static Template parse(String source, Map<String, Function> more) {
-    Functions functions = new Functions(more);
-    return new Template(source, Parser.parse(source, functions), functions);
+    TemplateFunctions templateFunctions = new TemplateFunctions(more);
+    return new Template(source, Parser.parse(source, templateFunctions), templateFunctions);
   }
 
   /**
@@ -55,6 +55,6 @@ public final class Template {
    * @throws TemplateError if a field is missing or a function fails
    */
   public String render(Object data, Absent absent) {
-    return new Run(source, data, functions, absent).all(parts);
+    return new TemplateEvaluator(source, data, templateFunctions, absent).all(parts);
   }
 }

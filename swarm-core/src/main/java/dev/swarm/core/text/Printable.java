@@ -46,14 +46,14 @@ public final class Printable {
     if (c < FIRST_PRINTABLE) {
       return spared.indexOf(c) >= 0;
     }
-    return c < DELETE || (c > LAST_CONTROL && !turnsLines(c));
+    return c < DELETE || (c > LAST_CONTROL && !isSeparatorOrBidiControl(c));
   }
 
   /**
    * Returns whether {@code c} is a line or paragraph separator or a bidirectional control
    * character.
    */
-  private static boolean turnsLines(char c) {
+  private static boolean isSeparatorOrBidiControl(char c) {
     return c == '\u200e'
         || c == '\u200f'
         || (c >= '\u2028' && c <= '\u202e')

@@ -13,8 +13,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -44,12 +44,12 @@ class AllocatorProperties {
 
   @Property(tries = 60)
   void noAddressSubnetOrVxlanIdIsAllocatedTwice(@ForAll @Size(max = 40) List<Integer> numbers) {
-    Stage stage = new Stage();
-    Play play = new Play(stage);
+    ClusterFixture clusterFixture = new ClusterFixture();
+    RandomOperations randomOperations = new RandomOperations(clusterFixture);
     for (int number : numbers) {
-      play.move(new Random(number));
-      stage.settle();
-      check(stage.snapshot());
+      randomOperations.move(new Random(number));
+      clusterFixture.settle();
+      check(clusterFixture.snapshot());
     }
   }
 
@@ -59,18 +59,18 @@ class AllocatorProperties {
    */
   @Property(tries = 30)
   void failoverNeitherLeaksNorLosesAddresses(@ForAll @Size(max = 25) List<Integer> numbers) {
-    Stage stage = new Stage();
-    Play play = new Play(stage);
+    ClusterFixture clusterFixture = new ClusterFixture();
+    RandomOperations randomOperations = new RandomOperations(clusterFixture);
     for (int number : numbers) {
-      play.move(new Random(number));
-      stage.failOver();
-      stage.settle();
-      check(stage.snapshot());
-      Map<String, List<String>> held = held(stage.snapshot());
-      for (String network : stage.snapshot().addresses().keys()) {
+      randomOperations.move(new Random(number));
+      clusterFixture.failOver();
+      clusterFixture.settle();
+      check(clusterFixture.snapshot());
+      Map<String, List<String>> held = held(clusterFixture.snapshot());
+      for (String network : clusterFixture.snapshot().addresses().keys()) {
         assertEquals(
             held.getOrDefault(network, List.of()).size(),
-            stage.snapshot().addressesOf(network).taken().size(),
+            clusterFixture.snapshot().addressesOf(network).taken().size(),
             network);
       }
     }
@@ -79,42 +79,49 @@ class AllocatorProperties {
   @Property(tries = 30)
   void addressesAreReleasedWhenTheirOwnersAreRemoved(
       @ForAll @Size(max = 25) List<Integer> numbers) {
-    Stage stage = new Stage();
-    Play play = new Play(stage);
+    ClusterFixture clusterFixture = new ClusterFixture();
+    RandomOperations randomOperations = new RandomOperations(clusterFixture);
     for (int number : numbers) {
-      play.move(new Random(number));
-      stage.settle();
+      randomOperations.move(new Random(number));
+      clusterFixture.settle();
     }
-    for (ServiceId id : List.copyOf(stage.snapshot().services().keys())) {
-      stage.apply(new Change.RemoveService(id));
+    for (ServiceId id : List.copyOf(clusterFixture.snapshot().services().keys())) {
+      clusterFixture.apply(new Change.RemoveService(id));
     }
-    stage.run();
+    clusterFixture.run();
     Set<String> left = new HashSet<>();
-    TaskNetworks.ingress(stage.snapshot()).map(Network::id).ifPresent(left::add);
-    for (String network : stage.snapshot().addresses().keys()) {
-      int taken = stage.snapshot().addressesOf(network).taken().size();
+    TaskNetworks.ingress(clusterFixture.snapshot()).map(Network::id).ifPresent(left::add);
+    for (String network : clusterFixture.snapshot().addresses().keys()) {
+      int taken = clusterFixture.snapshot().addressesOf(network).taken().size();
       assertTrue(taken == 0 || left.contains(network), network + " keeps " + taken);
     }
-    stage.snapshot().networks().keys().forEach(id -> stage.apply(new Change.RemoveNetwork(id)));
-    stage.settle();
-    assertTrue(stage.snapshot().addresses().isEmpty());
+    clusterFixture
+        .snapshot()
+        .networks()
+        .keys()
+        .forEach(id -> clusterFixture.apply(new Change.RemoveNetwork(id)));
+    clusterFixture.settle();
+    assertTrue(clusterFixture.snapshot().addresses().isEmpty());
   }
 
   @Property(tries = 40)
   void dockerEngineAndNonGossipingNodesNeverShareANetwork(
       @ForAll @Size(max = 30) List<Integer> numbers) {
-    Stage stage = new Stage();
+    ClusterFixture clusterFixture = new ClusterFixture();
     List<NodeId> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
-      NodeId node = stage.node("n" + i);
-      nodes.add(i % 2 == 0 ? stage.ours(node) : stage.stock(node));
+      NodeId node = clusterFixture.node("n" + i);
+      nodes.add(
+          i % 2 == 0
+              ? clusterFixture.makeNativeNode(node)
+              : clusterFixture.makeDockerEngineNode(node));
     }
-    Play play = new Play(stage, nodes);
+    RandomOperations randomOperations = new RandomOperations(clusterFixture, nodes);
     for (int number : numbers) {
-      play.move(new Random(number));
-      stage.settle();
+      randomOperations.move(new Random(number));
+      clusterFixture.settle();
       Map<String, Set<Boolean>> kinds = new HashMap<>();
-      stage.tasks().stream()
+      clusterFixture.tasks().stream()
           .filter(Task::bindsNetworks)
           .forEach(
               task ->
@@ -123,19 +130,19 @@ class AllocatorProperties {
                           at ->
                               kinds
                                   .computeIfAbsent(at.network(), n -> new HashSet<>())
-                                  .add(stage.node(task.node()).carriesOverlaysAsTold())));
+                                  .add(clusterFixture.node(task.node()).carriesOverlaysAsTold())));
       kinds.forEach((network, at) -> assertEquals(1, at.size(), network));
     }
   }
 
   @Property
   void everyUsableAddressOfASubnetIsAllocatedOnce(@ForAll @IntRange(min = 24, max = 31) int bits) {
-    Stage stage = new Stage();
+    ClusterFixture clusterFixture = new ClusterFixture();
     NetworkSpec.Builder spec = NetworkSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("net");
     spec.getIpamBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet("10.9.8.0/" + bits));
-    Network network = stage.network(spec.build()).orElseThrow();
-    AddressBook book = new AddressBook(stage.snapshot());
+    Network network = clusterFixture.network(spec.build()).orElseThrow();
+    AddressBook book = new AddressBook(clusterFixture.snapshot());
     Set<String> drawn = new HashSet<>();
     for (Optional<String> next = book.draw(network); next.isPresent(); next = book.draw(network)) {
       assertTrue(drawn.add(next.get()), next.get());
@@ -151,13 +158,13 @@ class AllocatorProperties {
   @Property(tries = 20)
   void eachSubsystemHasThreeKeysWithDistinctLamportTimes(
       @ForAll @Size(min = 1, max = 12) List<@IntRange(max = 30) Integer> hours) {
-    Stage stage = new Stage();
-    stage.historyLimit(5);
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.historyLimit(5);
     long newest = 0;
     for (int pause : hours) {
-      stage.carryOut(stage.look(new ClusterKey()));
-      assertTrue(stage.look(new ClusterKey()).commands().isEmpty());
-      var cluster = stage.snapshot().cluster().orElseThrow().object();
+      clusterFixture.carryOut(clusterFixture.reconcileKey(new ClusterKey()));
+      assertTrue(clusterFixture.reconcileKey(new ClusterKey()).commands().isEmpty());
+      var cluster = clusterFixture.snapshot().cluster().orElseThrow().object();
       Set<Long> times = new HashSet<>();
       Map<String, Integer> counts = new HashMap<>();
       for (var key : cluster.getNetworkBootstrapKeysList()) {
@@ -169,59 +176,63 @@ class AllocatorProperties {
       long last = times.stream().max(Long::compare).orElseThrow();
       assertTrue(last >= newest);
       newest = last;
-      stage.pass(java.time.Duration.ofHours(pause));
+      clusterFixture.advanceTime(java.time.Duration.ofHours(pause));
     }
   }
 
   /** Applies random network, service and node operations to the test cluster. */
-  private static final class Play {
-    private final Stage stage;
+  private static final class RandomOperations {
+    private final ClusterFixture clusterFixture;
     private final List<NodeId> drained;
     private int names;
 
     /** Creates a generator that also drains and reactivates the nodes in {@code drained}. */
-    Play(Stage stage, List<NodeId> drained) {
-      this.stage = stage;
+    RandomOperations(ClusterFixture clusterFixture, List<NodeId> drained) {
+      this.clusterFixture = clusterFixture;
       this.drained = drained;
     }
 
-    Play(Stage stage) {
-      this(stage, List.of());
+    RandomOperations(ClusterFixture clusterFixture) {
+      this(clusterFixture, List.of());
       for (int i = 0; i < 3; i++) {
-        NodeId node = stage.node("n" + i);
+        NodeId node = clusterFixture.node("n" + i);
         if (i == 1) {
-          stage.stock(node);
+          clusterFixture.makeDockerEngineNode(node);
         } else if (i == 2) {
-          stage.ours(node);
+          clusterFixture.makeNativeNode(node);
         }
       }
-      stage.network(NetworkPlan.ingress());
+      clusterFixture.network(NetworkPlan.ingress());
     }
 
     void move(Random dice) {
-      List<ServiceId> services = stage.snapshot().services().keys().stream().sorted().toList();
+      List<ServiceId> services =
+          clusterFixture.snapshot().services().keys().stream().sorted().toList();
       if (!drained.isEmpty() && dice.nextInt(4) == 0) {
         NodeId node = drained.get(dice.nextInt(drained.size()));
-        stage.availability(
-            node, stage.node(node).isDrained() ? Availability.ACTIVE : Availability.DRAIN);
+        clusterFixture.availability(
+            node, clusterFixture.node(node).isDrained() ? Availability.ACTIVE : Availability.DRAIN);
         return;
       }
       switch (dice.nextInt(6)) {
-        case 0 -> stage.network(network(dice));
-        case 1, 2 -> stage.service(spec(dice));
+        case 0 -> clusterFixture.network(network(dice));
+        case 1, 2 -> clusterFixture.service(spec(dice));
         case 3 -> {
           if (!services.isEmpty()) {
             ServiceId id = services.get(dice.nextInt(services.size()));
-            String name = stage.service(id).name();
-            stage.update(id, Specs.with(spec(dice), s -> s.getAnnotationsBuilder().setName(name)));
+            String name = clusterFixture.service(id).name();
+            clusterFixture.update(
+                id,
+                ServiceSpecFixtures.with(spec(dice), s -> s.getAnnotationsBuilder().setName(name)));
           }
         }
         case 4 -> {
           if (!services.isEmpty()) {
-            stage.apply(new Change.RemoveService(services.get(dice.nextInt(services.size()))));
+            clusterFixture.apply(
+                new Change.RemoveService(services.get(dice.nextInt(services.size()))));
           }
         }
-        default -> stage.obey();
+        default -> clusterFixture.simulateAgents();
       }
     }
 
@@ -238,19 +249,19 @@ class AllocatorProperties {
     }
 
     private ServiceSpec spec(Random dice) {
-      ServiceSpec spec = Specs.replicated("s" + ++names, dice.nextInt(4));
+      ServiceSpec spec = ServiceSpecFixtures.replicated("s" + ++names, dice.nextInt(4));
       List<String> networks =
-          stage.snapshot().networks().stream()
+          clusterFixture.snapshot().networks().stream()
               .filter(network -> !network.isIngress())
               .map(Network::id)
               .sorted()
               .toList();
       for (String network : networks) {
         if (dice.nextInt(3) == 0) {
-          spec = Specs.network(spec, network);
+          spec = ServiceSpecFixtures.network(spec, network);
         }
       }
-      return dice.nextInt(3) == 0 ? Specs.meshPort(spec, 8000 + names) : spec;
+      return dice.nextInt(3) == 0 ? ServiceSpecFixtures.meshPort(spec, 8000 + names) : spec;
     }
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretsAndConfigsTest {
-  private final Swarm swarm = new Swarm();
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   @Test
   void secretDataIsStoredButNeverReturned() {
@@ -36,7 +36,7 @@ class SecretsAndConfigsTest {
     assertTrue(made.getSpec().getData().isEmpty());
     assertEquals(
         "the data",
-        swarm
+        controlApiFixture
             .snapshot
             .secrets()
             .find(made.getId())
@@ -46,10 +46,10 @@ class SecretsAndConfigsTest {
             .getData()
             .toStringUtf8());
     assertTrue(
-        swarm
+        controlApiFixture
             .query(
                 SecretControl.get(
-                    swarm.snapshot,
+                    controlApiFixture.snapshot,
                     GetSecretRequest.newBuilder().setSecretId(made.getId()).build()))
             .getSecret()
             .getSpec()
@@ -68,25 +68,26 @@ class SecretsAndConfigsTest {
             .setSecretVersion(made.getMeta().getVersion());
     update.getSpecBuilder().getAnnotationsBuilder().setName("tls").putLabels("a", "b");
 
-    Secret updated = swarm.accept(SecretControl.update(update.build())).getSecret();
+    Secret updated = controlApiFixture.accept(SecretControl.update(update.build())).getSecret();
     assertEquals("b", updated.getSpec().getAnnotations().getLabelsOrThrow("a"));
     assertTrue(updated.getSpec().getData().isEmpty());
-    assertEquals(Rejection.stale(), swarm.reject(SecretControl.update(update.build())));
+    assertEquals(Rejection.stale(), controlApiFixture.reject(SecretControl.update(update.build())));
 
     update.setSecretVersion(updated.getMeta().getVersion());
     update.getSpecBuilder().setData(ByteString.copyFromUtf8("other"));
-    Rejection why = swarm.reject(SecretControl.update(update.build()));
+    Rejection why = controlApiFixture.reject(SecretControl.update(update.build()));
     assertEquals("only updates to Labels are allowed", why.message());
     assertFalse(why.message().contains("other"));
     update.getSpecBuilder().clearData().getAnnotationsBuilder().setName("new");
-    assertEquals(Kind.INVALID, swarm.reject(SecretControl.update(update.build())).kind());
+    assertEquals(
+        Kind.INVALID, controlApiFixture.reject(SecretControl.update(update.build())).kind());
   }
 
   @Test
   void secretInUseCannotBeRemoved() {
     Secret secret = create("tls", "x");
-    swarm.create(
-        Swarm.spec(
+    controlApiFixture.create(
+        ControlApiFixture.spec(
             "web",
             s ->
                 s.getTaskBuilder()
@@ -101,33 +102,39 @@ class SecretsAndConfigsTest {
 
     assertEquals(
         "secret 'tls' is in use by the following service: web",
-        swarm.reject(SecretControl.remove(remove)).message());
+        controlApiFixture.reject(SecretControl.remove(remove)).message());
 
-    swarm.accept(
+    controlApiFixture.accept(
         ServiceControl.update(
-            swarm.updateRequest(
+            controlApiFixture.updateRequest(
                 "web", s -> s.getTaskBuilder().getContainerBuilder().clearSecrets())));
-    swarm.accept(SecretControl.remove(remove));
-    assertEquals(Kind.NOT_FOUND, swarm.reject(SecretControl.remove(remove)).kind());
+    controlApiFixture.accept(SecretControl.remove(remove));
+    assertEquals(Kind.NOT_FOUND, controlApiFixture.reject(SecretControl.remove(remove)).kind());
   }
 
   @Test
   void emptyOrOversizedDataIsRejected() {
     assertEquals(
-        Kind.INVALID, swarm.reject(SecretControl.create(request("a", new byte[0]))).kind());
+        Kind.INVALID,
+        controlApiFixture.reject(SecretControl.create(request("a", new byte[0]))).kind());
     assertEquals(
-        Kind.INVALID, swarm.reject(SecretControl.create(request("a", new byte[500 << 10]))).kind());
-    swarm.accept(SecretControl.create(request("a", new byte[(500 << 10) - 1])));
-    assertEquals(Kind.INVALID, swarm.reject(ConfigControl.create(config("a", 1000 << 10))).kind());
-    swarm.accept(ConfigControl.create(config("a", (1000 << 10) - 1)));
+        Kind.INVALID,
+        controlApiFixture.reject(SecretControl.create(request("a", new byte[500 << 10]))).kind());
+    controlApiFixture.accept(SecretControl.create(request("a", new byte[(500 << 10) - 1])));
+    assertEquals(
+        Kind.INVALID,
+        controlApiFixture.reject(ConfigControl.create(config("a", 1000 << 10))).kind());
+    controlApiFixture.accept(ConfigControl.create(config("a", (1000 << 10) - 1)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".hidden", "a b", "a\n", "ends-", "wéb"})
   void invalidSecretOrConfigNameIsRejected(String name) {
     assertEquals(
-        Kind.INVALID, swarm.reject(SecretControl.create(request(name, new byte[1]))).kind());
-    assertEquals(Kind.INVALID, swarm.reject(ConfigControl.create(config(name, 1))).kind());
+        Kind.INVALID,
+        controlApiFixture.reject(SecretControl.create(request(name, new byte[1]))).kind());
+    assertEquals(
+        Kind.INVALID, controlApiFixture.reject(ConfigControl.create(config(name, 1))).kind());
   }
 
   @Test
@@ -135,16 +142,19 @@ class SecretsAndConfigsTest {
     create("tls", "x");
     assertEquals(
         Kind.ALREADY_EXISTS,
-        swarm.reject(SecretControl.create(request("TLS", new byte[1]))).kind());
+        controlApiFixture.reject(SecretControl.create(request("TLS", new byte[1]))).kind());
   }
 
   @Test
   void secretNameCanBeReusedByConfigOrAfterRemoval() {
     String id = create("TLS", "x").getId();
-    swarm.accept(ConfigControl.create(config("tls", 1)));
-    swarm.accept(SecretControl.remove(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
+    controlApiFixture.accept(ConfigControl.create(config("tls", 1)));
+    controlApiFixture.accept(
+        SecretControl.remove(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
     create("tls", "y");
-    assertEquals(Kind.ALREADY_EXISTS, swarm.reject(ConfigControl.create(config("Tls", 1))).kind());
+    assertEquals(
+        Kind.ALREADY_EXISTS,
+        controlApiFixture.reject(ConfigControl.create(config("Tls", 1))).kind());
   }
 
   @Test
@@ -152,9 +162,11 @@ class SecretsAndConfigsTest {
     CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
     request.getSpecBuilder().getAnnotationsBuilder().setName("a");
     request.getSpecBuilder().getDriverBuilder().setName("vault");
-    assertEquals(Kind.UNIMPLEMENTED, swarm.reject(SecretControl.create(request.build())).kind());
+    assertEquals(
+        Kind.UNIMPLEMENTED, controlApiFixture.reject(SecretControl.create(request.build())).kind());
     request.getSpecBuilder().clearDriver().getTemplatingBuilder().setName("jinja");
-    assertEquals(Kind.INVALID, swarm.reject(SecretControl.create(request.build())).kind());
+    assertEquals(
+        Kind.INVALID, controlApiFixture.reject(SecretControl.create(request.build())).kind());
   }
 
   @Test
@@ -172,13 +184,15 @@ class SecretsAndConfigsTest {
 
   @Test
   void configDataIsReturnedAndUpdateRequiresVersion() {
-    String id = swarm.accept(ConfigControl.create(config("app", 3))).getConfig().getId();
+    String id =
+        controlApiFixture.accept(ConfigControl.create(config("app", 3))).getConfig().getId();
     assertEquals(
         3,
-        swarm
+        controlApiFixture
             .query(
                 ConfigControl.get(
-                    swarm.snapshot, GetConfigRequest.newBuilder().setConfigId(id).build()))
+                    controlApiFixture.snapshot,
+                    GetConfigRequest.newBuilder().setConfigId(id).build()))
             .getConfig()
             .getSpec()
             .getData()
@@ -188,12 +202,13 @@ class SecretsAndConfigsTest {
             .setConfigId(id)
             .setSpec(ConfigSpec.getDefaultInstance())
             .build();
-    assertEquals(Kind.INVALID, swarm.reject(ConfigControl.update(unversioned)).kind());
-    swarm.accept(ConfigControl.remove(RemoveConfigRequest.newBuilder().setConfigId(id).build()));
+    assertEquals(Kind.INVALID, controlApiFixture.reject(ConfigControl.update(unversioned)).kind());
+    controlApiFixture.accept(
+        ConfigControl.remove(RemoveConfigRequest.newBuilder().setConfigId(id).build()));
   }
 
   private Secret create(String name, String data) {
-    return swarm
+    return controlApiFixture
         .accept(SecretControl.create(request(name, ByteString.copyFromUtf8(data).toByteArray())))
         .getSecret();
   }
@@ -212,7 +227,7 @@ class SecretsAndConfigsTest {
 
   private List<Secret> list(ListSecretsRequest.Filters filters) {
     return SecretControl.list(
-            swarm.snapshot, ListSecretsRequest.newBuilder().setFilters(filters).build())
+            controlApiFixture.snapshot, ListSecretsRequest.newBuilder().setFilters(filters).build())
         .getSecretsList();
   }
 

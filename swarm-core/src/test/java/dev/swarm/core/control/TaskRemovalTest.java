@@ -15,8 +15,8 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -25,76 +25,81 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a task removed by an operator stops first, and keeps its resources until then. */
 class TaskRemovalTest {
-  private final Stage stage = new Stage();
-  private final NodeId node = stage.node("n");
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId node = clusterFixture.node("n");
 
   private void remove(Task task) {
     Decision.Context context =
-        new Decision.Context(stage.now(), stage.snapshot().index() + 1, () -> "unused");
+        new Decision.Context(
+            clusterFixture.now(), clusterFixture.snapshot().index() + 1, () -> "unused");
     Verdict.Accepted<?> accepted =
         assertInstanceOf(
             Verdict.Accepted.class,
             TaskControl.remove(RemoveTaskRequest.newBuilder().setTaskId(task.id().value()).build())
-                .decide(stage.snapshot(), context));
-    stage.apply(accepted.changes().toArray(Change[]::new));
-    stage.settle();
+                .decide(clusterFixture.snapshot(), context));
+    clusterFixture.apply(accepted.changes().toArray(Change[]::new));
+    clusterFixture.settle();
   }
 
   private boolean exists(TaskId id) {
-    return stage.snapshot().tasks().contains(id);
+    return clusterFixture.snapshot().tasks().contains(id);
   }
 
   @Test
   void removedTaskReleasesItsPortOnlyAfterStopping() {
-    ServiceId web = stage.service(Specs.port(Specs.replicated("web", 1), 8080));
-    stage.run();
-    Task old = stage.only(stage.wanted(web));
+    ServiceId web =
+        clusterFixture.service(
+            ServiceSpecFixtures.port(ServiceSpecFixtures.replicated("web", 1), 8080));
+    clusterFixture.run();
+    Task old = clusterFixture.only(clusterFixture.liveTasks(web));
     remove(old);
-    assertEquals(TaskState.REMOVE, stage.task(old.id()).desired(), "its node is told to");
-    Task next = stage.only(stage.wanted(web));
+    assertEquals(TaskState.REMOVE, clusterFixture.task(old.id()).desired(), "its node is told to");
+    Task next = clusterFixture.only(clusterFixture.liveTasks(web));
     assertEquals(TaskState.PENDING, next.state(), next.status().err());
-    remove(stage.task(old.id()));
+    remove(clusterFixture.task(old.id()));
     assertTrue(exists(old.id()), "asking again does not make it stop sooner");
-    stage.run();
+    clusterFixture.run();
     assertFalse(exists(old.id()));
-    assertEquals(TaskState.RUNNING, stage.task(next.id()).state());
+    assertEquals(TaskState.RUNNING, clusterFixture.task(next.id()).state());
   }
 
   @Test
   void removalCompletesAfterLeaderChange() {
-    ServiceId web = stage.service(Specs.replicated("web", 2));
-    stage.run();
-    Task old = stage.wanted(web).getFirst();
+    ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicated("web", 2));
+    clusterFixture.run();
+    Task old = clusterFixture.liveTasks(web).getFirst();
     remove(old);
-    stage.failOver();
-    stage.run();
+    clusterFixture.failOver();
+    clusterFixture.run();
     assertFalse(exists(old.id()));
-    assertEquals(2, stage.wanted(web).size());
+    assertEquals(2, clusterFixture.liveTasks(web).size());
   }
 
   @Test
   void removedJobTaskIsReplaced() {
-    ServiceId job = stage.job(Specs.job("job", 1, 1));
-    stage.run();
-    Task old = stage.only(stage.wanted(job));
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.job("job", 1, 1));
+    clusterFixture.run();
+    Task old = clusterFixture.only(clusterFixture.liveTasks(job));
     remove(old);
-    stage.run();
+    clusterFixture.run();
     assertFalse(exists(old.id()));
-    assertNotEquals(old.id(), stage.only(stage.wanted(job)).id());
+    assertNotEquals(old.id(), clusterFixture.only(clusterFixture.liveTasks(job)).id());
   }
 
   @Test
   void pendingOrEndedTaskIsDeletedImmediately() {
-    ServiceId big = stage.service(Specs.cpus(Specs.replicated("big", 1), 1000));
-    stage.settle();
-    Task waits = stage.only(stage.wanted(big));
+    ServiceId big =
+        clusterFixture.service(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("big", 1), 1000));
+    clusterFixture.settle();
+    Task waits = clusterFixture.only(clusterFixture.liveTasks(big));
     remove(waits);
     assertFalse(exists(waits.id()));
-    ServiceId web = stage.service(Specs.replicated("web", 1));
-    stage.run();
-    Task ended = stage.only(stage.wanted(web));
-    stage.report(ended.id(), TaskState.FAILED);
-    stage.settle();
+    ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
+    clusterFixture.run();
+    Task ended = clusterFixture.only(clusterFixture.liveTasks(web));
+    clusterFixture.report(ended.id(), TaskState.FAILED);
+    clusterFixture.settle();
     remove(ended);
     assertFalse(exists(ended.id()));
   }
@@ -103,24 +108,25 @@ class TaskRemovalTest {
   @Test
   void removingCompletedTaskCreatesReplacement() {
     ServiceId once =
-        stage.service(
-            Specs.restart(Specs.replicated("once", 2), RestartCondition.NONE, Duration.ZERO));
-    stage.run();
-    Task ended = stage.wanted(once).getFirst();
-    stage.report(ended.id(), TaskState.COMPLETE);
-    stage.settle();
-    assertEquals(1, stage.wanted(once).size());
-    remove(stage.task(ended.id()));
+        clusterFixture.service(
+            ServiceSpecFixtures.restart(
+                ServiceSpecFixtures.replicated("once", 2), RestartCondition.NONE, Duration.ZERO));
+    clusterFixture.run();
+    Task ended = clusterFixture.liveTasks(once).getFirst();
+    clusterFixture.report(ended.id(), TaskState.COMPLETE);
+    clusterFixture.settle();
+    assertEquals(1, clusterFixture.liveTasks(once).size());
+    remove(clusterFixture.task(ended.id()));
     assertFalse(exists(ended.id()));
-    assertEquals(2, stage.wanted(once).size());
+    assertEquals(2, clusterFixture.liveTasks(once).size());
   }
 
   @Test
   void taskOnDownNodeIsDeletedImmediately() {
-    ServiceId web = stage.service(Specs.replicated("web", 1));
-    stage.run();
-    Task old = stage.only(stage.wanted(web));
-    stage.state(node, Node.State.DOWN);
+    ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
+    clusterFixture.run();
+    Task old = clusterFixture.only(clusterFixture.liveTasks(web));
+    clusterFixture.state(node, Node.State.DOWN);
     remove(old);
     assertFalse(exists(old.id()));
   }

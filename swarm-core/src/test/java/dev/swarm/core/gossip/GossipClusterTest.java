@@ -48,7 +48,7 @@ class GossipClusterTest {
     assertEquals(List.of(), failures);
   }
 
-  private static String failureOf(long seed, Bug... bugs) {
+  private static String failureOf(long seed, InjectedBug... bugs) {
     try {
       live(seed, bugs);
       return "";
@@ -57,65 +57,67 @@ class GossipClusterTest {
     }
   }
 
-  private static void live(long seed, Bug... bugs) {
-    SimGossip sim = new SimGossip(seed, 0.3, bugs);
+  private static void live(long seed, InjectedBug... bugs) {
+    GossipSimulation sim = new GossipSimulation(seed, 0.3, bugs);
     int hosts = 2 + sim.random.nextInt(8);
-    Churn churn = new Churn(sim, hosts);
-    churn.begin();
+    RandomFaultDriver randomFaultDriver = new RandomFaultDriver(sim, hosts);
+    randomFaultDriver.begin();
     for (int step = 0; step < 100; step++) {
-      churn.step();
+      randomFaultDriver.step();
       sim.run(sim.random.nextInt(4000));
       if (step == 50) {
         sim.rotateKeys();
       }
     }
-    sim.run(Churn.BACK_BY_THEN);
+    sim.run(RandomFaultDriver.BACK_BY_THEN);
     sim.heal();
-    sim.untilAllKnow(HEARD_BY_THEN);
+    sim.runUntilConverged(HEARD_BY_THEN);
     nobodyIsForgottenForAMoment(sim);
     sim.run(FORGOTTEN_BY_THEN);
-    assertTrue(sim.knowTheTruth());
+    assertTrue(sim.hasConverged());
     remembersNothingElse(sim);
   }
 
-  private static void nobodyIsForgottenForAMoment(SimGossip sim) {
+  private static void nobodyIsForgottenForAMoment(GossipSimulation sim) {
     sim.cut(0);
     sim.run(2_000);
     sim.heal();
     for (int second = 0; second < 30; second++) {
-      assertTrue(sim.knowTheTruth(), "one was cut off for two seconds, and forgotten");
+      assertTrue(sim.hasConverged(), "one was cut off for two seconds, and forgotten");
       sim.run(1_000);
     }
   }
 
   /** Asserts that the members hold no more state than freshly started ones. */
-  private static void remembersNothingElse(SimGossip sim) {
-    SimGossip others = sim.anew();
+  private static void remembersNothingElse(GossipSimulation sim) {
+    GossipSimulation others = sim.freshCopy();
     others.run(MET_BY_THEN);
-    assertTrue(others.knowTheTruth());
-    assertEquals(List.of(), new Held(sim.members()).grownSince(new Held(others.members()), SLACK));
+    assertTrue(others.hasConverged());
+    assertEquals(
+        List.of(),
+        new RetainedState(sim.members()).grownSince(new RetainedState(others.members()), SLACK));
   }
 
   @ParameterizedTest
   @EnumSource
-  void simulationDetectsEachInjectedBug(Bug bug) {
+  void simulationDetectsEachInjectedBug(InjectedBug injectedBug) {
     String failure =
         LongStream.rangeClosed(1, SEEDS_A_BUG)
-            .mapToObj(seed -> failureOf(seed, bug))
+            .mapToObj(seed -> failureOf(seed, injectedBug))
             .filter(Predicate.not(String::isEmpty))
             .findFirst()
-            .orElseThrow(() -> new AssertionError(bug + " was not found"));
-    System.out.println(bug + " was found by " + failure);
+            .orElseThrow(() -> new AssertionError(injectedBug + " was not found"));
+    System.out.println(injectedBug + " was found by " + failure);
   }
 
   @ParameterizedTest
   @CsvSource({"10, 400, 30000", "100, 1000, 60000"})
   void updatesAndDeparturesSpreadWithinTimeLimits(int hosts, long median, long killed) {
-    SimGossip sim = cluster(hosts);
+    GossipSimulation sim = cluster(hosts);
     List<Long> took = new ArrayList<>();
     for (int round = 0; round < 20; round++) {
       sim.have(sim.random.nextInt(hosts), NETWORK, 2 + round % 2);
-      took.add(sim.untilAllKnow(HEARD_BY_THEN));
+      took.add(sim.runUntilConverged(HEARD_BY_THEN));
       sim.run(500 + sim.random.nextInt(GossipMember.TICK_MILLIS));
     }
     Collections.sort(took);
@@ -123,10 +125,10 @@ class GossipClusterTest {
     figure("a row is known to " + hosts + " nodes, longest", took.getLast(), 2 * median);
 
     sim.leave(4);
-    long left = sim.untilAllKnow(HEARD_BY_THEN);
+    long left = sim.runUntilConverged(HEARD_BY_THEN);
     figure("a node that left is forgotten by " + hosts, left, 2_000);
     sim.kill(3);
-    long silent = sim.untilAllKnow(HEARD_BY_THEN);
+    long silent = sim.runUntilConverged(HEARD_BY_THEN);
     figure("a node that was killed is forgotten by " + hosts, silent, killed);
   }
 
@@ -135,8 +137,8 @@ class GossipClusterTest {
     assertTrue(measured <= wanted, what + ": " + measured);
   }
 
-  private static SimGossip cluster(int hosts) {
-    SimGossip sim = new SimGossip(1, 0);
+  private static GossipSimulation cluster(int hosts) {
+    GossipSimulation sim = new GossipSimulation(1, 0);
     for (int host = 0; host < hosts; host++) {
       sim.start(host, 0);
       sim.have(host, NETWORK, 0);
@@ -145,33 +147,34 @@ class GossipClusterTest {
     for (int host = 0; host < hosts; host++) {
       sim.have(host, NETWORK, 1);
     }
-    sim.untilAllKnow(HEARD_BY_THEN);
+    sim.runUntilConverged(HEARD_BY_THEN);
     return sim;
   }
 
   @Test
   void largeClusterConvergesAfterEachRoundOfFaults() {
     int hours = Integer.getInteger("gossip.hours", 0);
-    SimGossip sim = new SimGossip(Long.getLong("gossip.first", 1), 0);
-    Churn churn = new Churn(sim, Integer.getInteger("gossip.nodes", 100));
-    churn.begin();
+    GossipSimulation sim = new GossipSimulation(Long.getLong("gossip.first", 1), 0);
+    RandomFaultDriver randomFaultDriver =
+        new RandomFaultDriver(sim, Integer.getInteger("gossip.nodes", 100));
+    randomFaultDriver.begin();
     long longest = 0;
     long clock = 0;
     for (int round = 1; round <= Math.max(3, hours); round++) {
       long end = (long) round * (hours == 0 ? 2 * MINUTE : HOUR);
       while (sim.now < end) {
-        churn.step();
+        randomFaultDriver.step();
         sim.run(sim.random.nextInt(10_000));
       }
       sim.heal();
-      longest = Math.max(longest, sim.untilAllKnow(HEARD_BY_THEN));
+      longest = Math.max(longest, sim.runUntilConverged(HEARD_BY_THEN));
       if (hours > 0 || round == 1) {
         sim.rotateKeys();
       }
-      Held held = new Held(sim.members());
-      System.out.println(sim.now / MINUTE + " min: " + held);
-      assertTrue(held.clock - clock < TICKED_AN_HOUR, "clocks run ahead");
-      clock = held.clock;
+      RetainedState retainedState = new RetainedState(sim.members());
+      System.out.println(sim.now / MINUTE + " min: " + retainedState);
+      assertTrue(retainedState.clock - clock < TICKED_AN_HOUR, "clocks run ahead");
+      clock = retainedState.clock;
     }
     figure("after faults all know the same, longest", longest, HEARD_BY_THEN);
     if (hours > 0) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
@@ -14,18 +14,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that overlay subnets avoid the hosts' networks, and that overlaps are reported. */
 class HostSubnetsTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private void node(String name, String... hostNetworks) {
-    Node node = stage.node(stage.node(name));
-    stage.apply(
+    Node node = clusterFixture.node(clusterFixture.node(name));
+    clusterFixture.apply(
         new Change.PutNode(
             node.withDescription(
                 node.description().toBuilder().addAllHostNetworks(List.of(hostNetworks)).build())));
   }
 
   private String create(NetworkSpec spec) {
-    return stage.network(spec).orElseThrow().object().getIpam().getConfigs(0).getSubnet();
+    return clusterFixture.network(spec).orElseThrow().object().getIpam().getConfigs(0).getSubnet();
   }
 
   private static NetworkSpec named(String name) {
@@ -36,7 +36,8 @@ class HostSubnetsTest {
 
   private List<String> problems() {
     List<String> problems = new ArrayList<>();
-    NetworkHealth.of(stage.snapshot()).forEach(network -> NetworkRules.judge(network, problems));
+    NetworkHealth.of(clusterFixture.snapshot())
+        .forEach(network -> NetworkRules.judge(network, problems));
     return problems;
   }
 
@@ -52,10 +53,11 @@ class HostSubnetsTest {
 
   @Test
   void automaticSubnetsAvoidTheAddressOfADockerEngineNode() {
-    Node node = stage.node(stage.stock(stage.node("b")));
-    stage.apply(
+    Node node = clusterFixture.node(clusterFixture.makeDockerEngineNode(clusterFixture.node("b")));
+    clusterFixture.apply(
         new Change.PutNode(
-            node.withStatus(new Node.Status(Node.State.READY, "", "10.0.0.9", stage.now()))));
+            node.withStatus(
+                new Node.Status(Node.State.READY, "", "10.0.0.9", clusterFixture.now()))));
 
     assertEquals("10.0.1.0/24", create(NetworkPlan.ingress()));
   }
@@ -71,7 +73,7 @@ class HostSubnetsTest {
   @Test
   void theFirstManagerAvoidsItsNetworksBeforeItHasRegistered() {
     NetworkPlan plan =
-        NetworkPlan.of(NetworkPlan.ingress(), stage.snapshot(), List.of("10.0.3.4/16"));
+        NetworkPlan.of(NetworkPlan.ingress(), clusterFixture.snapshot(), List.of("10.0.3.4/16"));
 
     assertEquals("10.1.0.0/24", plan.object().getIpam().getConfigs(0).getSubnet());
   }

@@ -7,7 +7,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeCondition.Kind;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.PluginDescription;
@@ -20,17 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Conditions in a node's description become health problems. */
 class NodeConditionsTest {
-  private final Stage stage = new Stage();
-  private final NodeId node = stage.node("w1");
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId node = clusterFixture.node("w1");
 
   private void report(PluginDescription plugin) {
-    NodeDescription.Builder description = stage.node(node).description().toBuilder();
+    NodeDescription.Builder description = clusterFixture.node(node).description().toBuilder();
     description.getEngineBuilder().addPlugins(plugin);
-    stage.apply(new Change.PutNode(stage.node(node).withDescription(description.build())));
+    clusterFixture.apply(
+        new Change.PutNode(clusterFixture.node(node).withDescription(description.build())));
   }
 
   private NodeHealth health() {
-    return NodeHealth.of(stage.snapshot(), Map.of()).getFirst();
+    return NodeHealth.of(clusterFixture.snapshot(), Map.of()).getFirst();
   }
 
   @ParameterizedTest
@@ -43,7 +44,7 @@ class NodeConditionsTest {
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {
     report(new NodeCondition(kind, detail).toPlugin());
     List<String> problems = new ArrayList<>();
-    NodeRules.judge(health(), "w1", stage.now(), problems);
+    NodeRules.judge(health(), "w1", clusterFixture.now(), problems);
     assertEquals(1, problems.size(), problems::toString);
     assertTrue(problems.getFirst().contains(problem), problems::toString);
     assertTrue(problems.getFirst().contains(remedy), problems::toString);
@@ -52,7 +53,7 @@ class NodeConditionsTest {
   @Test
   void conditionsOfADownNodeAreIgnored() {
     report(new NodeCondition(Kind.LOW_DISK, "/data").toPlugin());
-    stage.state(node, Node.State.DOWN);
+    clusterFixture.state(node, Node.State.DOWN);
     assertEquals(List.of(), health().conditions());
   }
 

@@ -12,8 +12,8 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -27,10 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Service problems in the health report, for states that the real controllers produce. */
 class ServiceHealthTest {
-  private static final ServiceSpec WEB = Specs.replicated("web", 1);
+  private static final ServiceSpec WEB = ServiceSpecFixtures.replicated("web", 1);
 
-  private final Stage stage = new Stage();
-  private final NodeId node = stage.node("a");
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId node = clusterFixture.node("a");
 
   private HealthReport report() {
     var trial = new ManagerHealth.Trial(Duration.ZERO, "");
@@ -38,7 +38,12 @@ class ServiceHealthTest {
     var manager = new ManagerHealth("m", "m", "m:2377", true, Optional.of(answer), "");
     return HealthRules.judge(
         HealthFacts.of(
-            stage.now(), stage.snapshot(), List.of(manager), List.of(), List.of(), true));
+            clusterFixture.now(),
+            clusterFixture.snapshot(),
+            List.of(manager),
+            List.of(),
+            List.of(),
+            true));
   }
 
   private ServiceHealth health() {
@@ -59,51 +64,52 @@ class ServiceHealthTest {
   }
 
   private ServiceId start(ServiceSpec spec) {
-    ServiceId service = stage.service(spec);
-    stage.run();
+    ServiceId service = clusterFixture.service(spec);
+    clusterFixture.run();
     return service;
   }
 
   /** Ends the newest task of the service. */
   private void end(ServiceId service, TaskState state, String error) {
-    Task task = stage.wanted(service).getLast();
-    stage.apply(
-        Change.AdvanceTask.report(task.id(), TaskStatus.of(state, stage.now(), "").withErr(error)));
-    stage.settle();
+    Task task = clusterFixture.liveTasks(service).getLast();
+    clusterFixture.apply(
+        Change.AdvanceTask.report(
+            task.id(), TaskStatus.of(state, clusterFixture.now(), "").withErr(error)));
+    clusterFixture.settle();
   }
 
   /** Lets the current task run, ends it, and waits until its replacement runs. */
   private void restartAfter(ServiceId service, Duration run, TaskState state, String error) {
-    stage.pass(run);
+    clusterFixture.advanceTime(run);
     end(service, state, error);
     do {
-      stage.pass(Duration.ofSeconds(1));
-      stage.run();
-    } while (stage.wanted(service).getLast().state() != TaskState.RUNNING);
+      clusterFixture.advanceTime(Duration.ofSeconds(1));
+      clusterFixture.run();
+    } while (clusterFixture.liveTasks(service).getLast().state() != TaskState.RUNNING);
   }
 
   @Test
   void serviceIsReportedWhenATaskHasNotStartedForAMinute() {
-    ServiceId web = stage.service(Specs.replicas(WEB, 3));
-    stage.settle();
-    stage.report(stage.wanted(web).getFirst().id(), TaskState.RUNNING);
-    stage.pass(Duration.ofSeconds(59));
+    ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicas(WEB, 3));
+    clusterFixture.settle();
+    clusterFixture.report(clusterFixture.liveTasks(web).getFirst().id(), TaskState.RUNNING);
+    clusterFixture.advanceTime(Duration.ofSeconds(59));
     assertHealthy();
-    stage.pass(Duration.ofSeconds(1));
+    clusterFixture.advanceTime(Duration.ofSeconds(1));
     assertOnlyProblem(
         "service web stays below its desired replica count, with 1 of 3 tasks running (the task is"
             + " assigned)",
         "swarm service ps --no-trunc web");
-    stage.run();
+    clusterFixture.run();
     assertHealthy();
   }
 
   @Test
   void scalingUpAnOldServiceGetsTheFullGracePeriod() {
     ServiceId web = start(WEB);
-    stage.pass(Duration.ofDays(1));
-    stage.update(web, Specs.replicas(WEB, 2));
-    stage.settle();
+    clusterFixture.advanceTime(Duration.ofDays(1));
+    clusterFixture.update(web, ServiceSpecFixtures.replicas(WEB, 2));
+    clusterFixture.settle();
     assertEquals(List.of(1, 2), List.of(health().running(), health().desired()));
     assertHealthy();
   }
@@ -111,44 +117,46 @@ class ServiceHealthTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void failedTaskThatIsNotRestartedIsReportedImmediately(boolean global) {
-    ServiceSpec spec = global ? Specs.global("web") : WEB;
-    ServiceId web = start(Specs.restart(spec, RestartCondition.NONE, Duration.ZERO));
+    ServiceSpec spec = global ? ServiceSpecFixtures.global("web") : WEB;
+    ServiceId web = start(ServiceSpecFixtures.restart(spec, RestartCondition.NONE, Duration.ZERO));
     end(web, TaskState.FAILED, "out of memory");
     assertOnlyProblem("0 of 1 tasks running (out of memory)", "swarm service update --force web");
   }
 
   @Test
   void oneShotServiceThatCompletedIsHealthy() {
-    ServiceId web = start(Specs.restart(WEB, RestartCondition.ON_FAILURE, Duration.ZERO));
+    ServiceId web =
+        start(ServiceSpecFixtures.restart(WEB, RestartCondition.ON_FAILURE, Duration.ZERO));
     end(web, TaskState.COMPLETE, "");
-    stage.pass(Duration.ofHours(1));
+    clusterFixture.advanceTime(Duration.ofHours(1));
     assertHealthy();
   }
 
   @Test
   void periodicTaskIsHealthyDuringItsRestartDelay() {
-    ServiceId web = start(Specs.restart(WEB, RestartCondition.ANY, Duration.ofMinutes(2)));
+    ServiceId web =
+        start(ServiceSpecFixtures.restart(WEB, RestartCondition.ANY, Duration.ofMinutes(2)));
     for (int i = 0; i < 3; i++) {
       restartAfter(web, Duration.ofSeconds(1), TaskState.COMPLETE, "");
     }
     end(web, TaskState.COMPLETE, "");
-    stage.pass(Duration.ofSeconds(110));
+    clusterFixture.advanceTime(Duration.ofSeconds(110));
     assertHealthy();
   }
 
   @Test
   void completedJobIsHealthy() {
-    ServiceId job = stage.job(Specs.job("migrate", 1, 1));
-    stage.run();
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.job("migrate", 1, 1));
+    clusterFixture.run();
     end(job, TaskState.COMPLETE, "");
-    stage.pass(Duration.ofHours(1));
+    clusterFixture.advanceTime(Duration.ofHours(1));
     assertHealthy();
   }
 
   @Test
   void pendingTasksAreReportedOnceButCountAsMissing() {
-    start(Specs.constraint(WEB, "node.labels.disk==ssd"));
-    stage.pass(Duration.ofMinutes(5));
+    start(ServiceSpecFixtures.constraint(WEB, "node.labels.disk==ssd"));
+    clusterFixture.advanceTime(Duration.ofMinutes(5));
     assertOnlyProblem("1 task is pending");
     assertTrue(health().isBelowReplicas());
   }
@@ -156,22 +164,22 @@ class ServiceHealthTest {
   @Test
   void taskOnADownNodeDoesNotCountAsRunning() {
     start(WEB);
-    stage.state(node, Node.State.DOWN);
+    clusterFixture.state(node, Node.State.DOWN);
     assertEquals(0, health().running());
   }
 
   private void loseNodeOf(ServiceSpec spec) {
     start(spec);
-    stage.node("b");
-    stage.state(node, Node.State.DOWN);
-    stage.settle();
-    stage.pass(Duration.ofMinutes(2));
+    clusterFixture.node("b");
+    clusterFixture.state(node, Node.State.DOWN);
+    clusterFixture.settle();
+    clusterFixture.advanceTime(Duration.ofMinutes(2));
   }
 
   @Test
   void taskWithAVolumeShowsTheRemainingWaitForItsNode() {
     loseNodeOf(
-        Specs.with(
+        ServiceSpecFixtures.with(
             WEB,
             spec ->
                 spec.getTaskBuilder()
@@ -188,36 +196,36 @@ class ServiceHealthTest {
   @Test
   void taskThatIsNeverRescheduledShowsAnIndefiniteWait() {
     loseNodeOf(
-        Specs.with(
+        ServiceSpecFixtures.with(
             WEB, spec -> spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "never")));
     assertOnlyProblem("1 task waits for node a indefinitely");
   }
 
   @Test
   void globalServiceIsHealthyWithoutItsTaskOnADownNode() {
-    loseNodeOf(Specs.global("web"));
-    stage.run();
+    loseNodeOf(ServiceSpecFixtures.global("web"));
+    clusterFixture.run();
     assertEquals(List.of(1, 1), List.of(health().running(), health().desired()));
     assertHealthy();
   }
 
   @Test
   void pinnedTaskShowsThatNoOtherNodeIsSuitable() {
-    loseNodeOf(Specs.constraint(WEB, "node.id==a"));
+    loseNodeOf(ServiceSpecFixtures.constraint(WEB, "node.id==a"));
     assertOnlyProblem("1 task waits for node a because no other node is suitable");
   }
 
   @ParameterizedTest
   @ValueSource(longs = {0, 5})
   void thirdConsecutiveFailureIsACrashLoopUntilATaskKeepsRunning(long historyLimit) {
-    stage.historyLimit(historyLimit);
+    clusterFixture.historyLimit(historyLimit);
     ServiceId web = start(WEB);
     restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
     restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
     assertHealthy();
     restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
     assertOnlyProblem("service web is in a crash loop", "swarm service logs web");
-    stage.pass(Duration.ofSeconds(40));
+    clusterFixture.advanceTime(Duration.ofSeconds(40));
     assertHealthy();
   }
 
@@ -227,9 +235,9 @@ class ServiceHealthTest {
     for (int i = 0; i < 3; i++) {
       restartAfter(web, Duration.ofMinutes(2), TaskState.FAILED, "non-zero exit (137)");
     }
-    stage.pass(Duration.ofMinutes(1));
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
     assertOnlyProblem("crash loop, with 1 of 1 tasks running (non-zero exit (137))");
-    stage.pass(Duration.ofMinutes(4));
+    clusterFixture.advanceTime(Duration.ofMinutes(4));
     assertHealthy();
   }
 
@@ -248,20 +256,20 @@ class ServiceHealthTest {
     for (int i = 0; i < 3; i++) {
       restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");
     }
-    stage.update(web, Specs.image(WEB, "fixed"));
-    stage.run();
+    clusterFixture.update(web, ServiceSpecFixtures.image(WEB, "fixed"));
+    clusterFixture.run();
     assertFalse(health().isCrashLooping());
   }
 
   @Test
   void pausedUpdateIsReportedUntilTheNextUpdate() {
     ServiceId web = start(WEB);
-    stage.update(web, Specs.image(WEB, "broken"));
-    stage.run();
+    clusterFixture.update(web, ServiceSpecFixtures.image(WEB, "broken"));
+    clusterFixture.run();
     end(web, TaskState.FAILED, "non-zero exit (1)");
     assertOnlyProblem("service web: update paused due to failure", "swarm service rollback web");
-    stage.update(web, Specs.image(WEB, "fixed"));
-    stage.run();
+    clusterFixture.update(web, ServiceSpecFixtures.image(WEB, "fixed"));
+    clusterFixture.run();
     assertHealthy();
   }
 }

@@ -123,10 +123,10 @@ class ChangedPartsProperties {
     SortedMap<TaskId, Optional<NetworkEndpoint>> many = new TreeMap<>();
     for (int i = 0; i < 200; i++) {
       TaskId task = new TaskId("task" + i);
-      many.put(task, Optional.of(Swarm.attached(1, task, 1, 20 + i)));
+      many.put(task, Optional.of(NetworkFixtures.attached(1, task, 1, 20 + i)));
     }
     NetworkState state =
-        Swarm.network(1, Swarm.endpoint(1, Swarm.HERE, 0, 5))
+        NetworkFixtures.network(1, NetworkFixtures.endpoint(1, NetworkFixtures.HERE, 0, 5))
             .apply(new NetworkChange(Optional.empty(), many, new TreeMap<>(), new TreeMap<>()));
     SortedMap<TaskId, Optional<NetworkEndpoint>> gone = new TreeMap<>();
     gone.put(new TaskId("task7"), Optional.empty());
@@ -134,10 +134,14 @@ class ChangedPartsProperties {
         state.apply(new NetworkChange(Optional.empty(), gone, new TreeMap<>(), new TreeMap<>()));
 
     ChangedParts parts =
-        ChangedParts.of(Swarm.view(state), Swarm.facts(), Swarm.view(less), Swarm.facts());
+        ChangedParts.of(
+            NetworkFixtures.view(state),
+            NetworkFixtures.facts(),
+            NetworkFixtures.view(less),
+            NetworkFixtures.facts());
 
     NetworkState part =
-        Optional.ofNullable(parts.before().networks().get(Swarm.BACK)).orElseThrow();
+        Optional.ofNullable(parts.before().networks().get(NetworkFixtures.BACK)).orElseThrow();
     assertEquals(1, part.endpoints().size());
     assertTrue(part.services().isEmpty());
   }

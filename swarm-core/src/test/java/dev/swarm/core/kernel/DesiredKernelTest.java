@@ -1,11 +1,11 @@
 package dev.swarm.core.kernel;
 
-import static dev.swarm.core.kernel.Swarm.HERE;
-import static dev.swarm.core.kernel.Swarm.THERE;
-import static dev.swarm.core.kernel.Swarm.endpoint;
-import static dev.swarm.core.kernel.Swarm.facts;
-import static dev.swarm.core.kernel.Swarm.network;
-import static dev.swarm.core.kernel.Swarm.view;
+import static dev.swarm.core.kernel.NetworkFixtures.HERE;
+import static dev.swarm.core.kernel.NetworkFixtures.THERE;
+import static dev.swarm.core.kernel.NetworkFixtures.endpoint;
+import static dev.swarm.core.kernel.NetworkFixtures.facts;
+import static dev.swarm.core.kernel.NetworkFixtures.network;
+import static dev.swarm.core.kernel.NetworkFixtures.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -72,7 +72,8 @@ class DesiredKernelTest {
         add rule ip swarm service_web dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 } comment "%s"
         """
             .formatted(
-                Fingerprint.of("dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }")),
+                RuleFingerprint.of(
+                    "dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }")),
         lines(view(network(1, LOCAL)), view(network(1, LOCAL, REMOTE))));
   }
 
@@ -89,7 +90,7 @@ class DesiredKernelTest {
         IP swarm-nodea-network1
         neighbour delete 10.0.1.6 dev vxlan0
         """
-            .formatted(Fingerprint.of("dnat to 10.0.1.5")),
+            .formatted(RuleFingerprint.of("dnat to 10.0.1.5")),
         lines(view(network(1, LOCAL, REMOTE)), view(network(1, LOCAL))));
   }
 
@@ -97,7 +98,14 @@ class DesiredKernelTest {
   void drainingTaskStaysReachableButGetsNoNewConnections() {
     NetworkEndpoint draining =
         new NetworkEndpoint(
-            THERE, REMOTE.address(), REMOTE.node(), Swarm.WEB, List.of(), List.of(), true, true);
+            THERE,
+            REMOTE.address(),
+            REMOTE.node(),
+            NetworkFixtures.WEB,
+            List.of(),
+            List.of(),
+            true,
+            true);
 
     Namespace namespace = namespace(network(1, LOCAL, draining));
 
@@ -123,7 +131,7 @@ class DesiredKernelTest {
         chain(namespace(network(1, LOCAL)), "post"));
     assertEquals(
         List.of("ct status dnat snat to 10.0.1.2"),
-        chain(desired.of(view, blind).of(blind.namespaceOf(Swarm.BACK)), "post"));
+        chain(desired.of(view, blind).of(blind.namespaceOf(NetworkFixtures.BACK)), "post"));
   }
 
   @Test
@@ -192,20 +200,20 @@ class DesiredKernelTest {
     Namespace ingress =
         new DesiredKernel()
             .of(view(sharedWithStock()), silent)
-            .of(silent.namespaceOf(Swarm.INGRESS));
+            .of(silent.namespaceOf(NetworkFixtures.INGRESS));
     assertEquals(List.of("meta l4proto tcp dnat to 10.0.0.5:80"), chain(ingress, "tcp_8080"));
   }
 
   @Test
   void localContainerOverridesARemoteEntryForItsAddress() {
     SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
-    ports.put(Swarm.BACK, new TreeMap<>(Map.of(REMOTE.address(), "abc")));
+    ports.put(NetworkFixtures.BACK, new TreeMap<>(Map.of(REMOTE.address(), "abc")));
     NodeFacts plugged = facts().withPorts(ports);
 
     Namespace namespace =
         new DesiredKernel()
             .of(view(network(1, REMOTE)), plugged)
-            .of(plugged.namespaceOf(Swarm.BACK));
+            .of(plugged.namespaceOf(NetworkFixtures.BACK));
 
     assertEquals("swpabc", namespace.bridge().get(REMOTE.mac()));
     assertTrue(!namespace.tunnel().containsKey(REMOTE.mac()));
@@ -218,7 +226,7 @@ class DesiredKernelTest {
     KernelState first = desired.of(view(back, network(2)), facts());
     KernelState second = desired.of(view(back, network(2, REMOTE)), facts());
 
-    String same = facts().namespaceOf(Swarm.BACK);
+    String same = facts().namespaceOf(NetworkFixtures.BACK);
     String changed = facts().namespaceOf("network2");
     assertSame(first.of(same), second.of(same));
     assertNotSame(first.of(changed), second.of(changed));
@@ -228,10 +236,24 @@ class DesiredKernelTest {
   void flowsAreDeletedForRemovedOrUnhealthyButNotDrainingTasks() {
     NetworkEndpoint ill =
         new NetworkEndpoint(
-            HERE, LOCAL.address(), LOCAL.node(), Swarm.WEB, List.of(), List.of(), false, false);
+            HERE,
+            LOCAL.address(),
+            LOCAL.node(),
+            NetworkFixtures.WEB,
+            List.of(),
+            List.of(),
+            false,
+            false);
     NetworkEndpoint draining =
         new NetworkEndpoint(
-            HERE, LOCAL.address(), LOCAL.node(), Swarm.WEB, List.of(), List.of(), true, true);
+            HERE,
+            LOCAL.address(),
+            LOCAL.node(),
+            NetworkFixtures.WEB,
+            List.of(),
+            List.of(),
+            true,
+            true);
     NetworkView before = view(network(1, LOCAL, REMOTE));
 
     assertEquals(

@@ -86,9 +86,9 @@ class KernelDifferenceProperties {
     KernelState wanted = new DesiredKernel().of(view, facts(random, view));
     ModelKernel kernel = new ModelKernel();
     kernel.run(KernelDifference.between(kernel.state(), wanted));
-    Damage damage = new Damage(random, kernel);
+    KernelDriftInjector kernelDriftInjector = new KernelDriftInjector(random, kernel);
     for (int i = 0; i < damages; i++) {
-      damage.once();
+      kernelDriftInjector.once();
     }
 
     kernel.run(KernelDifference.between(kernel.state(), wanted));

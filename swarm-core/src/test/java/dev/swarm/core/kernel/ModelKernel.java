@@ -238,7 +238,7 @@ final class ModelKernel {
         NftChain chain = chain(chains, add.chain(), command);
         check(setsNamedBy(add.rule()).stream().allMatch(sets::containsKey), command);
         List<String> rules = new ArrayList<>(chain.rules());
-        rules.add(Fingerprint.of(add.rule()));
+        rules.add(RuleFingerprint.of(add.rule()));
         chains.put(add.chain(), with(chain, rules));
       }
       case KernelCommand.AddElement add -> {

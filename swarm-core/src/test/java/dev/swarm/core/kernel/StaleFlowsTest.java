@@ -1,12 +1,12 @@
 package dev.swarm.core.kernel;
 
-import static dev.swarm.core.kernel.Swarm.HERE;
-import static dev.swarm.core.kernel.Swarm.THERE;
-import static dev.swarm.core.kernel.Swarm.WEB;
-import static dev.swarm.core.kernel.Swarm.endpoint;
-import static dev.swarm.core.kernel.Swarm.facts;
-import static dev.swarm.core.kernel.Swarm.network;
-import static dev.swarm.core.kernel.Swarm.view;
+import static dev.swarm.core.kernel.NetworkFixtures.HERE;
+import static dev.swarm.core.kernel.NetworkFixtures.THERE;
+import static dev.swarm.core.kernel.NetworkFixtures.WEB;
+import static dev.swarm.core.kernel.NetworkFixtures.endpoint;
+import static dev.swarm.core.kernel.NetworkFixtures.facts;
+import static dev.swarm.core.kernel.NetworkFixtures.network;
+import static dev.swarm.core.kernel.NetworkFixtures.view;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -12,8 +12,8 @@ import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Key;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -22,31 +22,32 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the one-line summary of a plan in the daemon log. */
 class PlanSummaryTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private String line(Key key) {
-    return PlanSummary.of(key, stage.look(key).commands(), stage.snapshot());
+    return PlanSummary.of(
+        key, clusterFixture.reconcileKey(key).commands(), clusterFixture.snapshot());
   }
 
   @Test
   void summaryListsActionsAndCauses() {
-    ServiceSpec spec = Specs.replicated("web", 2);
-    ServiceId id = stage.service(spec);
+    ServiceSpec spec = ServiceSpecFixtures.replicated("web", 2);
+    ServiceId id = clusterFixture.service(spec);
     assertEquals("service web: 2 created (required by the service)", line(new ServiceKey(id)));
-    NodeId a = stage.node("a");
-    stage.run();
-    stage.availability(a, Availability.DRAIN);
+    NodeId a = clusterFixture.node("a");
+    clusterFixture.run();
+    clusterFixture.availability(a, Availability.DRAIN);
     assertEquals(
         "slot 1 of service web: 1 marked for shutdown, 1 created (node drained: a)",
         line(new SlotKey(id, new Slot.Replica(1))));
-    stage.availability(a, Availability.ACTIVE);
-    stage.update(id, Specs.replicas(spec, 1));
+    clusterFixture.availability(a, Availability.ACTIVE);
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(spec, 1));
     assertEquals("service web: 1 marked for shutdown (scaled down to 1)", line(new ServiceKey(id)));
   }
 
   @Test
   void summaryWithManyCausesListsOnlyFour() {
-    ServiceId id = stage.service(Specs.replicated("web", 1));
+    ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
     List<Command> many =
         IntStream.range(0, 9)
             .<Command>mapToObj(
@@ -58,6 +59,6 @@ class PlanSummaryTest {
         "service web: 1 marked for shutdown (exited with 0); 1 marked for shutdown (exited with 1);"
             + " 1 marked for shutdown (exited with 2); 1 marked for shutdown (exited with 3); 5"
             + " more causes",
-        PlanSummary.of(new ServiceKey(id), many, stage.snapshot()));
+        PlanSummary.of(new ServiceKey(id), many, clusterFixture.snapshot()));
   }
 }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Controller;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,42 +20,42 @@ import org.junit.jupiter.api.Test;
 class SampleControllerTest {
   private static Controllers withSample() {
     List<Controller<?>> list = new ArrayList<>(Controllers.ALL.list());
-    list.add(new DrainEmptiedNodes());
+    list.add(new DrainedNodeRemover());
     return new Controllers(list);
   }
 
   @Test
   void addedControllerIsWokenAndItsPlanIsApplied() {
-    Stage stage = new Stage(withSample());
-    NodeId first = stage.node("a");
-    NodeId second = stage.node("b");
-    ServiceId web = stage.service(Specs.replicated("web", 2));
-    stage.run();
-    stage.availability(first, Availability.DRAIN);
-    stage.run();
-    assertTrue(stage.snapshot().nodes().contains(first), "its tasks have only just left");
-    stage.historyLimit(0);
-    stage.pass(DrainEmptiedNodes.EMPTY_FOR.plus(Duration.ofMinutes(1)));
-    assertFalse(stage.snapshot().nodes().contains(first));
-    assertTrue(stage.snapshot().nodes().contains(second));
-    assertEquals(2, stage.wanted(web).size());
+    ClusterFixture clusterFixture = new ClusterFixture(withSample());
+    NodeId first = clusterFixture.node("a");
+    NodeId second = clusterFixture.node("b");
+    ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicated("web", 2));
+    clusterFixture.run();
+    clusterFixture.availability(first, Availability.DRAIN);
+    clusterFixture.run();
+    assertTrue(clusterFixture.snapshot().nodes().contains(first), "its tasks have only just left");
+    clusterFixture.historyLimit(0);
+    clusterFixture.advanceTime(DrainedNodeRemover.EMPTY_FOR.plus(Duration.ofMinutes(1)));
+    assertFalse(clusterFixture.snapshot().nodes().contains(first));
+    assertTrue(clusterFixture.snapshot().nodes().contains(second));
+    assertEquals(2, clusterFixture.liveTasks(web).size());
   }
 
   @Test
   void addedControllerRunsAfterLeaderChange() {
-    Stage stage = new Stage(withSample());
-    NodeId node = stage.node("a");
-    stage.availability(node, Availability.DRAIN);
-    stage.settle();
-    stage.failOver();
-    stage.pass(DrainEmptiedNodes.EMPTY_FOR);
-    assertFalse(stage.snapshot().nodes().contains(node));
+    ClusterFixture clusterFixture = new ClusterFixture(withSample());
+    NodeId node = clusterFixture.node("a");
+    clusterFixture.availability(node, Availability.DRAIN);
+    clusterFixture.settle();
+    clusterFixture.failOver();
+    clusterFixture.advanceTime(DrainedNodeRemover.EMPTY_FOR);
+    assertFalse(clusterFixture.snapshot().nodes().contains(node));
   }
 
   @Test
   void controllersWithSameKeyTypeAreRejected() {
     assertThrows(
         IllegalArgumentException.class,
-        () -> new Controllers(List.of(new DrainEmptiedNodes(), new DrainEmptiedNodes())));
+        () -> new Controllers(List.of(new DrainedNodeRemover(), new DrainedNodeRemover())));
   }
 }

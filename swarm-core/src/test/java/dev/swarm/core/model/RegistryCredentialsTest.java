@@ -2,8 +2,8 @@ package dev.swarm.core.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -14,16 +14,16 @@ import org.junit.jupiter.api.Test;
 
 /** New registry credentials replace only tasks that still have to pull their image. */
 class RegistryCredentialsTest {
-  private final Stage stage = new Stage();
-  private ServiceSpec spec = Specs.replicated("web", 1);
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private ServiceSpec spec = ServiceSpecFixtures.replicated("web", 1);
 
   @BeforeEach
   void node() {
-    stage.node("a");
+    clusterFixture.node("a");
   }
 
   private ServiceSpec with(String credentials) {
-    return Specs.with(
+    return ServiceSpecFixtures.with(
         spec,
         s ->
             s.getTaskBuilder()
@@ -33,24 +33,24 @@ class RegistryCredentialsTest {
   }
 
   private ServiceId create(RestartCondition condition, Duration delay) {
-    spec = Specs.restart(spec, condition, delay);
-    ServiceId id = stage.service(with("old"));
-    stage.settle();
+    spec = ServiceSpecFixtures.restart(spec, condition, delay);
+    ServiceId id = clusterFixture.service(with("old"));
+    clusterFixture.settle();
     return id;
   }
 
   private void redeploy(ServiceId id) {
-    stage.update(id, with("new"));
-    stage.settle();
+    clusterFixture.update(id, with("new"));
+    clusterFixture.settle();
   }
 
   private Task wanted(ServiceId id) {
-    return stage.only(stage.wanted(id));
+    return clusterFixture.only(clusterFixture.liveTasks(id));
   }
 
   private void report(ServiceId id, TaskState state) {
-    stage.report(wanted(id).id(), state);
-    stage.settle();
+    clusterFixture.report(wanted(id).id(), state);
+    clusterFixture.settle();
   }
 
   private static String credentials(Task task) {
@@ -60,32 +60,32 @@ class RegistryCredentialsTest {
   @Test
   void runningTaskIsKeptAndItsReplacementUsesNewCredentials() {
     ServiceId id = create(RestartCondition.ANY, Duration.ZERO);
-    stage.run();
-    List<Task> before = stage.tasks(id);
+    clusterFixture.run();
+    List<Task> before = clusterFixture.tasks(id);
     redeploy(id);
-    stage.failOver();
-    stage.run();
-    assertEquals(before, stage.tasks(id));
-    assertEquals(Optional.empty(), stage.service(id).updateStatus());
+    clusterFixture.failOver();
+    clusterFixture.run();
+    assertEquals(before, clusterFixture.tasks(id));
+    assertEquals(Optional.empty(), clusterFixture.service(id).updateStatus());
     report(id, TaskState.FAILED);
     assertEquals("new", credentials(wanted(id)));
   }
 
   @Test
   void addingCredentialsKeepsARunningTask() {
-    ServiceId id = stage.service(spec);
-    stage.run();
-    List<Task> before = stage.tasks(id);
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.run();
+    List<Task> before = clusterFixture.tasks(id);
     redeploy(id);
-    assertEquals(before, stage.tasks(id));
+    assertEquals(before, clusterFixture.tasks(id));
   }
 
   @Test
   void newCredentialsDoNotRerunCompletedTask() {
     ServiceId id = create(RestartCondition.NONE, Duration.ZERO);
-    stage.run();
+    clusterFixture.run();
     report(id, TaskState.COMPLETE);
     redeploy(id);
-    assertEquals(List.of(), stage.wanted(id));
+    assertEquals(List.of(), clusterFixture.liveTasks(id));
   }
 }

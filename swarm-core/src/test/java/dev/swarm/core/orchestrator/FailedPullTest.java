@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -17,11 +17,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that new registry credentials apply immediately to a task that could not pull its image.
  */
 class FailedPullTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private static ServiceSpec spec(RestartCondition condition, String credentials) {
-    return Specs.with(
-        Specs.restart(Specs.replicated("web", 1), condition, Duration.ofMinutes(1)),
+    return ServiceSpecFixtures.with(
+        ServiceSpecFixtures.restart(
+            ServiceSpecFixtures.replicated("web", 1), condition, Duration.ofMinutes(1)),
         s ->
             s.getTaskBuilder()
                 .getContainerBuilder()
@@ -32,14 +33,15 @@ class FailedPullTest {
   @ParameterizedTest
   @EnumSource(names = {"ANY", "NONE"})
   void newCredentialsRetryARejectedTaskWithoutDelay(RestartCondition condition) {
-    stage.node("a");
-    ServiceId id = stage.service(spec(condition, "expired"));
-    stage.settle();
-    stage.report(stage.only(stage.wanted(id)).id(), TaskState.REJECTED);
-    stage.settle();
-    stage.update(id, spec(condition, "valid"));
-    stage.settle();
-    Task retry = stage.only(stage.wanted(id));
+    clusterFixture.node("a");
+    ServiceId id = clusterFixture.service(spec(condition, "expired"));
+    clusterFixture.settle();
+    clusterFixture.report(
+        clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.REJECTED);
+    clusterFixture.settle();
+    clusterFixture.update(id, spec(condition, "valid"));
+    clusterFixture.settle();
+    Task retry = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.ASSIGNED, retry.state());
     assertEquals(
         "valid", retry.template().spec().getContainer().getPullOptions().getRegistryAuth());

@@ -8,8 +8,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -22,30 +22,30 @@ import org.junit.jupiter.api.Test;
 
 /** Tests replicated and global jobs, whose tasks run to completion. */
 class JobTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private List<Task> in(ServiceId job, TaskState state) {
-    return in(stage, job, state);
+    return in(clusterFixture, job, state);
   }
 
-  private static List<Task> in(Stage stage, ServiceId job, TaskState state) {
-    return stage.tasks().stream()
+  private static List<Task> in(ClusterFixture clusterFixture, ServiceId job, TaskState state) {
+    return clusterFixture.tasks().stream()
         .filter(task -> task.serviceId().equals(job) && task.isRunnable())
         .filter(task -> task.state() == state)
         .toList();
   }
 
   private void end(Task task, TaskState state) {
-    stage.report(task.id(), state);
-    stage.run();
+    clusterFixture.report(task.id(), state);
+    clusterFixture.run();
   }
 
   @Property(tries = 60)
   void jobReachesAllCompletionsWithinConcurrencyLimit(
       @ForAll @IntRange(max = 12) int completions, @ForAll @IntRange(min = 1, max = 5) int at) {
-    Stage cluster = new Stage();
+    ClusterFixture cluster = new ClusterFixture();
     cluster.node("n");
-    ServiceId job = cluster.job(Specs.job("batch", completions, at));
+    ServiceId job = cluster.job(ServiceSpecFixtures.job("batch", completions, at));
     cluster.run();
     int done = 0;
     while (true) {
@@ -66,57 +66,60 @@ class JobTest {
 
   @Test
   void jobTaskHasDesiredStateComplete() {
-    stage.node("n");
-    ServiceId job = stage.job(Specs.job("batch", 1, 1));
-    stage.run();
-    assertEquals(TaskState.COMPLETE, stage.only(stage.wanted(job)).desired());
+    clusterFixture.node("n");
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.job("batch", 1, 1));
+    clusterFixture.run();
+    assertEquals(TaskState.COMPLETE, clusterFixture.only(clusterFixture.liveTasks(job)).desired());
   }
 
   @Test
   void failedTaskIsRetriedButCompletedTaskIsNot() {
-    stage.node("n");
-    ServiceSpec spec = Specs.restart(Specs.job("batch", 1, 1), RestartCondition.ANY, Duration.ZERO);
-    ServiceId job = stage.job(spec);
-    stage.run();
-    end(stage.only(stage.wanted(job)), TaskState.FAILED);
-    end(stage.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
+    clusterFixture.node("n");
+    ServiceSpec spec =
+        ServiceSpecFixtures.restart(
+            ServiceSpecFixtures.job("batch", 1, 1), RestartCondition.ANY, Duration.ZERO);
+    ServiceId job = clusterFixture.job(spec);
+    clusterFixture.run();
+    end(clusterFixture.only(clusterFixture.liveTasks(job)), TaskState.FAILED);
+    end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
     assertEquals(1, in(job, TaskState.COMPLETE).size());
-    assertEquals(2, stage.tasks().size(), "the failure stays as history");
+    assertEquals(2, clusterFixture.tasks().size(), "the failure stays as history");
   }
 
   @Test
   void slotIsNotRetriedAfterMaxAttempts() {
-    stage.node("n");
+    clusterFixture.node("n");
     ServiceSpec spec =
-        Specs.attempts(
-            Specs.restart(Specs.job("batch", 2, 1), RestartCondition.ANY, Duration.ZERO),
+        ServiceSpecFixtures.attempts(
+            ServiceSpecFixtures.restart(
+                ServiceSpecFixtures.job("batch", 2, 1), RestartCondition.ANY, Duration.ZERO),
             1,
             Duration.ZERO);
-    ServiceId job = stage.job(spec);
-    stage.run();
-    end(stage.only(in(job, TaskState.RUNNING)), TaskState.FAILED);
-    end(stage.only(in(job, TaskState.RUNNING)), TaskState.FAILED);
-    end(stage.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
+    ServiceId job = clusterFixture.job(spec);
+    clusterFixture.run();
+    end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.FAILED);
+    end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.FAILED);
+    end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
     assertEquals(
         List.of(), in(job, TaskState.RUNNING), "the other slot had its turn, and no third");
   }
 
   @Test
   void anUpdateRunsTheJobAgain() {
-    stage.node("n");
-    ServiceSpec spec = Specs.job("batch", 2, 2);
-    ServiceId job = stage.job(spec);
-    stage.run();
+    clusterFixture.node("n");
+    ServiceSpec spec = ServiceSpecFixtures.job("batch", 2, 2);
+    ServiceId job = clusterFixture.job(spec);
+    clusterFixture.run();
     end(in(job, TaskState.RUNNING).getFirst(), TaskState.COMPLETE);
-    Task left = stage.only(in(job, TaskState.RUNNING));
-    stage.runAgain(job, spec);
-    stage.run();
+    Task left = clusterFixture.only(in(job, TaskState.RUNNING));
+    clusterFixture.runAgain(job, spec);
+    clusterFixture.run();
     assertTrue(
-        stage.tasks().stream().noneMatch(task -> task.id().equals(left.id())),
+        clusterFixture.tasks().stream().noneMatch(task -> task.id().equals(left.id())),
         "what still ran is stopped and forgotten");
     assertEquals(2, in(job, TaskState.RUNNING).size());
-    stage.failOver();
-    stage.run();
+    clusterFixture.failOver();
+    clusterFixture.run();
     assertEquals(2, in(job, TaskState.RUNNING).size(), "another manager thinks the same");
     List.copyOf(in(job, TaskState.RUNNING)).forEach(task -> end(task, TaskState.COMPLETE));
     assertEquals(2, in(job, TaskState.COMPLETE).size());
@@ -124,39 +127,39 @@ class JobTest {
 
   @Test
   void rerunWithFewerCompletionsRemovesSurplusSlots() {
-    stage.node("n");
-    ServiceId job = stage.job(Specs.job("batch", 3, 3));
-    stage.run();
-    stage.runAgain(job, Specs.job("batch", 1, 1));
-    stage.run();
-    assertEquals(1, stage.tasks().size());
+    clusterFixture.node("n");
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.job("batch", 3, 3));
+    clusterFixture.run();
+    clusterFixture.runAgain(job, ServiceSpecFixtures.job("batch", 1, 1));
+    clusterFixture.run();
+    assertEquals(1, clusterFixture.tasks().size());
   }
 
   @Test
   void aGlobalJobRunsOnceOnEveryNode() {
-    NodeId one = stage.node("one");
-    ServiceId job = stage.job(Specs.globalJob("sweep"));
-    stage.run();
-    end(stage.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
-    stage.node("two");
-    stage.run();
-    assertEquals("two", stage.only(in(job, TaskState.RUNNING)).node().value());
-    stage.availability(one, Availability.DRAIN);
-    stage.run();
-    stage.availability(one, Availability.ACTIVE);
-    stage.run();
+    NodeId one = clusterFixture.node("one");
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.globalJob("sweep"));
+    clusterFixture.run();
+    end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
+    clusterFixture.node("two");
+    clusterFixture.run();
+    assertEquals("two", clusterFixture.only(in(job, TaskState.RUNNING)).node().value());
+    clusterFixture.availability(one, Availability.DRAIN);
+    clusterFixture.run();
+    clusterFixture.availability(one, Availability.ACTIVE);
+    clusterFixture.run();
     assertEquals(1, in(job, TaskState.COMPLETE).size(), "what is done stays done");
     assertEquals(1, in(job, TaskState.RUNNING).size());
   }
 
   @Test
   void jobTaskOnDownNodeIsRescheduled() {
-    NodeId one = stage.node("one");
-    ServiceId job = stage.job(Specs.job("batch", 1, 1));
-    stage.run();
-    stage.node("two");
-    stage.state(one, Node.State.DOWN);
-    stage.run();
-    assertEquals("two", stage.only(in(job, TaskState.RUNNING)).node().value());
+    NodeId one = clusterFixture.node("one");
+    ServiceId job = clusterFixture.job(ServiceSpecFixtures.job("batch", 1, 1));
+    clusterFixture.run();
+    clusterFixture.node("two");
+    clusterFixture.state(one, Node.State.DOWN);
+    clusterFixture.run();
+    assertEquals("two", clusterFixture.only(in(job, TaskState.RUNNING)).node().value());
   }
 }

@@ -11,8 +11,8 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,106 +29,108 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MassFailureTest {
   private static final Duration APART = Duration.ofMillis(1400);
 
-  private final Stage stage = new Stage();
-  private final NodeId a = stage.node("a");
-  private final NodeId b = stage.node("b");
-  private final NodeId c = stage.node("c");
-  private final ServiceId web = stage.running(Specs.replicated("web", 3));
-  private final List<Task> before = stage.tasks();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId a = clusterFixture.node("a");
+  private final NodeId b = clusterFixture.node("b");
+  private final NodeId c = clusterFixture.node("c");
+  private final ServiceId web = clusterFixture.running(ServiceSpecFixtures.replicated("web", 3));
+  private final List<Task> before = clusterFixture.tasks();
 
   private void down(NodeId node, Map<NodeId, Duration> suspects) {
-    stage.accept(NodeDecisions.down(List.of(node), "heartbeat failure", suspects));
-    stage.settle();
+    clusterFixture.accept(NodeDecisions.down(List.of(node), "heartbeat failure", suspects));
+    clusterFixture.settle();
   }
 
   private void bothFail() {
     down(a, Map.of(b, APART));
-    stage.pass(APART);
-    assertEquals(before, stage.tasks(), "the first node's tasks wait for the second verdict");
+    clusterFixture.advanceTime(APART);
+    assertEquals(
+        before, clusterFixture.tasks(), "the first node's tasks wait for the second verdict");
     down(b, Map.of());
   }
 
   private Set<NodeId> nodesInUse() {
-    return stage.wanted(web).stream().map(Task::node).collect(Collectors.toSet());
+    return clusterFixture.liveTasks(web).stream().map(Task::node).collect(Collectors.toSet());
   }
 
   @ParameterizedTest
   @CsvSource({"a,b", "b,a"})
   void noTaskMovesWhenTheNodesReturnOneAfterTheOther(String first, String second) {
     bothFail();
-    stage.pass(Duration.ofSeconds(5));
-    stage.state(new NodeId(first), Node.State.READY);
-    stage.pass(Duration.ofSeconds(2));
-    stage.state(new NodeId(second), Node.State.READY);
-    stage.pass(Duration.ofMinutes(1));
-    assertEquals(before, stage.tasks());
+    clusterFixture.advanceTime(Duration.ofSeconds(5));
+    clusterFixture.state(new NodeId(first), Node.State.READY);
+    clusterFixture.advanceTime(Duration.ofSeconds(2));
+    clusterFixture.state(new NodeId(second), Node.State.READY);
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
+    assertEquals(before, clusterFixture.tasks());
   }
 
   @Test
   void nodeThatStaysDownIsHeldForThirtySecondsDespiteALeaderChange() {
     bothFail();
-    Instant until = stage.now().plus(MassFailure.GRACE);
-    stage.state(b, Node.State.READY);
-    stage.failOver();
-    stage.pass(MassFailure.GRACE.minusMillis(1));
-    assertEquals(before, stage.tasks());
-    assertEquals(until, MassFailure.heldUntil(stage.snapshot()));
-    stage.pass(Duration.ofMillis(1));
+    Instant until = clusterFixture.now().plus(MassFailure.GRACE);
+    clusterFixture.state(b, Node.State.READY);
+    clusterFixture.failOver();
+    clusterFixture.advanceTime(MassFailure.GRACE.minusMillis(1));
+    assertEquals(before, clusterFixture.tasks());
+    assertEquals(until, MassFailure.heldUntil(clusterFixture.snapshot()));
+    clusterFixture.advanceTime(Duration.ofMillis(1));
     assertEquals(Set.of(b, c), nodesInUse());
-    assertTrue(stage.tasks().getLast().attempt().cause() instanceof Cause.MassFailure);
+    assertTrue(clusterFixture.tasks().getLast().attempt().cause() instanceof Cause.MassFailure);
   }
 
   @Test
   void updateOfAGlobalServiceLeavesHeldTasksAlone() {
-    ServiceSpec spec = Specs.constraint(Specs.global("agent"), "node.hostname!=c");
-    ServiceId agent = stage.running(spec);
-    List<Task> running = stage.tasks(agent);
-    stage.accept(NodeDecisions.down(List.of(a, b), "heartbeat failure"));
-    stage.update(agent, Specs.image(spec, "two"));
-    stage.pass(MassFailure.GRACE.minusMillis(1));
-    assertEquals(running, stage.tasks(agent));
-    stage.pass(Duration.ofMillis(1));
-    assertEquals(List.of(), stage.wanted(agent));
-    assertFalse(stage.service(agent).isUpdating());
+    ServiceSpec spec =
+        ServiceSpecFixtures.constraint(ServiceSpecFixtures.global("agent"), "node.hostname!=c");
+    ServiceId agent = clusterFixture.running(spec);
+    List<Task> running = clusterFixture.tasks(agent);
+    clusterFixture.accept(NodeDecisions.down(List.of(a, b), "heartbeat failure"));
+    clusterFixture.update(agent, ServiceSpecFixtures.image(spec, "two"));
+    clusterFixture.advanceTime(MassFailure.GRACE.minusMillis(1));
+    assertEquals(running, clusterFixture.tasks(agent));
+    clusterFixture.advanceTime(Duration.ofMillis(1));
+    assertEquals(List.of(), clusterFixture.liveTasks(agent));
+    assertFalse(clusterFixture.service(agent).isUpdating());
   }
 
   @Test
   void updateOfAGlobalServiceCompletesWhenTheNodesOfItsPendingTasksFail() {
     ServiceSpec spec =
-        Specs.update(
-            Specs.constraint(Specs.global("agent"), "node.hostname!=c"),
+        ServiceSpecFixtures.update(
+            ServiceSpecFixtures.constraint(ServiceSpecFixtures.global("agent"), "node.hostname!=c"),
             update -> update.setParallelism(0));
-    ServiceId agent = stage.running(spec);
-    stage.update(agent, Specs.cpus(spec, 100));
-    stage.run();
-    assertTrue(stage.service(agent).isUpdating());
-    stage.accept(NodeDecisions.down(List.of(a, b), "heartbeat failure"));
-    stage.settle();
-    assertFalse(stage.service(agent).isUpdating());
+    ServiceId agent = clusterFixture.running(spec);
+    clusterFixture.update(agent, ServiceSpecFixtures.cpus(spec, 100));
+    clusterFixture.run();
+    assertTrue(clusterFixture.service(agent).isUpdating());
+    clusterFixture.accept(NodeDecisions.down(List.of(a, b), "heartbeat failure"));
+    clusterFixture.settle();
+    assertFalse(clusterFixture.service(agent).isUpdating());
   }
 
   @Test
   void tasksMoveSoonIfSecondUnresponsiveNodeRecovers() {
     down(a, Map.of(b, APART));
-    stage.pass(APART.plusSeconds(1));
+    clusterFixture.advanceTime(APART.plusSeconds(1));
     assertEquals(Set.of(b, c), nodesInUse());
-    assertEquals(Instant.MIN, MassFailure.heldUntil(stage.snapshot()));
+    assertEquals(Instant.MIN, MassFailure.heldUntil(clusterFixture.snapshot()));
   }
 
   @Test
   void tooFewUnresponsiveNodesDoNotDelayRescheduling() {
-    Stream.of("d", "e", "f").forEach(stage::node);
+    Stream.of("d", "e", "f").forEach(clusterFixture::node);
     down(a, Map.of(b, APART));
     assertFalse(nodesInUse().contains(a));
   }
 
   @Test
   void massFailureHoldIsNotStoredAtOlderFeatureLevel() {
-    stage.cluster(FeatureLevel.INVITATIONS, 5);
-    stage.accept(NodeDecisions.down(List.of(a), "heartbeat failure", Map.of(b, APART)));
+    clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
+    clusterFixture.accept(NodeDecisions.down(List.of(a), "heartbeat failure", Map.of(b, APART)));
     down(b, Map.of());
-    assertEquals(before, stage.tasks());
-    assertEquals(Instant.EPOCH, stage.node(a).status().holdUntil());
-    assertEquals(Instant.EPOCH, stage.node(b).status().holdUntil());
+    assertEquals(before, clusterFixture.tasks());
+    assertEquals(Instant.EPOCH, clusterFixture.node(a).status().holdUntil());
+    assertEquals(Instant.EPOCH, clusterFixture.node(b).status().holdUntil());
   }
 }

@@ -11,8 +11,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
@@ -31,80 +31,81 @@ class OnDisconnectTest {
   /** The timeout, plus the stop grace period, plus the margin. */
   private static final Duration ENDED = Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN);
 
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   @BeforeEach
   void twoNodes() {
-    stage.node("a");
-    stage.node("b");
+    clusterFixture.node("a");
+    clusterFixture.node("b");
   }
 
-  private ServiceId alone() {
-    ServiceSpec.Builder spec = Specs.replicated("alone", 1).toBuilder();
+  private ServiceId atMostOneService() {
+    ServiceSpec.Builder spec = ServiceSpecFixtures.replicated("alone", 1).toBuilder();
     spec.getAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "stop=30s");
-    ServiceId id = stage.service(spec.build());
-    stage.run();
+    ServiceId id = clusterFixture.service(spec.build());
+    clusterFixture.run();
     return id;
   }
 
   @Test
   void replacementWaitsUntilTaskOnDownNodeMustHaveStopped() {
-    ServiceId id = alone();
-    Task lost = stage.only(stage.wanted(id));
-    stage.state(lost.node(), Node.State.DOWN);
-    stage.settle();
-    Task next = stage.only(stage.wanted(id));
+    ServiceId id = atMostOneService();
+    Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.state(lost.node(), Node.State.DOWN);
+    clusterFixture.settle();
+    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.READY, next.desired());
-    stage.pass(ENDED.minusMillis(1));
-    stage.failOver();
-    stage.settle();
-    assertEquals(TaskState.READY, stage.task(next.id()).desired());
-    stage.pass(Duration.ofMillis(1));
-    assertEquals(TaskState.RUNNING, stage.task(next.id()).desired());
+    clusterFixture.advanceTime(ENDED.minusMillis(1));
+    clusterFixture.failOver();
+    clusterFixture.settle();
+    assertEquals(TaskState.READY, clusterFixture.task(next.id()).desired());
+    clusterFixture.advanceTime(Duration.ofMillis(1));
+    assertEquals(TaskState.RUNNING, clusterFixture.task(next.id()).desired());
   }
 
   @Test
   void replacementWaitsIndefinitelyForDrainedTaskToStop() {
-    ServiceId id = alone();
-    Task old = stage.only(stage.wanted(id));
-    stage.availability(old.node(), Availability.DRAIN);
-    stage.settle();
-    Task next = stage.only(stage.wanted(id));
-    stage.pass(Duration.ofHours(1));
-    assertEquals(TaskState.READY, stage.task(next.id()).desired());
-    stage.report(old.id(), TaskState.SHUTDOWN);
-    stage.settle();
-    assertEquals(TaskState.RUNNING, stage.task(next.id()).desired());
+    ServiceId id = atMostOneService();
+    Task old = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.availability(old.node(), Availability.DRAIN);
+    clusterFixture.settle();
+    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.advanceTime(Duration.ofHours(1));
+    assertEquals(TaskState.READY, clusterFixture.task(next.id()).desired());
+    clusterFixture.report(old.id(), TaskState.SHUTDOWN);
+    clusterFixture.settle();
+    assertEquals(TaskState.RUNNING, clusterFixture.task(next.id()).desired());
   }
 
   @Test
   void updatingUnscheduledReplacementDoesNotEndItsWait() {
-    ServiceId id = alone();
-    Task lost = stage.only(stage.wanted(id));
+    ServiceId id = atMostOneService();
+    Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
     NodeId other = new NodeId(lost.node().value().equals("a") ? "b" : "a");
-    stage.availability(other, Availability.DRAIN);
-    stage.state(lost.node(), Node.State.DOWN);
-    stage.settle();
-    stage.update(id, Specs.image(stage.service(id).spec(), "new"));
-    stage.settle();
-    assertEquals(TaskState.READY, stage.only(stage.wanted(id)).desired());
-    stage.pass(ENDED);
-    assertEquals(TaskState.RUNNING, stage.only(stage.wanted(id)).desired());
+    clusterFixture.availability(other, Availability.DRAIN);
+    clusterFixture.state(lost.node(), Node.State.DOWN);
+    clusterFixture.settle();
+    clusterFixture.update(id, ServiceSpecFixtures.image(clusterFixture.service(id).spec(), "new"));
+    clusterFixture.settle();
+    assertEquals(TaskState.READY, clusterFixture.only(clusterFixture.liveTasks(id)).desired());
+    clusterFixture.advanceTime(ENDED);
+    assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.liveTasks(id)).desired());
   }
 
   @Test
   void startFirstUpdateStillStartsFirstAfterNodeLoss() {
-    ServiceId id = alone();
-    stage.state(stage.only(stage.wanted(id)).node(), Node.State.DOWN);
-    stage.settle();
-    stage.pass(ENDED);
-    Task old = stage.only(stage.wanted(id));
-    stage.report(old.id(), TaskState.RUNNING);
-    ServiceSpec.Builder next = Specs.image(stage.service(id).spec(), "new").toBuilder();
+    ServiceId id = atMostOneService();
+    clusterFixture.state(clusterFixture.only(clusterFixture.liveTasks(id)).node(), Node.State.DOWN);
+    clusterFixture.settle();
+    clusterFixture.advanceTime(ENDED);
+    Task old = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.report(old.id(), TaskState.RUNNING);
+    ServiceSpec.Builder next =
+        ServiceSpecFixtures.image(clusterFixture.service(id).spec(), "new").toBuilder();
     next.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST);
-    stage.update(id, next.build());
-    stage.settle();
-    Task made = stage.wanted(id).getLast();
+    clusterFixture.update(id, next.build());
+    clusterFixture.settle();
+    Task made = clusterFixture.liveTasks(id).getLast();
     assertNotEquals(old.id(), made.id());
     assertEquals(TaskState.RUNNING, made.desired());
   }

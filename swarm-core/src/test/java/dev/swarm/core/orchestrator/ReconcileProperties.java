@@ -16,8 +16,8 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -38,30 +38,34 @@ import net.jqwik.api.constraints.IntRange;
 /** Property tests of all controllers together, starting from random cluster states. */
 class ReconcileProperties {
 
-  private static ServiceSpec wish(Random dice, String name) {
+  private static ServiceSpec randomSpec(Random dice, String name) {
     ServiceSpec spec =
-        dice.nextInt(4) == 0 ? Specs.global(name) : Specs.replicated(name, dice.nextInt(7));
-    spec = Specs.image(spec, "image" + dice.nextInt(3));
+        dice.nextInt(4) == 0
+            ? ServiceSpecFixtures.global(name)
+            : ServiceSpecFixtures.replicated(name, dice.nextInt(7));
+    spec = ServiceSpecFixtures.image(spec, "image" + dice.nextInt(3));
     if (dice.nextBoolean()) {
       RestartCondition condition = RestartCondition.forNumber(dice.nextInt(3));
-      spec = Specs.restart(spec, condition, Duration.ofSeconds(dice.nextInt(3)));
+      spec = ServiceSpecFixtures.restart(spec, condition, Duration.ofSeconds(dice.nextInt(3)));
     }
     if (dice.nextInt(3) == 0) {
-      spec = Specs.constraint(spec, "node.labels.zone!=z1");
+      spec = ServiceSpecFixtures.constraint(spec, "node.labels.zone!=z1");
     }
     spec =
         switch (dice.nextInt(6)) {
-          case 0, 1 -> Specs.volume(spec, "data");
-          case 2 -> Specs.bind(spec, "/srv");
+          case 0, 1 -> ServiceSpecFixtures.volume(spec, "data");
+          case 2 -> ServiceSpecFixtures.bind(spec, "/srv");
           default -> spec;
         };
     if (dice.nextInt(3) == 0) {
-      spec = Specs.label(spec, RescheduleDelay.LABEL, dice.nextBoolean() ? "2s" : "never");
+      spec =
+          ServiceSpecFixtures.label(
+              spec, RescheduleDelay.LABEL, dice.nextBoolean() ? "2s" : "never");
     }
     boolean startFirst = dice.nextBoolean();
     int parallelism = dice.nextInt(3);
     FailureAction onFailure = FailureAction.forNumber(dice.nextInt(3));
-    return Specs.update(
+    return ServiceSpecFixtures.update(
         spec,
         update ->
             update
@@ -71,71 +75,73 @@ class ReconcileProperties {
   }
 
   /** Builds a cluster from random events, with arbitrary gaps between reconciliations. */
-  private static Stage troubled(Random dice) {
-    Stage stage = new Stage();
-    stage.cluster(FeatureLevel.known() - dice.nextInt(2), dice.nextInt(4));
+  private static ClusterFixture randomCluster(Random dice) {
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.cluster(FeatureLevel.known() - dice.nextInt(2), dice.nextInt(4));
     List<NodeId> nodes = new ArrayList<>();
     for (int i = dice.nextInt(4); i >= 0; i--) {
-      nodes.add(stage.node("n" + i));
+      nodes.add(clusterFixture.node("n" + i));
     }
     List<ServiceId> services = new ArrayList<>();
-    services.add(stage.service(wish(dice, "s0")));
+    services.add(clusterFixture.service(randomSpec(dice, "s0")));
     for (int step = dice.nextInt(80); step >= 0; step--) {
       NodeId node = nodes.get(dice.nextInt(nodes.size()));
       switch (dice.nextInt(14)) {
-        case 0 -> services.add(stage.service(wish(dice, "s" + services.size())));
-        case 1 -> stage.availability(node, Availability.forNumber(dice.nextInt(3)));
-        case 2 -> stage.state(node, Node.State.values()[dice.nextInt(3)]);
-        case 3 -> stage.label(node, "zone", "z" + dice.nextInt(2));
+        case 0 -> services.add(clusterFixture.service(randomSpec(dice, "s" + services.size())));
+        case 1 -> clusterFixture.availability(node, Availability.forNumber(dice.nextInt(3)));
+        case 2 -> clusterFixture.state(node, Node.State.values()[dice.nextInt(3)]);
+        case 3 -> clusterFixture.label(node, "zone", "z" + dice.nextInt(2));
         case 4, 5 -> {
-          for (Task task : stage.tasks()) {
+          for (Task task : clusterFixture.tasks()) {
             if (task.isDispatched() && dice.nextInt(3) == 0) {
-              stage.report(task.id(), TaskState.values()[3 + dice.nextInt(9)]);
+              clusterFixture.report(task.id(), TaskState.values()[3 + dice.nextInt(9)]);
             }
           }
         }
         case 6, 7, 8 -> {
-          Service service = stage.service(services.get(dice.nextInt(services.size())));
+          Service service = clusterFixture.service(services.get(dice.nextInt(services.size())));
           ServiceSpec next =
               dice.nextInt(3) == 0
                   ? service.previous().orElse(service.spec())
-                  : wish(dice, service.name());
+                  : randomSpec(dice, service.name());
           if (next.hasGlobal() == service.mode().isGlobal()) {
-            stage.update(service.id(), next);
+            clusterFixture.update(service.id(), next);
           }
         }
-        case 9 -> stage.failOver();
-        case 10 -> stage.round();
-        case 11 -> stage.obey();
+        case 9 -> clusterFixture.failOver();
+        case 10 -> clusterFixture.reconcileAllKeys();
+        case 11 -> clusterFixture.simulateAgents();
         default ->
-            stage.pass(Duration.ofMillis(dice.nextInt(dice.nextInt(5) == 0 ? 400_000 : 4000)));
+            clusterFixture.advanceTime(
+                Duration.ofMillis(dice.nextInt(dice.nextInt(5) == 0 ? 400_000 : 4000)));
       }
     }
-    return stage;
+    return clusterFixture;
   }
 
   @Property(tries = 300)
   void controllersConvergeAndThenPlanNoCommands(@ForAll int seed) {
-    Stage stage = troubled(new Random(seed));
-    stage.settle();
-    assertEquals(0, stage.round());
+    ClusterFixture clusterFixture = randomCluster(new Random(seed));
+    clusterFixture.settle();
+    assertEquals(0, clusterFixture.reconcileAllKeys());
   }
 
   @Property(tries = 300)
   void reconcilingServiceAgainYieldsOnlyUpdateCommands(@ForAll int seed) {
-    Stage stage = troubled(new Random(seed));
-    for (Service service : List.copyOf(stage.snapshot().services().values())) {
+    ClusterFixture clusterFixture = randomCluster(new Random(seed));
+    for (Service service : List.copyOf(clusterFixture.snapshot().services().values())) {
       Key key = new ServiceKey(service.id());
       Plan plan;
       int looks = 0;
       long specVersion;
       do {
-        specVersion = stage.service(service.id()).specVersion(); // a rollback changes the spec
-        plan = stage.look(key);
-        stage.carryOut(plan);
+        specVersion =
+            clusterFixture.service(service.id()).specVersion(); // a rollback changes the spec
+        plan = clusterFixture.reconcileKey(key);
+        clusterFixture.carryOut(plan);
         assertTrue(++looks < 10, "it never has enough");
-      } while (plan.more() || stage.service(service.id()).specVersion() != specVersion);
-      Plan again = stage.look(key);
+      } while (plan.more() || clusterFixture.service(service.id()).specVersion() != specVersion);
+      Plan again = clusterFixture.reconcileKey(key);
       assertTrue(again.commands().isEmpty() || isUpdateOnly(again), () -> "asked again: " + again);
     }
   }
@@ -156,10 +162,10 @@ class ReconcileProperties {
 
   @Property(tries = 300)
   void slotHasAtMostTwoTasksWithDesiredStateRunning(@ForAll int seed) {
-    Stage stage = troubled(new Random(seed));
-    stage.settle();
+    ClusterFixture clusterFixture = randomCluster(new Random(seed));
+    clusterFixture.settle();
     Map<List<Object>, Long> wanted =
-        stage.tasks().stream()
+        clusterFixture.tasks().stream()
             .filter(task -> task.desired() == TaskState.RUNNING && !task.state().isTerminal())
             .collect(
                 Collectors.groupingBy(
@@ -171,36 +177,40 @@ class ReconcileProperties {
   @Property(tries = 300)
   void servicesReachDesiredSlotCountAfterNodesRecover(@ForAll int seed) {
     Random dice = new Random(seed);
-    Stage stage = troubled(dice);
-    List<NodeId> nodes = stage.snapshot().nodes().keys().stream().sorted().toList();
+    ClusterFixture clusterFixture = randomCluster(dice);
+    List<NodeId> nodes = clusterFixture.snapshot().nodes().keys().stream().sorted().toList();
     for (NodeId node : nodes) {
-      stage.state(node, Node.State.READY);
-      stage.label(node, "zone", "z0");
-      stage.availability(node, Availability.ACTIVE);
+      clusterFixture.state(node, Node.State.READY);
+      clusterFixture.label(node, "zone", "z0");
+      clusterFixture.availability(node, Availability.ACTIVE);
     }
     for (int i = 0; i < 40; i++) {
-      stage.run();
-      stage.pass(Duration.ofSeconds(10));
+      clusterFixture.run();
+      clusterFixture.advanceTime(Duration.ofSeconds(10));
     }
-    for (Service service : stage.snapshot().services().values()) {
+    for (Service service : clusterFixture.snapshot().services().values()) {
       Set<Slot> filled =
-          stage.tasks(service.id()).stream()
-              .filter(t -> t.isRunnable() || (endedForGood(service, t) && !isHistory(stage, t)))
+          clusterFixture.tasks(service.id()).stream()
+              .filter(
+                  t ->
+                      t.isRunnable()
+                          || (endedPermanently(service, t) && !isHistory(clusterFixture, t)))
               .map(Task::slot)
               .collect(Collectors.toSet());
       int expected =
           service.mode() instanceof ServiceMode.Replicated(int replicas) ? replicas : nodes.size();
-      assertEquals(expected, filled.size(), () -> service + " has " + stage.tasks(service.id()));
+      assertEquals(
+          expected, filled.size(), () -> service + " has " + clusterFixture.tasks(service.id()));
     }
   }
 
   /** Whether the task ended before the last spec change and has a newer task in its slot. */
-  private static boolean isHistory(Stage stage, Task task) {
-    return task.meta().version() < stage.service(task.serviceId()).specVersion()
-        && !stage.snapshot().tasksIn(task.serviceId(), task.slot()).getLast().equals(task);
+  private static boolean isHistory(ClusterFixture clusterFixture, Task task) {
+    return task.meta().version() < clusterFixture.service(task.serviceId()).specVersion()
+        && !clusterFixture.snapshot().tasksIn(task.serviceId(), task.slot()).getLast().equals(task);
   }
 
-  private static boolean endedForGood(Service service, Task task) {
+  private static boolean endedPermanently(Service service, Task task) {
     boolean failed = task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
     return service.template().runsLike(task.template())
         && switch (service.template().policy().restart().condition()) {
@@ -213,18 +223,19 @@ class ReconcileProperties {
   @Property(tries = 100)
   void scalingYieldsRequestedReplicasSpreadEvenly(
       @ForAll @IntRange(max = 20) int from, @ForAll @IntRange(max = 20) int to) {
-    Stage stage = new Stage();
-    stage.node("a");
-    stage.node("b");
-    stage.node("c");
-    ServiceSpec spec = Specs.replicated("web", from);
-    ServiceId id = stage.service(spec);
-    stage.run();
-    stage.update(id, Specs.replicas(spec, to));
-    stage.run();
-    assertEquals(to, stage.wanted(id).size());
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.node("a");
+    clusterFixture.node("b");
+    clusterFixture.node("c");
+    ServiceSpec spec = ServiceSpecFixtures.replicated("web", from);
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.run();
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(spec, to));
+    clusterFixture.run();
+    assertEquals(to, clusterFixture.liveTasks(id).size());
     Map<NodeId, Long> perNode =
-        stage.wanted(id).stream().collect(Collectors.groupingBy(Task::node, Collectors.counting()));
+        clusterFixture.liveTasks(id).stream()
+            .collect(Collectors.groupingBy(Task::node, Collectors.counting()));
     perNode.values().forEach(n -> assertTrue(n <= (to + 2) / 3, perNode.toString()));
   }
 }

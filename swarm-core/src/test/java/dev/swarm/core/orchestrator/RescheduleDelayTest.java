@@ -15,8 +15,8 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.NetworkSpec;
@@ -34,34 +34,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a task that writes storage waits for its Down node before it is replaced. */
 class RescheduleDelayTest {
-  private static final ServiceSpec STATELESS = Specs.replicated("db", 1);
-  private static final ServiceSpec DB = Specs.volume(STATELESS, "pgdata");
+  private static final ServiceSpec STATELESS = ServiceSpecFixtures.replicated("db", 1);
+  private static final ServiceSpec DB = ServiceSpecFixtures.volume(STATELESS, "pgdata");
 
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   @BeforeEach
   void threeNodes() {
-    Stream.of("a", "b", "c").forEach(id -> stage.ours(stage.node(id)));
+    Stream.of("a", "b", "c").forEach(id -> clusterFixture.makeNativeNode(clusterFixture.node(id)));
   }
 
   private static ServiceSpec after(ServiceSpec spec, String delay) {
-    return Specs.label(spec, RescheduleDelay.LABEL, delay);
+    return ServiceSpecFixtures.label(spec, RescheduleDelay.LABEL, delay);
   }
 
   /** Runs the service and marks the node of its task Down. */
   private Task lose(ServiceSpec spec) {
-    Task task = stage.only(stage.wanted(stage.running(spec)));
-    stage.state(task.node(), Node.State.DOWN);
-    stage.settle();
+    Task task = clusterFixture.only(clusterFixture.liveTasks(clusterFixture.running(spec)));
+    clusterFixture.state(task.node(), Node.State.DOWN);
+    clusterFixture.settle();
     return task;
   }
 
   private void assertWaits(Task task) {
-    assertEquals(List.of(task), stage.tasks(task.serviceId()));
+    assertEquals(List.of(task), clusterFixture.tasks(task.serviceId()));
   }
 
   private Task assertReplaced(Task task) {
-    Task next = stage.only(stage.wanted(task.serviceId()));
+    Task next = clusterFixture.only(clusterFixture.liveTasks(task.serviceId()));
     assertTrue(next.isDispatched());
     assertNotEquals(task.node(), next.node());
     return next;
@@ -74,29 +74,29 @@ class RescheduleDelayTest {
     ServiceSpec spec =
         switch (mount) {
           case "volume" -> DB;
-          case "bind" -> Specs.bind(STATELESS, "/srv/db");
+          case "bind" -> ServiceSpecFixtures.bind(STATELESS, "/srv/db");
           default -> STATELESS;
         };
     Task task = lose(label == null ? spec : after(spec, label));
-    stage.pass(Duration.ofSeconds(seconds).minusMillis(1));
-    stage.failOver();
-    stage.settle();
+    clusterFixture.advanceTime(Duration.ofSeconds(seconds).minusMillis(1));
+    clusterFixture.failOver();
+    clusterFixture.settle();
     assertWaits(task);
-    stage.pass(Duration.ofMillis(1));
+    clusterFixture.advanceTime(Duration.ofMillis(1));
     assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
   }
 
   @Test
   void taskThatOnlyMountsTheEngineSocketIsReplacedImmediately() {
-    assertReplaced(lose(Specs.bind(STATELESS, "/var/run/docker.sock")));
+    assertReplaced(lose(ServiceSpecFixtures.bind(STATELESS, "/var/run/docker.sock")));
   }
 
   @Test
   void sameTaskContinuesIfItsNodeReturnsInTime() {
     Task task = lose(DB);
-    stage.pass(Duration.ofMinutes(4));
-    stage.state(task.node(), Node.State.READY);
-    stage.pass(Duration.ofHours(1));
+    clusterFixture.advanceTime(Duration.ofMinutes(4));
+    clusterFixture.state(task.node(), Node.State.READY);
+    clusterFixture.advanceTime(Duration.ofHours(1));
     assertWaits(task);
   }
 
@@ -104,16 +104,16 @@ class RescheduleDelayTest {
   void waitingTaskLeavesLoadBalancingUntilItsNodeReturns() {
     NetworkSpec.Builder overlay = NetworkSpec.newBuilder();
     overlay.getAnnotationsBuilder().setName("back");
-    String network = stage.network(overlay.build()).orElseThrow().id();
-    Task task = lose(Specs.network(DB, network));
+    String network = clusterFixture.network(overlay.build()).orElseThrow().id();
+    Task task = lose(ServiceSpecFixtures.network(DB, network));
     assertWaits(task);
     assertEquals(List.of(), serving(network));
-    stage.state(task.node(), Node.State.READY);
+    clusterFixture.state(task.node(), Node.State.READY);
     assertEquals(List.of(task.id()), serving(network));
   }
 
   private List<TaskId> serving(String network) {
-    return NetworkStates.of(stage.snapshot())
+    return NetworkStates.of(clusterFixture.snapshot())
         .networks()
         .find(network)
         .orElseThrow()
@@ -127,19 +127,20 @@ class RescheduleDelayTest {
   @Test
   void waitIsReportedAndTheTaskDoesNotCountAsRunning() {
     Task task = lose(DB);
-    Instant until = stage.now().plus(Duration.ofMinutes(5));
+    Instant until = clusterFixture.now().plus(Duration.ofMinutes(5));
     String node = task.node().value();
     assertEquals(
         List.of(
             new NodeWaits.Wait(
                 task.serviceId(), "db", task.node(), node, 1, NodeWaits.Kind.DELAY, until)),
-        NodeWaits.of(stage.snapshot(), stage.now()));
+        NodeWaits.of(clusterFixture.snapshot(), clusterFixture.now()));
     assertEquals(
         "node down: waiting for " + node + " (not rescheduled before 00:05:00 UTC)",
-        stage.shown(task.id()).getStatus().getErr());
+        clusterFixture.apiTask(task.id()).getStatus().getErr());
     var request =
         ListServiceStatusesRequest.newBuilder().addServices(task.serviceId().value()).build();
-    var status = stage.accept((state, _) -> ServiceQueries.statuses(state, request)).getStatuses(0);
+    var status =
+        clusterFixture.accept((state, _) -> ServiceQueries.statuses(state, request)).getStatuses(0);
     assertEquals(1, status.getDesiredTasks());
     assertEquals(0, status.getRunningTasks());
   }
@@ -147,38 +148,40 @@ class RescheduleDelayTest {
   @Test
   void rescheduleAfterNeverWaitsUntilNodeIsRemoved() {
     Task task = lose(after(DB, "never"));
-    stage.pass(Duration.ofDays(30));
+    clusterFixture.advanceTime(Duration.ofDays(30));
     assertWaits(task);
     assertEquals(
-        NodeWaits.Kind.NEVER, NodeWaits.of(stage.snapshot(), stage.now()).getFirst().kind());
-    stage.apply(new Change.RemoveNode(task.node()));
-    stage.settle();
+        NodeWaits.Kind.NEVER,
+        NodeWaits.of(clusterFixture.snapshot(), clusterFixture.now()).getFirst().kind());
+    clusterFixture.apply(new Change.RemoveNode(task.node()));
+    clusterFixture.settle();
     assertReplaced(task);
-    assertEquals(List.of(), NodeWaits.of(stage.snapshot(), stage.now()));
+    assertEquals(List.of(), NodeWaits.of(clusterFixture.snapshot(), clusterFixture.now()));
   }
 
   @Test
   void changedLabelAppliesToATaskThatIsAlreadyWaiting() {
     Task task = lose(after(DB, "never"));
-    stage.update(task.serviceId(), after(DB, "0s"));
-    stage.settle();
+    clusterFixture.update(task.serviceId(), after(DB, "0s"));
+    clusterFixture.settle();
     assertReplaced(task);
   }
 
   @Test
   void drainingDownNodeReplacesWaitingTask() {
     Task task = lose(after(DB, "never"));
-    stage.availability(task.node(), Availability.DRAIN);
-    stage.settle();
+    clusterFixture.availability(task.node(), Availability.DRAIN);
+    clusterFixture.settle();
     assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
   }
 
   @Test
   void shortDelayDoesNotShortenTheOnDisconnectFence() {
-    Task task = lose(Specs.label(after(DB, "5s"), OnDisconnect.LABEL, "stop=30s"));
-    stage.pass(Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN).minusMillis(1));
+    Task task = lose(ServiceSpecFixtures.label(after(DB, "5s"), OnDisconnect.LABEL, "stop=30s"));
+    clusterFixture.advanceTime(
+        Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN).minusMillis(1));
     assertEquals(TaskState.READY, assertReplaced(task).desired());
-    stage.pass(Duration.ofMillis(1));
+    clusterFixture.advanceTime(Duration.ofMillis(1));
     assertEquals(TaskState.RUNNING, assertReplaced(task).desired());
   }
 
@@ -186,26 +189,27 @@ class RescheduleDelayTest {
   void updateWaitsForDownNodeAndResumesWhenItReturns() {
     Task task = lose(DB);
     ServiceId id = task.serviceId();
-    stage.update(id, Specs.image(DB, "two"));
-    stage.pass(Duration.ofMinutes(4));
+    clusterFixture.update(id, ServiceSpecFixtures.image(DB, "two"));
+    clusterFixture.advanceTime(Duration.ofMinutes(4));
     assertWaits(task);
-    assertTrue(stage.service(id).isUpdating());
-    stage.state(task.node(), Node.State.READY);
-    stage.run();
-    stage.pass(Duration.ofMinutes(1));
-    Task next = stage.only(stage.wanted(id));
+    assertTrue(clusterFixture.service(id).isUpdating());
+    clusterFixture.state(task.node(), Node.State.READY);
+    clusterFixture.run();
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
+    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(task.node(), next.node());
     assertEquals("two", next.template().spec().getContainer().getImage());
-    assertFalse(stage.service(id).isUpdating());
+    assertFalse(clusterFixture.service(id).isUpdating());
   }
 
   @Test
   void scalingDownRemovesTheWaitingTaskFirst() {
-    ServiceId id = stage.running(Specs.replicas(DB, 2));
-    Task healthy = stage.only(stage.wanted(id, 2));
-    stage.state(stage.only(stage.wanted(id, 1)).node(), Node.State.DOWN);
-    stage.update(id, DB);
-    stage.settle();
-    assertEquals(List.of(healthy), stage.wanted(id));
+    ServiceId id = clusterFixture.running(ServiceSpecFixtures.replicas(DB, 2));
+    Task healthy = clusterFixture.only(clusterFixture.liveTasks(id, 2));
+    clusterFixture.state(
+        clusterFixture.only(clusterFixture.liveTasks(id, 1)).node(), Node.State.DOWN);
+    clusterFixture.update(id, DB);
+    clusterFixture.settle();
+    assertEquals(List.of(healthy), clusterFixture.liveTasks(id));
   }
 }

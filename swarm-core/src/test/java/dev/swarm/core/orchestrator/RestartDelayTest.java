@@ -15,8 +15,8 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.RestartPolicy.Condition;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -35,41 +35,43 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the exponential restart backoff of tasks that fail repeatedly. */
 class RestartDelayTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private static ServiceSpec every(Duration delay) {
-    return Specs.restart(Specs.replicated("web", 1), RestartCondition.ANY, delay);
+    return ServiceSpecFixtures.restart(
+        ServiceSpecFixtures.replicated("web", 1), RestartCondition.ANY, delay);
   }
 
   private ServiceId service(ServiceSpec spec) {
-    stage.node("n");
-    ServiceId id = stage.service(spec);
-    stage.settle();
+    clusterFixture.node("n");
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.settle();
     return id;
   }
 
   /** Ends every task immediately in state {@code end}, and returns the times of the attempts. */
   private List<Duration> tries(ServiceId id, TaskState end, Duration within) {
-    Instant begin = stage.now();
+    Instant begin = clusterFixture.now();
     List<Duration> tries = new ArrayList<>();
     while (true) {
-      stage.settle();
+      clusterFixture.settle();
       List<Task> at =
-          stage.tasks(id).stream()
+          clusterFixture.tasks(id).stream()
               .filter(task -> task.isDispatched() && !task.state().isTerminal())
               .toList();
       for (Task task : at) {
         if (task.desired() == TaskState.READY && end != TaskState.REJECTED) {
-          stage.report(task.id(), TaskState.READY);
+          clusterFixture.report(task.id(), TaskState.READY);
         } else {
-          tries.add(Duration.between(begin, stage.now()));
-          stage.report(task.id(), end);
+          tries.add(Duration.between(begin, clusterFixture.now()));
+          clusterFixture.report(task.id(), end);
         }
       }
-      if (at.stream().allMatch(Task::isHeld) && stage.now().isAfter(begin.plus(within))) {
+      if (at.stream().allMatch(Task::isHeld) && clusterFixture.now().isAfter(begin.plus(within))) {
         return tries;
       }
-      stage.pass(Duration.ofMillis(at.isEmpty() || at.stream().allMatch(Task::isHeld) ? 100 : 0));
+      clusterFixture.advanceTime(
+          Duration.ofMillis(at.isEmpty() || at.stream().allMatch(Task::isHeld) ? 100 : 0));
     }
   }
 
@@ -112,7 +114,9 @@ class RestartDelayTest {
   @ValueSource(longs = {0, 5})
   void rejectedTasksDoNotExhaustMaxAttemptsImmediately(long delaySeconds) {
     ServiceId id =
-        service(Specs.attempts(every(Duration.ofSeconds(delaySeconds)), 3, Duration.ZERO));
+        service(
+            ServiceSpecFixtures.attempts(
+                every(Duration.ofSeconds(delaySeconds)), 3, Duration.ZERO));
     List<Duration> tries = tries(id, TaskState.REJECTED, Duration.ofMinutes(5));
     assertEquals(4, tries.size(), "one, and three more");
     assertTrue(tries.getLast().compareTo(Duration.ofSeconds(delaySeconds == 0 ? 2 : 30)) > 0);
@@ -121,49 +125,53 @@ class RestartDelayTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5})
   void failureCountSurvivesHistoryPruningAndLeaderChange(int limit) {
-    stage.historyLimit(limit);
+    clusterFixture.historyLimit(limit);
     ServiceId id = service(every(Duration.ofSeconds(5)));
     for (int i = 0; i < 5; i++) {
       tries(id, TaskState.REJECTED, Duration.ofSeconds(20));
-      stage.failOver();
+      clusterFixture.failOver();
     }
-    Task held = stage.only(stage.wanted(id));
+    Task held = clusterFixture.only(clusterFixture.liveTasks(id));
     assertTrue(held.attempt().failures() >= 4);
     assertEquals(
-        RestartDelay.dueAt(held), stage.look(new SlotKey(id, new Slot.Replica(1))).wakeAt());
+        RestartDelay.dueAt(held),
+        clusterFixture.reconcileKey(new SlotKey(id, new Slot.Replica(1))).wakeAt());
   }
 
   @Test
   void replacementOfRejectedTaskIsScheduledOnlyAfterDelay() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
-    stage.report(stage.only(stage.wanted(id)).id(), TaskState.REJECTED);
-    stage.settle();
-    Task held = stage.only(stage.wanted(id));
+    clusterFixture.report(
+        clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.REJECTED);
+    clusterFixture.settle();
+    Task held = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.READY, held.desired());
     assertTrue(held.node().isNone());
-    stage.pass(Duration.ofSeconds(5));
-    assertFalse(stage.task(held.id()).node().isNone());
-    assertEquals(TaskState.RUNNING, stage.task(held.id()).desired());
+    clusterFixture.advanceTime(Duration.ofSeconds(5));
+    assertFalse(clusterFixture.task(held.id()).node().isNone());
+    assertEquals(TaskState.RUNNING, clusterFixture.task(held.id()).desired());
   }
 
   @Test
   void healthyRunResetsFailureCount() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
     tries(id, TaskState.REJECTED, Duration.ofSeconds(100));
-    assertTrue(stage.only(stage.wanted(id)).attempt().failures() > 3);
-    stage.pass(RestartDelay.MAX);
-    stage.run();
-    stage.pass(RestartDelay.HEALTHY.minusMillis(1));
-    Task short_ = stage.only(stage.wanted(id));
-    stage.report(short_.id(), TaskState.FAILED);
-    stage.settle();
-    assertTrue(stage.only(stage.wanted(id)).attempt().failures() > 4, "not long enough");
-    stage.pass(RestartDelay.MAX);
-    stage.run();
-    stage.pass(RestartDelay.HEALTHY);
-    stage.report(stage.only(stage.wanted(id)).id(), TaskState.FAILED);
-    stage.settle();
-    assertEquals(1, stage.only(stage.wanted(id)).attempt().failures());
+    assertTrue(clusterFixture.only(clusterFixture.liveTasks(id)).attempt().failures() > 3);
+    clusterFixture.advanceTime(RestartDelay.MAX);
+    clusterFixture.run();
+    clusterFixture.advanceTime(RestartDelay.HEALTHY.minusMillis(1));
+    Task short_ = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.report(short_.id(), TaskState.FAILED);
+    clusterFixture.settle();
+    assertTrue(
+        clusterFixture.only(clusterFixture.liveTasks(id)).attempt().failures() > 4,
+        "not long enough");
+    clusterFixture.advanceTime(RestartDelay.MAX);
+    clusterFixture.run();
+    clusterFixture.advanceTime(RestartDelay.HEALTHY);
+    clusterFixture.report(clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.FAILED);
+    clusterFixture.settle();
+    assertEquals(1, clusterFixture.only(clusterFixture.liveTasks(id)).attempt().failures());
   }
 
   @Test
@@ -183,16 +191,16 @@ class RestartDelayTest {
     ServiceSpec spec = every(Duration.ofSeconds(5));
     ServiceId id = service(spec);
     tries(id, end, Duration.ofMinutes(10));
-    Instant before = stage.now();
-    stage.update(id, Specs.image(spec, "two"));
-    stage.run();
-    Task made = stage.only(stage.wanted(id));
+    Instant before = clusterFixture.now();
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    clusterFixture.run();
+    Task made = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.RUNNING, made.state());
     assertEquals(0, made.attempt().failures());
-    assertEquals(before, stage.now());
-    stage.report(made.id(), TaskState.FAILED);
-    stage.settle();
-    assertEquals(1, stage.only(stage.wanted(id)).attempt().failures());
+    assertEquals(before, clusterFixture.now());
+    clusterFixture.report(made.id(), TaskState.FAILED);
+    clusterFixture.settle();
+    assertEquals(1, clusterFixture.only(clusterFixture.liveTasks(id)).attempt().failures());
   }
 
   @Test
@@ -200,27 +208,30 @@ class RestartDelayTest {
     ServiceSpec spec = every(Duration.ofSeconds(5));
     ServiceId id = service(spec);
     tries(id, TaskState.REJECTED, Duration.ofMinutes(10));
-    stage.update(id, Specs.with(spec, s -> s.getTaskBuilder().setForceUpdate(1)));
-    stage.run();
-    assertEquals(TaskState.RUNNING, stage.only(stage.wanted(id)).state());
+    clusterFixture.update(
+        id, ServiceSpecFixtures.with(spec, s -> s.getTaskBuilder().setForceUpdate(1)));
+    clusterFixture.run();
+    assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.liveTasks(id)).state());
   }
 
   @Test
   void globalServiceCountsFailuresPerNode() {
-    stage.node("m");
+    clusterFixture.node("m");
     ServiceId id =
-        service(Specs.restart(Specs.global("all"), RestartCondition.ANY, Duration.ofSeconds(5)));
+        service(
+            ServiceSpecFixtures.restart(
+                ServiceSpecFixtures.global("all"), RestartCondition.ANY, Duration.ofSeconds(5)));
     for (int i = 0; i < 6; i++) {
-      for (Task task : stage.tasks(id)) {
+      for (Task task : clusterFixture.tasks(id)) {
         if (task.isDispatched() && !task.state().isTerminal()) {
           boolean broken = task.node().equals(new NodeId("m"));
-          stage.report(task.id(), broken ? TaskState.REJECTED : TaskState.RUNNING);
+          clusterFixture.report(task.id(), broken ? TaskState.REJECTED : TaskState.RUNNING);
         }
       }
-      stage.settle();
-      stage.pass(RestartDelay.MAX);
+      clusterFixture.settle();
+      clusterFixture.advanceTime(RestartDelay.MAX);
     }
-    List<Task> wanted = stage.wanted(id);
+    List<Task> wanted = clusterFixture.liveTasks(id);
     assertEquals(2, wanted.size());
     for (Task task : wanted) {
       assertEquals(task.node().equals(new NodeId("m")) ? 6 : 0, task.attempt().failures());
@@ -229,26 +240,29 @@ class RestartDelayTest {
 
   @Test
   void failingJobTaskBacksOff() {
-    stage.node("n");
+    clusterFixture.node("n");
     ServiceId id =
-        stage.job(
-            Specs.restart(Specs.job("once", 1, 1), RestartCondition.ANY, Duration.ofSeconds(5)));
-    stage.settle();
+        clusterFixture.job(
+            ServiceSpecFixtures.restart(
+                ServiceSpecFixtures.job("once", 1, 1),
+                RestartCondition.ANY,
+                Duration.ofSeconds(5)));
+    clusterFixture.settle();
     List<Duration> tries = tries(id, TaskState.REJECTED, Duration.ofMinutes(30));
     assertTrue(tries.size() < 15, "in half an hour: " + tries);
-    stage.pass(RestartDelay.MAX);
-    assertEquals(TaskState.COMPLETE, stage.only(stage.wanted(id)).desired());
+    clusterFixture.advanceTime(RestartDelay.MAX);
+    assertEquals(TaskState.COMPLETE, clusterFixture.only(clusterFixture.liveTasks(id)).desired());
   }
 
   @Test
   void drainedTaskPassesFailureCountToReplacement() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
-    stage.node("m");
+    clusterFixture.node("m");
     tries(id, TaskState.FAILED, Duration.ofMinutes(1));
-    Task held = stage.only(stage.wanted(id));
-    stage.availability(held.node(), docker.swarmkit.v1.NodeSpec.Availability.DRAIN);
-    stage.settle();
-    Task moved = stage.only(stage.wanted(id));
+    Task held = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.availability(held.node(), docker.swarmkit.v1.NodeSpec.Availability.DRAIN);
+    clusterFixture.settle();
+    Task moved = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.RUNNING, moved.desired());
     assertEquals(held.attempt().failures(), moved.attempt().failures());
   }
@@ -256,22 +270,24 @@ class RestartDelayTest {
   @Test
   void delayedTaskReportsTimeOfNextAttempt() {
     ServiceId id = service(every(Duration.ofSeconds(5)));
-    stage.report(stage.only(stage.wanted(id)).id(), TaskState.REJECTED);
-    stage.settle();
-    assertEquals("next try at 00:00:05 UTC", told(stage.only(stage.wanted(id))));
+    clusterFixture.report(
+        clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.REJECTED);
+    clusterFixture.settle();
+    assertEquals(
+        "next try at 00:00:05 UTC", shownError(clusterFixture.only(clusterFixture.liveTasks(id))));
     tries(id, TaskState.REJECTED, Duration.ofSeconds(30));
-    Task held = stage.only(stage.wanted(id));
-    assertTrue(told(held).startsWith("next try at 00:0"), told(held));
-    assertTrue(told(held).endsWith(" UTC, after 3 consecutive failures"), told(held));
-    stage.pass(RestartDelay.MAX);
-    assertEquals("", told(stage.task(held.id())));
+    Task held = clusterFixture.only(clusterFixture.liveTasks(id));
+    assertTrue(shownError(held).startsWith("next try at 00:0"), shownError(held));
+    assertTrue(shownError(held).endsWith(" UTC, after 3 consecutive failures"), shownError(held));
+    clusterFixture.advanceTime(RestartDelay.MAX);
+    assertEquals("", shownError(clusterFixture.task(held.id())));
   }
 
-  private String told(Task task) {
+  private String shownError(Task task) {
     ListTasksRequest.Filters filters =
         ListTasksRequest.Filters.newBuilder().addIdPrefixes(task.id().value()).build();
     return TaskControl.list(
-            stage.snapshot(), ListTasksRequest.newBuilder().setFilters(filters).build())
+            clusterFixture.snapshot(), ListTasksRequest.newBuilder().setFilters(filters).build())
         .getTasks(0)
         .getStatus()
         .getErr();

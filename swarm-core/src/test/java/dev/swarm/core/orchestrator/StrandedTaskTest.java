@@ -8,8 +8,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
@@ -21,104 +21,113 @@ import org.junit.jupiter.api.Test;
 /** Tests that a task on a Down node is kept while its replacement fits on no other node. */
 class StrandedTaskTest {
   private static final ServiceSpec PINNED =
-      Specs.constraint(Specs.replicated("web", 1), "node.labels.zone==x");
+      ServiceSpecFixtures.constraint(
+          ServiceSpecFixtures.replicated("web", 1), "node.labels.zone==x");
 
-  private final Stage stage = new Stage();
-  private final NodeId a = stage.node("a");
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId a = clusterFixture.node("a");
 
   private Task stranded(ServiceSpec spec) {
-    stage.label(a, "zone", "x");
-    Task task = stage.only(stage.wanted(stage.running(spec)));
-    stage.node("b");
-    stage.state(a, Node.State.DOWN);
-    stage.settle();
+    clusterFixture.label(a, "zone", "x");
+    Task task = clusterFixture.only(clusterFixture.liveTasks(clusterFixture.running(spec)));
+    clusterFixture.node("b");
+    clusterFixture.state(a, Node.State.DOWN);
+    clusterFixture.settle();
     return task;
   }
 
   @Test
   void pinnedTaskContinuesWhenItsNodeReturnsAfterDays() {
     Task task = stranded(PINNED);
-    stage.pass(Duration.ofDays(2));
-    stage.failOver();
-    stage.settle();
+    clusterFixture.advanceTime(Duration.ofDays(2));
+    clusterFixture.failOver();
+    clusterFixture.settle();
     assertEquals(
         NodeWaits.Kind.NO_OTHER_NODE,
-        NodeWaits.of(stage.snapshot(), stage.now()).getFirst().kind());
-    stage.state(a, Node.State.READY);
-    stage.run();
-    assertEquals(List.of(task), stage.tasks());
+        NodeWaits.of(clusterFixture.snapshot(), clusterFixture.now()).getFirst().kind());
+    clusterFixture.state(a, Node.State.READY);
+    clusterFixture.run();
+    assertEquals(List.of(task), clusterFixture.tasks());
   }
 
   @Test
   void taskIsReplacedOnceAnotherNodeFitsAndThenOrphanedIfOverdue() {
     Task task = stranded(PINNED);
-    stage.pass(NodeReconciler.ORPHANED_AFTER);
-    stage.label(new NodeId("b"), "zone", "x");
-    stage.settle();
-    assertEquals(new NodeId("b"), stage.only(stage.wanted(task.serviceId())).node());
-    assertEquals(TaskState.ORPHANED, stage.task(task.id()).state());
+    clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
+    clusterFixture.label(new NodeId("b"), "zone", "x");
+    clusterFixture.settle();
+    assertEquals(
+        new NodeId("b"), clusterFixture.only(clusterFixture.liveTasks(task.serviceId())).node());
+    assertEquals(TaskState.ORPHANED, clusterFixture.task(task.id()).state());
   }
 
   @Test
   void drainStopsStrandedTask() {
     Task task = stranded(PINNED);
-    stage.availability(a, Availability.DRAIN);
-    stage.settle();
-    assertEquals(TaskState.SHUTDOWN, stage.task(task.id()).desired());
+    clusterFixture.availability(a, Availability.DRAIN);
+    clusterFixture.settle();
+    assertEquals(TaskState.SHUTDOWN, clusterFixture.task(task.id()).desired());
   }
 
   @Test
   void constraintChangeStopsStrandedTask() {
     Task task = stranded(PINNED);
-    stage.update(task.serviceId(), Specs.constraint(PINNED, "node.hostname!=a"));
-    stage.settle();
-    assertEquals(TaskState.SHUTDOWN, stage.task(task.id()).desired());
+    clusterFixture.update(
+        task.serviceId(), ServiceSpecFixtures.constraint(PINNED, "node.hostname!=a"));
+    clusterFixture.settle();
+    assertEquals(TaskState.SHUTDOWN, clusterFixture.task(task.id()).desired());
   }
 
   @Test
   void onDisconnectPolicyStopsTaskEvenIfNoOtherNodeFits() {
-    Task task = stranded(Specs.label(PINNED, OnDisconnect.LABEL, "stop=30s"));
-    assertEquals(TaskState.SHUTDOWN, stage.task(task.id()).desired());
+    Task task = stranded(ServiceSpecFixtures.label(PINNED, OnDisconnect.LABEL, "stop=30s"));
+    assertEquals(TaskState.SHUTDOWN, clusterFixture.task(task.id()).desired());
   }
 
   @Test
   void onlyTasksWhoseReplacementsFitAreMovedOffDownNode() {
-    ServiceId one = stage.running(Specs.cpus(Specs.replicated("one", 2), 1));
-    ServiceId two = stage.running(Specs.cpus(Specs.replicated("two", 2), 1));
-    NodeId small = stage.node("small", 3, spec -> spec);
-    stage.state(a, Node.State.DOWN);
-    stage.run();
+    ServiceId one =
+        clusterFixture.running(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("one", 2), 1));
+    ServiceId two =
+        clusterFixture.running(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("two", 2), 1));
+    NodeId small = clusterFixture.node("small", 3, spec -> spec);
+    clusterFixture.state(a, Node.State.DOWN);
+    clusterFixture.run();
     List<NodeId> nodes =
-        stage.tasks().stream().filter(Task::isRunnable).map(Task::node).sorted().toList();
+        clusterFixture.tasks().stream().filter(Task::isRunnable).map(Task::node).sorted().toList();
     assertEquals(List.of(a, small, small, small), nodes);
-    stage.apply(new Change.RemoveService(one));
-    stage.run();
-    assertEquals(List.of(small, small), stage.wanted(two).stream().map(Task::node).toList());
+    clusterFixture.apply(new Change.RemoveService(one));
+    clusterFixture.run();
+    assertEquals(
+        List.of(small, small), clusterFixture.liveTasks(two).stream().map(Task::node).toList());
   }
 
   @Test
   void updateOfAGlobalServiceDoesNotWaitForADownNode() {
-    stage.node("b");
-    ServiceSpec spec = Specs.volume(Specs.global("agent"), "state");
-    ServiceId id = stage.running(spec);
-    stage.state(a, Node.State.DOWN);
-    stage.update(id, Specs.image(spec, "two"));
-    stage.settle();
-    Task next = stage.wanted(id).getLast();
-    stage.report(next.id(), TaskState.READY);
-    stage.settle();
-    stage.tasks(id).stream()
+    clusterFixture.node("b");
+    ServiceSpec spec = ServiceSpecFixtures.volume(ServiceSpecFixtures.global("agent"), "state");
+    ServiceId id = clusterFixture.running(spec);
+    clusterFixture.state(a, Node.State.DOWN);
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    clusterFixture.settle();
+    Task next = clusterFixture.liveTasks(id).getLast();
+    clusterFixture.report(next.id(), TaskState.READY);
+    clusterFixture.settle();
+    clusterFixture.tasks(id).stream()
         .filter(task -> !task.isRunnable() && task.node().equals(next.node()))
-        .forEach(task -> stage.report(task.id(), TaskState.SHUTDOWN));
-    stage.settle();
-    stage.report(next.id(), TaskState.RUNNING);
-    stage.pass(Duration.ofMinutes(1));
-    assertEquals(UpdateState.COMPLETED, stage.service(id).updateStatus().orElseThrow().getState());
-    stage.state(a, Node.State.READY);
-    stage.run();
+        .forEach(task -> clusterFixture.report(task.id(), TaskState.SHUTDOWN));
+    clusterFixture.settle();
+    clusterFixture.report(next.id(), TaskState.RUNNING);
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
+    assertEquals(
+        UpdateState.COMPLETED, clusterFixture.service(id).updateStatus().orElseThrow().getState());
+    clusterFixture.state(a, Node.State.READY);
+    clusterFixture.run();
     assertEquals(
         List.of("two", "two"),
-        stage.wanted(id).stream()
+        clusterFixture.liveTasks(id).stream()
             .map(task -> task.template().spec().getContainer().getImage())
             .toList());
   }

@@ -29,7 +29,7 @@ class CertificateAuthorityTest {
   private static final String CLUSTER = "cluster00000000000000000a";
   private static final String NODE = "node000000000000000000001";
 
-  private final Seeded random = new Seeded(7);
+  private final SeededSecureRandom random = new SeededSecureRandom(7);
   private final CertificateAuthority authority = CertificateAuthority.create(NOW, random);
 
   private NodeIdentity issue(CertificateAuthority by, RootCertificate trusted, NodeRole role)

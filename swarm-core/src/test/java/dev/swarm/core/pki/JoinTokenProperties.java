@@ -18,7 +18,8 @@ class JoinTokenProperties {
   private static RootCertificate root = root(1);
 
   private static RootCertificate root(long seed) {
-    return CertificateAuthority.create(Instant.parse("2026-01-01T00:00:00Z"), new Seeded(seed))
+    return CertificateAuthority.create(
+            Instant.parse("2026-01-01T00:00:00Z"), new SeededSecureRandom(seed))
         .root();
   }
 
@@ -29,7 +30,7 @@ class JoinTokenProperties {
 
   @Property
   void formattedTokenParsesToSameToken(@ForAll long seed) throws CredentialException {
-    JoinToken token = JoinToken.generate(root, new Seeded(seed));
+    JoinToken token = JoinToken.generate(root, new SeededSecureRandom(seed));
     assertEquals(token, JoinToken.parse(token.format()));
     assertEquals(token, JoinToken.parse("  " + token.format() + "\n"));
     assertEquals(token, JoinToken.parse("\uFEFF\r\n" + token.format() + "\r"));
@@ -39,7 +40,7 @@ class JoinTokenProperties {
 
   @Property
   void alteredOrTruncatedTokenDoesNotMatch(@ForAll long seed, @ForAll @IntRange(max = 84) int at) {
-    JoinToken token = JoinToken.generate(root, new Seeded(seed));
+    JoinToken token = JoinToken.generate(root, new SeededSecureRandom(seed));
     StringBuilder changed = new StringBuilder(token.format());
     changed.setCharAt(at, changed.charAt(at) == '0' ? '1' : '0');
     assertTrue(token.matches(token.format()));
@@ -51,7 +52,7 @@ class JoinTokenProperties {
   @Property
   void truncatedOrExtendedTokenIsRejected(
       @ForAll long seed, @ForAll @IntRange(max = 84) int length) {
-    String text = JoinToken.generate(root, new Seeded(seed)).format();
+    String text = JoinToken.generate(root, new SeededSecureRandom(seed)).format();
     assertThrows(CredentialException.class, () -> JoinToken.parse(text.substring(0, length)));
     assertThrows(CredentialException.class, () -> JoinToken.parse(text + "0"));
   }
@@ -63,7 +64,7 @@ class JoinTokenProperties {
 
   @Property
   void toStringOmitsSecret(@ForAll long seed) {
-    JoinToken token = JoinToken.generate(root, new Seeded(seed));
+    JoinToken token = JoinToken.generate(root, new SeededSecureRandom(seed));
     assertFalse(token.toString().contains(token.secret()));
   }
 

@@ -38,7 +38,7 @@ class PemProperties {
 
   @Property(tries = 50)
   void privateKeyRoundTripsWithOrWithoutPemHeaders(@ForAll long seed) throws CredentialException {
-    KeyPair keys = PrivateKeys.generate(new Seeded(seed));
+    KeyPair keys = PrivateKeys.generate(new SeededSecureRandom(seed));
     String pem = new String(PrivateKeys.encode(keys.getPrivate()), US_ASCII);
     String headed = pem.replaceFirst("-----\n", "-----\nkek-version: 0\n\n");
     for (String text : new String[] {pem, headed}) {
@@ -52,7 +52,9 @@ class PemProperties {
   void csrWithFlippedBitIsRejected(@ForAll long seed, @ForAll @IntRange(max = 1600) int bit)
       throws CredentialException {
     byte[] pem =
-        CertificateRequest.create(PrivateKeys.generate(new Seeded(seed)), new Seeded(seed)).pem();
+        CertificateRequest.create(
+                PrivateKeys.generate(new SeededSecureRandom(seed)), new SeededSecureRandom(seed))
+            .pem();
     byte[] der = Pem.parse(pem, 4096, "it").getFirst().der();
     der[bit / 8 % der.length] ^= (byte) (1 << (bit % 8));
     byte[] changed = Pem.encode(Pem.CERTIFICATE_REQUEST, der);

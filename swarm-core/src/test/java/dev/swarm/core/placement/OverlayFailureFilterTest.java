@@ -7,40 +7,45 @@ import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeDescription;
 import org.junit.jupiter.api.Test;
 
 class OverlayFailureFilterTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   private void describe(NodeId node, NodeDescription description) {
-    stage.apply(new Change.PutNode(stage.node(node).withDescription(description)));
+    clusterFixture.apply(
+        new Change.PutNode(clusterFixture.node(node).withDescription(description)));
   }
 
   private Task task(ServiceId service) {
-    return stage.wanted(service).getFirst();
+    return clusterFixture.liveTasks(service).getFirst();
   }
 
   @Test
   void failedNodeKeepsItsTasksAndGetsOnlyTasksWithoutOverlaysUntilItRecovers() {
-    NodeId node = stage.ours(stage.node("a"));
-    var _ = stage.network(NetworkPlan.ingress()).orElseThrow();
-    ServiceId running = stage.service(Specs.meshPort(Specs.replicated("running", 1), 81));
-    stage.run();
+    NodeId node = clusterFixture.makeNativeNode(clusterFixture.node("a"));
+    var _ = clusterFixture.network(NetworkPlan.ingress()).orElseThrow();
+    ServiceId running =
+        clusterFixture.service(
+            ServiceSpecFixtures.meshPort(ServiceSpecFixtures.replicated("running", 1), 81));
+    clusterFixture.run();
     Task before = task(running);
-    NodeDescription healthy = stage.node(node).description();
+    NodeDescription healthy = clusterFixture.node(node).description();
     NodeDescription.Builder failed = healthy.toBuilder();
     failed
         .getEngineBuilder()
         .addPlugins(new NodeCondition(NodeCondition.Kind.NETWORK_FAILED, "no nft").toPlugin());
     describe(node, failed.build());
 
-    ServiceId web = stage.service(Specs.meshPort(Specs.replicated("web", 1), 80));
-    ServiceId plain = stage.service(Specs.replicated("plain", 1));
-    stage.settle();
+    ServiceId web =
+        clusterFixture.service(
+            ServiceSpecFixtures.meshPort(ServiceSpecFixtures.replicated("web", 1), 80));
+    ServiceId plain = clusterFixture.service(ServiceSpecFixtures.replicated("plain", 1));
+    clusterFixture.settle();
 
     assertEquals(before, task(running));
     assertEquals(node, task(plain).node());
@@ -49,7 +54,7 @@ class OverlayFailureFilterTest {
         task(web).status().err());
 
     describe(node, healthy);
-    stage.settle();
+    clusterFixture.settle();
     assertEquals(node, task(web).node());
   }
 }

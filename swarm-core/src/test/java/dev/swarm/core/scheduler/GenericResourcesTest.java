@@ -8,8 +8,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
@@ -20,12 +20,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GenericResourcesTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   /** Adds a node with a count of discrete SSDs and with named GPUs. */
   private NodeId node(String name, int disks, String... processors) {
-    NodeId id = stage.node(name);
-    NodeDescription.Builder description = stage.node(id).description().toBuilder();
+    NodeId id = clusterFixture.node(name);
+    NodeDescription.Builder description = clusterFixture.node(id).description().toBuilder();
     Resources.Builder resources = description.getResourcesBuilder();
     resources.addGenericBuilder().getDiscreteResourceSpecBuilder().setKind("ssd").setValue(disks);
     for (String processor : processors) {
@@ -35,7 +35,8 @@ class GenericResourcesTest {
           .setKind("gpu")
           .setValue(processor);
     }
-    stage.apply(new Change.PutNode(stage.node(id).withDescription(description.build())));
+    clusterFixture.apply(
+        new Change.PutNode(clusterFixture.node(id).withDescription(description.build())));
     return id;
   }
 
@@ -57,20 +58,26 @@ class GenericResourcesTest {
   }
 
   private List<Task> placed(ServiceId service) {
-    return stage.wanted(service).stream().filter(task -> !task.node().isNone()).toList();
+    return clusterFixture.liveTasks(service).stream()
+        .filter(task -> !task.node().isNone())
+        .toList();
   }
 
   @Test
   void namedResourceIsAssignedToOnlyOneTask() {
     node("a", 0, "g1", "g2", "g3");
-    ServiceId id = stage.service(reserving(Specs.replicated("train", 5), 1, 0));
-    stage.settle();
+    ServiceId id =
+        clusterFixture.service(reserving(ServiceSpecFixtures.replicated("train", 5), 1, 0));
+    clusterFixture.settle();
     List<Claim> held = new ArrayList<>();
     placed(id).forEach(task -> held.addAll(task.claims()));
     assertEquals(3, held.size());
     assertEquals(3, new HashSet<>(held).size(), held.toString());
     Task waiting =
-        stage.wanted(id).stream().filter(task -> task.node().isNone()).findFirst().orElseThrow();
+        clusterFixture.liveTasks(id).stream()
+            .filter(task -> task.node().isNone())
+            .findFirst()
+            .orElseThrow();
     assertEquals("no suitable node (insufficient resources on 1 node)", waiting.status().err());
   }
 
@@ -78,8 +85,8 @@ class GenericResourcesTest {
   void discreteResourceCountLimitsTasksPerNode() {
     node("a", 5);
     node("b", 3);
-    ServiceId id = stage.service(reserving(Specs.replicated("db", 4), 0, 2));
-    stage.settle();
+    ServiceId id = clusterFixture.service(reserving(ServiceSpecFixtures.replicated("db", 4), 0, 2));
+    clusterFixture.settle();
     assertEquals(3, placed(id).size());
     assertTrue(
         placed(id).stream()
@@ -89,29 +96,36 @@ class GenericResourcesTest {
   @Test
   void endedTaskReleasesItsGenericResources() {
     node("a", 0, "g1");
-    ServiceId first = stage.service(reserving(Specs.replicated("first", 1), 1, 0));
-    stage.settle();
-    Task holder = stage.only(stage.wanted(first));
-    ServiceId second = stage.service(reserving(Specs.replicated("second", 1), 1, 0));
-    stage.settle();
+    ServiceId first =
+        clusterFixture.service(reserving(ServiceSpecFixtures.replicated("first", 1), 1, 0));
+    clusterFixture.settle();
+    Task holder = clusterFixture.only(clusterFixture.liveTasks(first));
+    ServiceId second =
+        clusterFixture.service(reserving(ServiceSpecFixtures.replicated("second", 1), 1, 0));
+    clusterFixture.settle();
     assertEquals(0, placed(second).size());
-    stage.update(first, Specs.image(reserving(Specs.replicated("first", 0), 1, 0), "x"));
-    stage.settle();
-    stage.report(holder.id(), TaskState.SHUTDOWN);
-    stage.settle();
-    assertEquals(List.of(new Claim("gpu", "g1", 1)), stage.only(placed(second)).claims());
+    clusterFixture.update(
+        first,
+        ServiceSpecFixtures.image(
+            reserving(ServiceSpecFixtures.replicated("first", 0), 1, 0), "x"));
+    clusterFixture.settle();
+    clusterFixture.report(holder.id(), TaskState.SHUTDOWN);
+    clusterFixture.settle();
+    assertEquals(List.of(new Claim("gpu", "g1", 1)), clusterFixture.only(placed(second)).claims());
   }
 
   @Test
   void globalTaskIsAssignedOnlyOnNodesWithTheResource() {
     node("a", 0, "g1", "g2");
     node("b", 1);
-    ServiceId id = stage.service(reserving(Specs.global("watch"), 2, 0));
-    stage.settle();
+    ServiceId id = clusterFixture.service(reserving(ServiceSpecFixtures.global("watch"), 2, 0));
+    clusterFixture.settle();
     List<Task> running =
-        stage.wanted(id).stream().filter(task -> task.state() == TaskState.ASSIGNED).toList();
+        clusterFixture.liveTasks(id).stream()
+            .filter(task -> task.state() == TaskState.ASSIGNED)
+            .toList();
     assertEquals(
         List.of(new Claim("gpu", "g1", 1), new Claim("gpu", "g2", 1)),
-        stage.only(running).claims());
+        clusterFixture.only(running).claims());
   }
 }

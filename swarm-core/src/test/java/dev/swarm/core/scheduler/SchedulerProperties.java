@@ -8,8 +8,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.PlacementPreference;
 import docker.swarmkit.v1.PortConfig;
@@ -38,40 +38,47 @@ class SchedulerProperties {
   private static final Pattern REASON =
       Pattern.compile("on (\\d+) node|(\\d+) nodes? not available");
 
-  private static Stage cluster(Random dice) {
-    Stage stage = new Stage();
+  private static ClusterFixture cluster(Random dice) {
+    ClusterFixture clusterFixture = new ClusterFixture();
     int nodes = dice.nextInt(7);
     for (int i = 0; i < nodes; i++) {
-      NodeId id = stage.node("n" + i, 1 + dice.nextInt(4), spec -> spec);
-      stage.label(id, "zone", "z" + dice.nextInt(3));
+      NodeId id = clusterFixture.node("n" + i, 1 + dice.nextInt(4), spec -> spec);
+      clusterFixture.label(id, "zone", "z" + dice.nextInt(3));
       if (dice.nextInt(5) == 0) {
-        stage.availability(id, dice.nextBoolean() ? Availability.PAUSE : Availability.DRAIN);
+        clusterFixture.availability(
+            id, dice.nextBoolean() ? Availability.PAUSE : Availability.DRAIN);
       }
       if (dice.nextInt(6) == 0) {
-        stage.state(id, dice.nextBoolean() ? Node.State.DOWN : Node.State.UNKNOWN);
+        clusterFixture.state(id, dice.nextBoolean() ? Node.State.DOWN : Node.State.UNKNOWN);
       }
     }
-    return stage;
+    return clusterFixture;
   }
 
-  private static ServiceSpec wish(Random dice, String name) {
+  private static ServiceSpec randomSpec(Random dice, String name) {
     ServiceSpec spec =
-        dice.nextInt(5) == 0 ? Specs.global(name) : Specs.replicated(name, dice.nextInt(9));
+        dice.nextInt(5) == 0
+            ? ServiceSpecFixtures.global(name)
+            : ServiceSpecFixtures.replicated(name, dice.nextInt(9));
     if (dice.nextInt(2) == 0) {
-      spec = Specs.cpus(spec, dice.nextInt(3));
+      spec = ServiceSpecFixtures.cpus(spec, dice.nextInt(3));
     }
     if (dice.nextInt(3) == 0) {
-      spec = Specs.constraint(spec, "node.labels.zone" + (dice.nextBoolean() ? "==z1" : "!=z1"));
+      spec =
+          ServiceSpecFixtures.constraint(
+              spec, "node.labels.zone" + (dice.nextBoolean() ? "==z1" : "!=z1"));
     }
     if (dice.nextInt(4) == 0) {
-      spec = Specs.port(spec, 8000 + dice.nextInt(2));
+      spec = ServiceSpecFixtures.port(spec, 8000 + dice.nextInt(2));
     }
     int max = dice.nextInt(6);
     if (max < 3) {
-      spec = Specs.with(spec, s -> s.getTaskBuilder().getPlacementBuilder().setMaxReplicas(max));
+      spec =
+          ServiceSpecFixtures.with(
+              spec, s -> s.getTaskBuilder().getPlacementBuilder().setMaxReplicas(max));
     }
     if (dice.nextInt(4) == 0) {
-      spec = Specs.with(spec, s -> spread(s));
+      spec = ServiceSpecFixtures.with(spec, s -> spread(s));
     }
     return spec;
   }
@@ -87,58 +94,63 @@ class SchedulerProperties {
   @Property(tries = 400)
   void assignedTasksFitAndPendingTasksFitOnNoNode(@ForAll int seed) {
     Random dice = new Random(seed);
-    Stage stage = cluster(dice);
+    ClusterFixture clusterFixture = cluster(dice);
     for (int i = 0; i < 3; i++) {
-      ServiceId id = stage.service(wish(dice, "s" + i));
-      stage.settle();
+      ServiceId id = clusterFixture.service(randomSpec(dice, "s" + i));
+      clusterFixture.settle();
       if (dice.nextInt(3) == 0) {
-        stage.update(id, Specs.image(wish(dice, "s" + i), "two"));
-        stage.settle();
+        clusterFixture.update(id, ServiceSpecFixtures.image(randomSpec(dice, "s" + i), "two"));
+        clusterFixture.settle();
       }
     }
-    for (Node node : stage.snapshot().nodes().values()) {
-      checkRoom(stage, node);
+    for (Node node : clusterFixture.snapshot().nodes().values()) {
+      checkRoom(clusterFixture, node);
     }
-    for (Task task : stage.tasks()) {
+    for (Task task : clusterFixture.tasks()) {
       if (task.isRunnable() && task.state() == TaskState.PENDING) {
-        checkReasons(stage, task);
-        for (Node node : stage.snapshot().nodes().values()) {
+        checkReasons(clusterFixture, task);
+        for (Node node : clusterFixture.snapshot().nodes().values()) {
           assertTrue(
-              !couldTake(stage, node, task),
+              !couldTake(clusterFixture, node, task),
               () -> task + " waits, " + node.id() + " could take it");
         }
       }
     }
   }
 
-  private static void checkRoom(Stage stage, Node node) {
+  private static void checkRoom(ClusterFixture clusterFixture, Node node) {
     Set<Integer> ports = new HashSet<>();
     long nanoCpus = 0;
-    for (Task task : on(stage, node)) {
+    for (Task task : on(clusterFixture, node)) {
       nanoCpus += task.template().spec().getResources().getReservations().getNanoCpus();
       for (PortConfig port : task.template().endpoint().getPortsList()) {
         assertTrue(ports.add(port.getPublishedPort()), "a port of " + node.id() + " twice");
       }
       List<String> today =
-          stage.service(task.serviceId()).spec().getTask().getPlacement().getConstraintsList();
+          clusterFixture
+              .service(task.serviceId())
+              .spec()
+              .getTask()
+              .getPlacement()
+              .getConstraintsList();
       assertTrue(!task.isRunnable() || meets(node, today), task + " should leave");
     }
     assertTrue(nanoCpus <= node.description().getResources().getNanoCpus());
     Map<ServiceId, Long> perService =
-        on(stage, node).stream()
+        on(clusterFixture, node).stream()
             .filter(Task::isRunnable)
             .collect(Collectors.groupingBy(Task::serviceId, Collectors.counting()));
     perService.forEach(
         (id, count) -> {
           // An update may have lowered the limit below the existing task count.
-          boolean updated = stage.service(id).previous().isPresent();
-          long max = stage.service(id).spec().getTask().getPlacement().getMaxReplicas();
+          boolean updated = clusterFixture.service(id).previous().isPresent();
+          long max = clusterFixture.service(id).spec().getTask().getPlacement().getMaxReplicas();
           assertTrue(max == 0 || updated || count <= max);
         });
   }
 
-  private static List<Task> on(Stage stage, Node node) {
-    return stage.tasks().stream()
+  private static List<Task> on(ClusterFixture clusterFixture, Node node) {
+    return clusterFixture.tasks().stream()
         .filter(task -> task.node().equals(node.id()) && task.state() == TaskState.ASSIGNED)
         .toList();
   }
@@ -149,9 +161,9 @@ class SchedulerProperties {
         .allMatch(c -> c.contains("==") == c.substring(c.length() - 2).equals(zone));
   }
 
-  private static boolean couldTake(Stage stage, Node node, Task task) {
-    ServiceSpec today = stage.service(task.serviceId()).spec();
-    List<Task> here = on(stage, node);
+  private static boolean couldTake(ClusterFixture clusterFixture, Node node, Task task) {
+    ServiceSpec today = clusterFixture.service(task.serviceId()).spec();
+    List<Task> here = on(clusterFixture, node);
     long max = today.getTask().getPlacement().getMaxReplicas();
     long taken =
         here.stream()
@@ -177,10 +189,10 @@ class SchedulerProperties {
   }
 
   /** Asserts that the node counts in the error add up to the number of nodes checked. */
-  private static void checkReasons(Stage stage, Task task) {
+  private static void checkReasons(ClusterFixture clusterFixture, Task task) {
     String why = task.status().err();
     assertTrue(why.startsWith("no suitable node ("), why);
-    int nodes = task.node().isNone() ? stage.snapshot().nodes().size() : 1;
+    int nodes = task.node().isNone() ? clusterFixture.snapshot().nodes().size() : 1;
     Matcher reasons = REASON.matcher(why);
     int counted = 0;
     while (reasons.find()) {
@@ -194,22 +206,22 @@ class SchedulerProperties {
       @ForAll @IntRange(min = 1, max = 8) int nodes,
       @ForAll @IntRange(max = 30) int replicas,
       @ForAll @IntRange(max = 10) int others) {
-    Stage stage = new Stage();
+    ClusterFixture clusterFixture = new ClusterFixture();
     for (int i = 0; i < nodes; i++) {
-      stage.node("n" + i);
+      clusterFixture.node("n" + i);
     }
-    stage.service(Specs.replicated("other", others));
-    stage.settle();
-    ServiceId id = stage.service(Specs.replicated("web", replicas));
-    stage.settle();
+    clusterFixture.service(ServiceSpecFixtures.replicated("other", others));
+    clusterFixture.settle();
+    ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", replicas));
+    clusterFixture.settle();
     Map<NodeId, Integer> counts = new TreeMap<>();
-    stage.snapshot().nodes().keys().forEach(node -> counts.put(node, 0));
-    stage.wanted(id).forEach(task -> counts.merge(task.node(), 1, Integer::sum));
+    clusterFixture.snapshot().nodes().keys().forEach(node -> counts.put(node, 0));
+    clusterFixture.liveTasks(id).forEach(task -> counts.merge(task.node(), 1, Integer::sum));
     IntSummaryStatistics of = counts.values().stream().mapToInt(n -> n).summaryStatistics();
     assertEquals(replicas, of.getSum());
     assertTrue(of.getMax() - of.getMin() <= 1, counts.toString());
     Map<NodeId, Integer> all = new TreeMap<>();
-    stage.tasks().forEach(task -> all.merge(task.node(), 1, Integer::sum));
+    clusterFixture.tasks().forEach(task -> all.merge(task.node(), 1, Integer::sum));
     IntSummaryStatistics busy = all.values().stream().mapToInt(n -> n).summaryStatistics();
     assertTrue(busy.getCount() == 0 || busy.getMax() - busy.getMin() <= 2, all.toString());
   }
@@ -218,26 +230,30 @@ class SchedulerProperties {
   @Property(tries = 60)
   void spreadPreferenceOnNodeAttributeBalancesAcrossItsValues(
       @ForAll("descriptors") String descriptor, @ForAll @IntRange(max = 12) int replicas) {
-    Stage stage = new Stage();
+    ClusterFixture clusterFixture = new ClusterFixture();
     for (int i = 0; i < 4; i++) {
       // Three nodes share a platform; the fourth differs and is the busiest.
-      stage.platform(stage.node("n" + i), i == 3 ? "windows" : "linux", i == 3 ? "arm64" : "amd64");
+      clusterFixture.platform(
+          clusterFixture.node("n" + i), i == 3 ? "windows" : "linux", i == 3 ? "arm64" : "amd64");
     }
-    stage.service(Specs.constraint(Specs.replicated("load", 9), "node.id==n3"));
-    stage.settle();
+    clusterFixture.service(
+        ServiceSpecFixtures.constraint(ServiceSpecFixtures.replicated("load", 9), "node.id==n3"));
+    clusterFixture.settle();
     ServiceSpec spec =
-        Specs.with(
-            Specs.replicated("web", replicas),
+        ServiceSpecFixtures.with(
+            ServiceSpecFixtures.replicated("web", replicas),
             s ->
                 s.getTaskBuilder()
                     .getPlacementBuilder()
                     .addPreferencesBuilder()
                     .getSpreadBuilder()
                     .setSpreadDescriptor(descriptor));
-    ServiceId id = stage.service(spec);
-    stage.settle();
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.settle();
     long onLast =
-        stage.wanted(id).stream().filter(task -> task.node().equals(new NodeId("n3"))).count();
+        clusterFixture.liveTasks(id).stream()
+            .filter(task -> task.node().equals(new NodeId("n3")))
+            .count();
     boolean byPlatform = descriptor.toLowerCase(Locale.ROOT).startsWith("node.platform.");
     int parts = byPlatform ? 2 : 4;
     assertTrue(onLast >= replicas / parts, onLast + " of " + replicas);
@@ -255,20 +271,22 @@ class SchedulerProperties {
       @ForAll @IntRange(min = 1, max = 5) int inA,
       @ForAll @IntRange(min = 1, max = 5) int inB,
       @ForAll @IntRange(max = 24) int replicas) {
-    Stage stage = new Stage();
+    ClusterFixture clusterFixture = new ClusterFixture();
     for (int i = 0; i < inA + inB; i++) {
-      stage.label(stage.node("n" + i), "zone", i < inA ? "a" : "b");
+      clusterFixture.label(clusterFixture.node("n" + i), "zone", i < inA ? "a" : "b");
     }
     ServiceId id =
-        stage.service(Specs.with(Specs.replicated("web", replicas), SchedulerProperties::spread));
-    stage.settle();
+        clusterFixture.service(
+            ServiceSpecFixtures.with(
+                ServiceSpecFixtures.replicated("web", replicas), SchedulerProperties::spread));
+    clusterFixture.settle();
     long a =
-        stage.wanted(id).stream()
+        clusterFixture.liveTasks(id).stream()
             .filter(
                 task ->
                     "a"
                         .equals(
-                            stage
+                            clusterFixture
                                 .node(task.node())
                                 .spec()
                                 .getAnnotations()
@@ -277,11 +295,15 @@ class SchedulerProperties {
     assertTrue(Math.abs(2 * a - replicas) <= 1, a + " of " + replicas);
     for (String zone : List.of("a", "b")) {
       Map<NodeId, Long> counts =
-          stage.wanted(id).stream()
+          clusterFixture.liveTasks(id).stream()
               .filter(
                   task ->
                       zone.equals(
-                          stage.node(task.node()).spec().getAnnotations().getLabelsOrThrow("zone")))
+                          clusterFixture
+                              .node(task.node())
+                              .spec()
+                              .getAnnotations()
+                              .getLabelsOrThrow("zone")))
               .collect(Collectors.groupingBy(Task::node, Collectors.counting()));
       long max = counts.values().stream().mapToLong(n -> n).max().orElse(0);
       long members = zone.equals("a") ? inA : inB;

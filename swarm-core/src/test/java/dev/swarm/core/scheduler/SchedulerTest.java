@@ -10,8 +10,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.scheduler.WaitingController.WaitingKey;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -23,183 +23,208 @@ import org.junit.jupiter.api.Test;
 
 /** Scenario tests of task scheduling. */
 class SchedulerTest {
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
 
   @Test
   void pendingErrorListsEachReasonWithNodeCount() {
-    stage.node("small", 1, spec -> spec);
-    stage.node("small2", 1, spec -> spec);
-    stage.availability(stage.node("drained"), Availability.DRAIN);
-    stage.label(stage.node("elsewhere"), "zone", "b");
+    clusterFixture.node("small", 1, spec -> spec);
+    clusterFixture.node("small2", 1, spec -> spec);
+    clusterFixture.availability(clusterFixture.node("drained"), Availability.DRAIN);
+    clusterFixture.label(clusterFixture.node("elsewhere"), "zone", "b");
     ServiceSpec spec =
-        Specs.constraint(Specs.cpus(Specs.replicated("web", 1), 2), "node.labels.zone!=b");
-    ServiceId id = stage.service(spec);
-    stage.settle();
+        ServiceSpecFixtures.constraint(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("web", 1), 2),
+            "node.labels.zone!=b");
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.settle();
     assertEquals(
         "no suitable node (1 node not available for new tasks; "
             + "scheduling constraints not satisfied on 1 node: node.labels.zone!=b; "
             + "insufficient resources on 2 nodes)",
-        stage.only(stage.wanted(id)).status().err());
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
   }
 
   @Test
   void pendingErrorNamesUnmetConstraints() {
-    stage.label(stage.node("a"), "zone", "a");
-    stage.node("b");
-    stage.node("c");
-    ServiceSpec spec = Specs.constraint(Specs.replicated("web", 1), "node.labels.zone == a");
-    ServiceId id = stage.service(Specs.constraint(spec, "node.labels.disk==ssd"));
+    clusterFixture.label(clusterFixture.node("a"), "zone", "a");
+    clusterFixture.node("b");
+    clusterFixture.node("c");
+    ServiceSpec spec =
+        ServiceSpecFixtures.constraint(
+            ServiceSpecFixtures.replicated("web", 1), "node.labels.zone == a");
+    ServiceId id =
+        clusterFixture.service(ServiceSpecFixtures.constraint(spec, "node.labels.disk==ssd"));
     ServiceId everywhere =
-        stage.service(Specs.constraint(Specs.global("all"), "node.role==worker"));
-    stage.settle();
+        clusterFixture.service(
+            ServiceSpecFixtures.constraint(ServiceSpecFixtures.global("all"), "node.role==worker"));
+    clusterFixture.settle();
     assertEquals(
         "no suitable node (scheduling constraints not satisfied on 3 nodes:"
             + " node.labels.zone==a on 2, node.labels.disk==ssd on 1)",
-        stage.only(stage.wanted(id)).status().err());
-    assertEquals(3, stage.wanted(everywhere).size());
-    stage.label(new NodeId("a"), "disk", "ssd");
-    stage.settle();
-    assertEquals(new NodeId("a"), stage.only(stage.wanted(id)).node());
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
+    assertEquals(3, clusterFixture.liveTasks(everywhere).size());
+    clusterFixture.label(new NodeId("a"), "disk", "ssd");
+    clusterFixture.settle();
+    assertEquals(new NodeId("a"), clusterFixture.only(clusterFixture.liveTasks(id)).node());
   }
 
   @Test
   void imageMountStaysPendingWithoutEngineSupport() {
-    stage.node("old");
-    ServiceSpec.Builder spec = Specs.replicated("web", 1).toBuilder();
+    clusterFixture.node("old");
+    ServiceSpec.Builder spec = ServiceSpecFixtures.replicated("web", 1).toBuilder();
     spec.getTaskBuilder()
         .getContainerBuilder()
         .addMountsBuilder()
         .setType(Mount.Type.IMAGE)
         .setSource("tools")
         .setTarget("/tools");
-    ServiceId id = stage.service(spec.build());
-    stage.settle();
+    ServiceId id = clusterFixture.service(spec.build());
+    clusterFixture.settle();
     assertEquals(
         "no suitable node (missing plugin on 1 node: mount image)",
-        stage.only(stage.wanted(id)).status().err());
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
   }
 
   @Test
   void pendingErrorReportsClusterWithoutNodes() {
-    ServiceId id = stage.service(Specs.replicated("web", 1));
-    stage.settle();
+    ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
+    clusterFixture.settle();
     assertEquals(
-        "no suitable node (there are no nodes)", stage.only(stage.wanted(id)).status().err());
+        "no suitable node (there are no nodes)",
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
   }
 
   @Test
   void nodeWithUnresponsiveEngineKeepsTasksAndGetsNoNewOnes() {
-    NodeId node = stage.node("n");
-    ServiceId old = stage.service(Specs.replicated("old", 1));
-    stage.settle();
-    stage.obey();
-    stage.runtimes(node, Node.ENGINE_AWAY);
-    ServiceId id = stage.service(Specs.replicated("web", 1));
-    stage.settle();
-    assertEquals(TaskState.RUNNING, stage.only(stage.wanted(old)).state());
-    assertEquals(node, stage.only(stage.wanted(old)).node());
+    NodeId node = clusterFixture.node("n");
+    ServiceId old = clusterFixture.service(ServiceSpecFixtures.replicated("old", 1));
+    clusterFixture.settle();
+    clusterFixture.simulateAgents();
+    clusterFixture.runtimes(node, Node.ENGINE_AWAY);
+    ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
+    clusterFixture.settle();
+    assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.liveTasks(old)).state());
+    assertEquals(node, clusterFixture.only(clusterFixture.liveTasks(old)).node());
     assertEquals(
         "no suitable node (container engine not responding on 1 node)",
-        stage.only(stage.wanted(id)).status().err());
-    stage.runtimes(node, "container");
-    stage.settle();
-    assertEquals(node, stage.only(stage.wanted(id)).node());
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
+    clusterFixture.runtimes(node, "container");
+    clusterFixture.settle();
+    assertEquals(node, clusterFixture.only(clusterFixture.liveTasks(id)).node());
   }
 
   @Test
   void newNodeReceivesPendingTasks() {
-    ServiceId id = stage.service(Specs.replicated("web", 2));
-    stage.settle();
-    NodeId node = stage.node("n");
-    stage.settle();
-    assertEquals(List.of(node, node), stage.wanted(id).stream().map(Task::node).toList());
+    ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 2));
+    clusterFixture.settle();
+    NodeId node = clusterFixture.node("n");
+    clusterFixture.settle();
+    assertEquals(
+        List.of(node, node), clusterFixture.liveTasks(id).stream().map(Task::node).toList());
   }
 
   @Test
   void aNodeWhereTheServiceKeepsFailingIsTheLastChoice() {
-    NodeId bad = stage.node("a-bad-one");
-    NodeId good = stage.node("good");
+    NodeId bad = clusterFixture.node("a-bad-one");
+    NodeId good = clusterFixture.node("good");
     ServiceSpec spec =
-        Specs.restart(Specs.replicated("web", 1), RestartCondition.ANY, Duration.ZERO);
-    stage.availability(good, Availability.PAUSE);
-    ServiceId id = stage.service(spec);
-    stage.settle();
+        ServiceSpecFixtures.restart(
+            ServiceSpecFixtures.replicated("web", 1), RestartCondition.ANY, Duration.ZERO);
+    clusterFixture.availability(good, Availability.PAUSE);
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.settle();
     for (int i = 0; i < 5; i++) {
-      Task task = stage.only(stage.wanted(id));
+      Task task = clusterFixture.only(clusterFixture.liveTasks(id));
       assertEquals(bad, task.node());
-      stage.report(task.id(), TaskState.FAILED);
+      clusterFixture.report(task.id(), TaskState.FAILED);
       if (i == 4) {
-        stage.availability(good, Availability.ACTIVE);
+        clusterFixture.availability(good, Availability.ACTIVE);
       }
-      stage.settle();
-      stage.pass(Duration.ofSeconds(10)); // wait out the restart backoff
+      clusterFixture.settle();
+      clusterFixture.advanceTime(Duration.ofSeconds(10)); // wait out the restart backoff
     }
-    assertEquals(good, stage.only(stage.wanted(id)).node());
-    stage.update(id, Specs.replicas(spec, 3));
-    stage.settle();
-    assertEquals(3, stage.wanted(id).stream().filter(t -> t.node().equals(good)).count());
+    assertEquals(good, clusterFixture.only(clusterFixture.liveTasks(id)).node());
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(spec, 3));
+    clusterFixture.settle();
+    assertEquals(
+        3, clusterFixture.liveTasks(id).stream().filter(t -> t.node().equals(good)).count());
 
-    stage.pass(Duration.ofMinutes(6));
-    stage.update(id, Specs.replicas(spec, 4));
-    stage.settle();
-    assertTrue(stage.wanted(id).stream().anyMatch(t -> t.node().equals(bad)), "it is forgiven");
+    clusterFixture.advanceTime(Duration.ofMinutes(6));
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(spec, 4));
+    clusterFixture.settle();
+    assertTrue(
+        clusterFixture.liveTasks(id).stream().anyMatch(t -> t.node().equals(bad)),
+        "it is forgiven");
   }
 
   @Test
   void failingNodeIsUsedIfItIsTheOnlyNode() {
-    NodeId bad = stage.node("bad");
+    NodeId bad = clusterFixture.node("bad");
     ServiceId id =
-        stage.service(
-            Specs.restart(Specs.replicated("web", 1), RestartCondition.ANY, Duration.ZERO));
+        clusterFixture.service(
+            ServiceSpecFixtures.restart(
+                ServiceSpecFixtures.replicated("web", 1), RestartCondition.ANY, Duration.ZERO));
     for (int i = 0; i < 7; i++) {
-      stage.settle();
-      stage.pass(Duration.ofSeconds(40));
-      stage.report(stage.only(stage.wanted(id)).id(), TaskState.FAILED);
+      clusterFixture.settle();
+      clusterFixture.advanceTime(Duration.ofSeconds(40));
+      clusterFixture.report(
+          clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.FAILED);
     }
-    stage.settle();
-    stage.pass(Duration.ofSeconds(40));
-    assertEquals(bad, stage.only(stage.wanted(id)).node());
+    clusterFixture.settle();
+    clusterFixture.advanceTime(Duration.ofSeconds(40));
+    assertEquals(bad, clusterFixture.only(clusterFixture.liveTasks(id)).node());
   }
 
   @Test
   void pendingTaskReservesResourcesFromItsOwnSpec() {
-    stage.node("n", 2, spec -> spec);
-    ServiceId full = stage.service(Specs.cpus(Specs.replicated("full", 1), 2));
-    stage.settle();
-    ServiceSpec large = Specs.cpus(Specs.replicated("web", 1), 2);
-    ServiceId id = stage.service(large);
-    stage.settle();
-    Task waiting = stage.only(stage.wanted(id));
+    clusterFixture.node("n", 2, spec -> spec);
+    ServiceId full =
+        clusterFixture.service(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("full", 1), 2));
+    clusterFixture.settle();
+    ServiceSpec large = ServiceSpecFixtures.cpus(ServiceSpecFixtures.replicated("web", 1), 2);
+    ServiceId id = clusterFixture.service(large);
+    clusterFixture.settle();
+    Task waiting = clusterFixture.only(clusterFixture.liveTasks(id));
     // The newest spec reserves nothing, but the pending task still does.
-    stage.apply(new dev.swarm.core.store.Change.PutService(withSpec(id, Specs.cpus(large, 0))));
-    stage.carryOut(stage.look(new WaitingKey(id)));
-    assertEquals(TaskState.PENDING, stage.task(waiting.id()).state());
-    assertEquals(2_000_000_000, stage.snapshot().tasksOn(new NodeId("n")).load().nanoCpus());
-    stage.report(stage.only(stage.wanted(full)).id(), TaskState.COMPLETE);
-    stage.carryOut(stage.look(new WaitingKey(id)));
-    assertEquals(TaskState.ASSIGNED, stage.task(waiting.id()).state());
+    clusterFixture.apply(
+        new dev.swarm.core.store.Change.PutService(
+            withSpec(id, ServiceSpecFixtures.cpus(large, 0))));
+    clusterFixture.carryOut(clusterFixture.reconcileKey(new WaitingKey(id)));
+    assertEquals(TaskState.PENDING, clusterFixture.task(waiting.id()).state());
+    assertEquals(
+        2_000_000_000, clusterFixture.snapshot().tasksOn(new NodeId("n")).load().nanoCpus());
+    clusterFixture.report(
+        clusterFixture.only(clusterFixture.liveTasks(full)).id(), TaskState.COMPLETE);
+    clusterFixture.carryOut(clusterFixture.reconcileKey(new WaitingKey(id)));
+    assertEquals(TaskState.ASSIGNED, clusterFixture.task(waiting.id()).state());
   }
 
   private dev.swarm.core.model.Service withSpec(ServiceId id, ServiceSpec spec) {
-    var old = stage.service(id);
+    var old = clusterFixture.service(id);
     return old.withSpec(
-        spec, old.endpoint(), stage.snapshot().index() + 1, java.util.Optional.of(old.spec()));
+        spec,
+        old.endpoint(),
+        clusterFixture.snapshot().index() + 1,
+        java.util.Optional.of(old.spec()));
   }
 
   @Test
   void twoPendingTasksDoNotOvercommitOneNode() {
-    NodeId node = stage.node("n", 3, spec -> spec);
-    stage.availability(node, Availability.ACTIVE);
+    NodeId node = clusterFixture.node("n", 3, spec -> spec);
+    clusterFixture.availability(node, Availability.ACTIVE);
     ServiceSpec spec =
-        Specs.update(
-            Specs.cpus(Specs.global("everywhere"), 2), u -> u.setOrder(UpdateOrder.START_FIRST));
-    ServiceId id = stage.service(spec);
-    stage.settle();
-    stage.report(stage.only(stage.wanted(id)).id(), TaskState.RUNNING);
-    stage.update(id, Specs.image(spec, "two"));
-    stage.settle();
-    assertEquals(2, stage.wanted(id).size(), "the new one waits for room");
-    stage.apply(
+        ServiceSpecFixtures.update(
+            ServiceSpecFixtures.cpus(ServiceSpecFixtures.global("everywhere"), 2),
+            u -> u.setOrder(UpdateOrder.START_FIRST));
+    ServiceId id = clusterFixture.service(spec);
+    clusterFixture.settle();
+    clusterFixture.report(
+        clusterFixture.only(clusterFixture.liveTasks(id)).id(), TaskState.RUNNING);
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    clusterFixture.settle();
+    assertEquals(2, clusterFixture.liveTasks(id).size(), "the new one waits for room");
+    clusterFixture.apply(
         new dev.swarm.core.store.Change.CreateTask(
             new dev.swarm.core.model.TaskId("extra"),
             id,
@@ -207,24 +232,26 @@ class SchedulerTest {
             node,
             TaskState.RUNNING,
             false));
-    stage.report(stage.wanted(id).getFirst().id(), TaskState.COMPLETE);
-    stage.settle();
-    assertTrue(stage.snapshot().tasksOn(node).load().nanoCpus() <= 3_000_000_000L);
+    clusterFixture.report(clusterFixture.liveTasks(id).getFirst().id(), TaskState.COMPLETE);
+    clusterFixture.settle();
+    assertTrue(clusterFixture.snapshot().tasksOn(node).load().nanoCpus() <= 3_000_000_000L);
   }
 
   @Test
   void hostPortIsAssignedOncePerNode() {
-    stage.node("a");
-    stage.node("b");
-    ServiceId first = stage.service(Specs.port(Specs.replicated("first", 3), 8080));
-    stage.settle();
+    clusterFixture.node("a");
+    clusterFixture.node("b");
+    ServiceId first =
+        clusterFixture.service(
+            ServiceSpecFixtures.port(ServiceSpecFixtures.replicated("first", 3), 8080));
+    clusterFixture.settle();
     List<NodeId> nodes =
-        stage.wanted(first).stream().map(Task::node).filter(n -> !n.isNone()).toList();
+        clusterFixture.liveTasks(first).stream().map(Task::node).filter(n -> !n.isNone()).toList();
     assertEquals(2, nodes.size());
     assertNotEquals(nodes.get(0), nodes.get(1));
     assertEquals(
         "no suitable node (host-mode port already in use on 2 nodes)",
-        stage.wanted(first).stream()
+        clusterFixture.liveTasks(first).stream()
             .filter(t -> t.node().isNone())
             .findFirst()
             .orElseThrow()
@@ -234,15 +261,22 @@ class SchedulerTest {
 
   @Test
   void globalServiceObeysConstraintAndResourceFilters() {
-    NodeId small = stage.node("small", 1, spec -> spec);
-    stage.node("big", 2, spec -> spec);
-    stage.label(stage.node("other", 2, spec -> spec), "zone", "b");
+    NodeId small = clusterFixture.node("small", 1, spec -> spec);
+    clusterFixture.node("big", 2, spec -> spec);
+    clusterFixture.label(clusterFixture.node("other", 2, spec -> spec), "zone", "b");
     ServiceId id =
-        stage.service(Specs.constraint(Specs.cpus(Specs.global("all"), 2), "node.labels.zone!=b"));
-    stage.settle();
-    assertEquals(2, stage.wanted(id).size()); // no task on the node that the constraint excludes
+        clusterFixture.service(
+            ServiceSpecFixtures.constraint(
+                ServiceSpecFixtures.cpus(ServiceSpecFixtures.global("all"), 2),
+                "node.labels.zone!=b"));
+    clusterFixture.settle();
+    assertEquals(
+        2, clusterFixture.liveTasks(id).size()); // no task on the node that the constraint excludes
     Task waits =
-        stage.wanted(id).stream().filter(task -> task.node().equals(small)).findAny().orElseThrow();
+        clusterFixture.liveTasks(id).stream()
+            .filter(task -> task.node().equals(small))
+            .findAny()
+            .orElseThrow();
     assertEquals(TaskState.PENDING, waits.state());
     assertEquals("no suitable node (insufficient resources on 1 node)", waits.status().err());
   }

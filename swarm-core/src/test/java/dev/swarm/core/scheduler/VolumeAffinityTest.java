@@ -12,8 +12,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
@@ -27,79 +27,82 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that a replacement task returns to the node that last held its slot's node-local volume.
  */
 class VolumeAffinityTest {
-  private static final ServiceSpec DB = Specs.volume(Specs.replicated("db", 1), "pgdata");
+  private static final ServiceSpec DB =
+      ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "pgdata");
 
-  private final Stage stage = new Stage();
-  private final NodeId home = stage.node("home");
+  private final ClusterFixture clusterFixture = new ClusterFixture();
+  private final NodeId home = clusterFixture.node("home");
 
   /** Runs the service on a node that is busier than the one that joins afterwards. */
   private ServiceId start(ServiceSpec spec) {
-    stage.running(Specs.replicated("other", 3));
-    ServiceId id = stage.running(spec);
-    stage.node("empty");
+    clusterFixture.running(ServiceSpecFixtures.replicated("other", 3));
+    ServiceId id = clusterFixture.running(spec);
+    clusterFixture.node("empty");
     return id;
   }
 
   private Task current(ServiceId id) {
-    return stage.only(stage.wanted(id));
+    return clusterFixture.only(clusterFixture.liveTasks(id));
   }
 
   private void crash(ServiceId id) {
-    stage.report(current(id).id(), TaskState.FAILED);
-    stage.settle();
+    clusterFixture.report(current(id).id(), TaskState.FAILED);
+    clusterFixture.settle();
   }
 
   @ParameterizedTest
   @CsvSource({"6,0", "6,1", "6,5", "5,0", "5,1", "5,5"})
   void crashLoopingTaskStaysOnVolumeNodeWithAnyHistoryLimit(int level, int limit) {
-    stage.cluster(level, limit);
+    clusterFixture.cluster(level, limit);
     ServiceId id = start(DB);
     for (int i = 0; i < 8; i++) {
       crash(id);
-      stage.failOver();
-      stage.report(current(id).id(), TaskState.REJECTED); // the next task gets its node later
-      stage.settle();
-      stage.pass(RestartDelay.MAX);
-      stage.run();
+      clusterFixture.failOver();
+      clusterFixture.report(
+          current(id).id(), TaskState.REJECTED); // the next task gets its node later
+      clusterFixture.settle();
+      clusterFixture.advanceTime(RestartDelay.MAX);
+      clusterFixture.run();
       assertEquals(home, current(id).node());
     }
-    assertEquals(Math.max(1, limit), stage.tasks(id).size());
-    assertEquals(level < FeatureLevel.SAFE_FAILOVER, stage.snapshot().volumeNodes().isEmpty());
-    assertFalse(stage.shown(current(id).id()).getReason().contains("stayed behind"));
+    assertEquals(Math.max(1, limit), clusterFixture.tasks(id).size());
+    assertEquals(
+        level < FeatureLevel.SAFE_FAILOVER, clusterFixture.snapshot().volumeNodes().isEmpty());
+    assertFalse(clusterFixture.apiTask(current(id).id()).getReason().contains("stayed behind"));
   }
 
   @Test
   void volumeLocationSurvivesScaleToZeroUntilServiceIsRemoved() {
     ServiceId id = start(DB);
-    stage.update(id, Specs.replicas(DB, 0));
-    stage.run();
-    stage.failOver();
-    stage.update(id, DB);
-    stage.run();
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(DB, 0));
+    clusterFixture.run();
+    clusterFixture.failOver();
+    clusterFixture.update(id, DB);
+    clusterFixture.run();
     assertEquals(home, current(id).node());
-    stage.apply(new Change.RemoveService(id));
-    stage.run();
-    assertTrue(stage.snapshot().volumeNodes().isEmpty());
+    clusterFixture.apply(new Change.RemoveService(id));
+    clusterFixture.run();
+    assertTrue(clusterFixture.snapshot().volumeNodes().isEmpty());
   }
 
   @Test
   void volumeOfTaskFromOlderFeatureLevelIsRecordedOnStop() {
-    stage.cluster(FeatureLevel.INVITATIONS, 0);
+    clusterFixture.cluster(FeatureLevel.INVITATIONS, 0);
     ServiceId id = start(DB);
-    stage.cluster(FeatureLevel.SAFE_FAILOVER, 0);
-    stage.update(id, Specs.replicas(DB, 0));
-    stage.run();
-    stage.update(id, DB);
-    stage.run();
+    clusterFixture.cluster(FeatureLevel.SAFE_FAILOVER, 0);
+    clusterFixture.update(id, ServiceSpecFixtures.replicas(DB, 0));
+    clusterFixture.run();
+    clusterFixture.update(id, DB);
+    clusterFixture.run();
     assertEquals(home, current(id).node());
   }
 
   @Test
   void updateStaysOnTheVolumeAlthoughTheOldTaskHoldsTheHostPort() {
-    ServiceSpec spec = Specs.port(DB, 5432);
+    ServiceSpec spec = ServiceSpecFixtures.port(DB, 5432);
     ServiceId id = start(spec);
-    stage.update(id, Specs.image(spec, "two"));
-    stage.run();
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    clusterFixture.run();
     assertEquals("two", current(id).template().spec().getContainer().getImage());
     assertEquals(home, current(id).node());
   }
@@ -108,15 +111,15 @@ class VolumeAffinityTest {
   @EnumSource(names = {"UNKNOWN", "DISCONNECTED"})
   void updateWaitsForAVolumeNodeThatHasNotRegisteredYet(Node.State state) {
     ServiceId id = start(DB);
-    stage.state(home, state);
-    stage.update(id, Specs.image(DB, "two"));
-    stage.settle();
-    stage.pass(Duration.ofSeconds(50));
+    clusterFixture.state(home, state);
+    clusterFixture.update(id, ServiceSpecFixtures.image(DB, "two"));
+    clusterFixture.settle();
+    clusterFixture.advanceTime(Duration.ofSeconds(50));
     assertEquals(
         "waiting for node home, which has volume pgdata",
-        stage.wanted(id).getLast().status().err());
-    stage.state(home, Node.State.READY);
-    stage.run();
+        clusterFixture.liveTasks(id).getLast().status().err());
+    clusterFixture.state(home, Node.State.READY);
+    clusterFixture.run();
     assertEquals(home, current(id).node());
     assertEquals(TaskState.RUNNING, current(id).state());
   }
@@ -124,26 +127,26 @@ class VolumeAffinityTest {
   @Test
   void taskThatEndedWithItsNodeWaitsForTheRescheduleDelay() {
     ServiceId id = start(DB);
-    stage.state(home, Node.State.DISCONNECTED);
+    clusterFixture.state(home, Node.State.DISCONNECTED);
     crash(id);
-    stage.pass(Duration.ofMinutes(1));
-    stage.state(home, Node.State.DOWN);
-    stage.pass(RescheduleDelay.LOCAL_VOLUME.minusMillis(1));
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
+    clusterFixture.state(home, Node.State.DOWN);
+    clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME.minusMillis(1));
     assertTrue(current(id).isUnscheduled());
-    stage.pass(Duration.ofMillis(1));
+    clusterFixture.advanceTime(Duration.ofMillis(1));
     assertEquals(new NodeId("empty"), current(id).node());
   }
 
   @Test
   void drainedTaskReportsAbandonedVolumeAndStaysOnNewNode() {
     ServiceId id = start(DB);
-    stage.availability(home, Availability.DRAIN);
-    stage.run();
-    stage.failOver();
+    clusterFixture.availability(home, Availability.DRAIN);
+    clusterFixture.run();
+    clusterFixture.failOver();
     assertEquals(
         "replaces a task: node drained: home; volume pgdata stayed behind on node home",
-        stage.shown(current(id).id()).getReason());
-    stage.availability(home, Availability.ACTIVE);
+        clusterFixture.apiTask(current(id).id()).getReason());
+    clusterFixture.availability(home, Availability.ACTIVE);
     crash(id);
     assertEquals(new NodeId("empty"), current(id).node());
   }
@@ -151,9 +154,9 @@ class VolumeAffinityTest {
   @Test
   void taskRescheduledFromADownNodeSaysThatTheVolumeStayedBehind() {
     ServiceId id = start(DB);
-    stage.state(home, Node.State.DOWN);
-    stage.pass(RescheduleDelay.LOCAL_VOLUME);
-    String reason = stage.shown(current(id).id()).getReason();
+    clusterFixture.state(home, Node.State.DOWN);
+    clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME);
+    String reason = clusterFixture.apiTask(current(id).id()).getReason();
     assertTrue(reason.endsWith("; volume pgdata stayed behind on node home"), reason);
   }
 }

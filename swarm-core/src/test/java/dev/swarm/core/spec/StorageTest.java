@@ -3,7 +3,7 @@ package dev.swarm.core.spec;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.swarm.core.stage.Specs;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -46,7 +46,9 @@ class StorageTest {
 
   @Test
   void localVolumeOutranksABindMount() {
-    ServiceSpec spec = Specs.bind(Specs.volume(Specs.replicated("db", 1), "data"), "/srv");
+    ServiceSpec spec =
+        ServiceSpecFixtures.bind(
+            ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "data"), "/srv");
     assertEquals(Storage.LOCAL, Storage.of(spec.getTask()));
   }
 
@@ -59,7 +61,9 @@ class StorageTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "30", "-1s", "1d", "Never", "5m ", "8761h", "99999999999999999999h"})
   void malformedDelayIsRejected(String text) {
-    ServiceSpec spec = Specs.label(Specs.replicated("db", 1), RescheduleDelay.LABEL, text);
+    ServiceSpec spec =
+        ServiceSpecFixtures.label(
+            ServiceSpecFixtures.replicated("db", 1), RescheduleDelay.LABEL, text);
     assertFalse(RescheduleDelay.isValid(spec.getAnnotations()));
   }
 }

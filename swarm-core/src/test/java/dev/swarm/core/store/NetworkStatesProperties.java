@@ -33,10 +33,10 @@ class NetworkStatesProperties {
 
   @Property(tries = 150)
   void incrementalUpdateEqualsFullRecomputation(@ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     NetworkStates states = NetworkStates.EMPTY;
     for (int number : numbers) {
-      Snapshot.Step step = script.play(script.next(number));
+      Snapshot.Step step = randomChangeGenerator.play(randomChangeGenerator.next(number));
       states = states.after(step.snapshot(), List.of(step.delta())).states();
       assertSame(NetworkStates.of(step.snapshot()), states);
     }
@@ -44,10 +44,10 @@ class NetworkStatesProperties {
 
   @Property(tries = 100)
   void reportedChangesEqualDiffOfNetworkStates(@ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     NetworkStates states = NetworkStates.EMPTY;
     for (int number : numbers) {
-      Snapshot.Step played = script.play(script.next(number));
+      Snapshot.Step played = randomChangeGenerator.play(randomChangeGenerator.next(number));
       NetworkStates.Step step = states.after(played.snapshot(), List.of(played.delta()));
       Map<String, NetworkChange> differences = new TreeMap<>();
       for (Map.Entry<String, NetworkState> entry : step.states().networks().entries()) {
@@ -64,11 +64,11 @@ class NetworkStatesProperties {
   /** A node's view contains exactly the networks that list the node as a member. */
   @Property(tries = 100)
   void nodeSeesExactlyTheNetworksItIsMemberOf(@ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     for (int number : numbers) {
-      script.play(script.next(number));
+      randomChangeGenerator.play(randomChangeGenerator.next(number));
     }
-    Snapshot snapshot = script.snapshot();
+    Snapshot snapshot = randomChangeGenerator.snapshot();
     NetworkStates states = NetworkStates.of(snapshot);
     for (NodeId node : snapshot.nodes().keys()) {
       Set<String> seen = new HashSet<>();

@@ -14,7 +14,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.NodePort;
-import dev.swarm.core.stage.Plain;
+import dev.swarm.core.stage.SnapshotContents;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,36 +35,37 @@ class SnapshotProperties {
 
   @Property(tries = 120)
   void indexesMatchRecomputationFromObjects(@ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     for (int number : numbers) {
-      script.play(script.next(number));
-      check(script.snapshot());
+      randomChangeGenerator.play(randomChangeGenerator.next(number));
+      check(randomChangeGenerator.snapshot());
     }
   }
 
   @Property(tries = 120)
   void applyingBatchEqualsApplyingChangesOneByOne(@ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     for (int number : numbers) {
-      Script.Entry entry = script.next(number);
-      Snapshot oneByOne = script.snapshot();
+      RandomChangeGenerator.Entry entry = randomChangeGenerator.next(number);
+      Snapshot oneByOne = randomChangeGenerator.snapshot();
       for (Change change : entry.changes()) {
         oneByOne = oneByOne.apply(entry.index(), entry.at(), List.of(change)).snapshot();
       }
-      script.play(entry);
-      assertEquals(Plain.of(script.snapshot()), Plain.of(oneByOne));
+      randomChangeGenerator.play(entry);
+      assertEquals(
+          SnapshotContents.of(randomChangeGenerator.snapshot()), SnapshotContents.of(oneByOne));
     }
   }
 
   @Property(tries = 100)
   void taskStateNeverRegressesAndNodeAndSlotNeverChange(
       @ForAll @Size(max = 60) List<Integer> numbers) {
-    Script script = new Script();
+    RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     for (int number : numbers) {
-      Snapshot before = script.snapshot();
-      Delta delta = script.play(script.next(number)).delta();
+      Snapshot before = randomChangeGenerator.snapshot();
+      Delta delta = randomChangeGenerator.play(randomChangeGenerator.next(number)).delta();
       for (Task task : before.tasks().values()) {
-        Task after = script.snapshot().tasks().get(task.id());
+        Task after = randomChangeGenerator.snapshot().tasks().get(task.id());
         if (after != null) {
           assertFalse(after.state().isBefore(task.state()));
           assertFalse(after.desired().isBefore(task.desired()));
@@ -72,7 +73,7 @@ class SnapshotProperties {
           assertEquals(task.slot(), after.slot());
         }
       }
-      checkDelta(before, script.snapshot(), delta);
+      checkDelta(before, randomChangeGenerator.snapshot(), delta);
     }
   }
 
@@ -99,7 +100,7 @@ class SnapshotProperties {
   private static void check(Snapshot snapshot) {
     assertEquals(
         snapshot.services().stream().collect(Collectors.toMap(Service::name, Service::id)),
-        Plain.of(snapshot.servicesByName()));
+        SnapshotContents.of(snapshot.servicesByName()));
     assertEquals(
         ids(
             snapshot.services().stream()
@@ -150,7 +151,8 @@ class SnapshotProperties {
     snapshot
         .addresses()
         .entries()
-        .forEach(entry -> indexed.put(entry.getKey(), Plain.of(entry.getValue().taken())));
+        .forEach(
+            entry -> indexed.put(entry.getKey(), SnapshotContents.of(entry.getValue().taken())));
     assertEquals(held, indexed);
     snapshot
         .addresses()
@@ -270,9 +272,9 @@ class SnapshotProperties {
     }
     assertEquals(nanoCpus, index.load().nanoCpus());
     assertEquals(active, index.load().active());
-    assertEquals(perService, Plain.of(index.load().perService()));
-    assertEquals(ports, Plain.of(index.load().ports()));
-    assertEquals(generic, Plain.of(index.load().generic()));
+    assertEquals(perService, SnapshotContents.of(index.load().perService()));
+    assertEquals(ports, SnapshotContents.of(index.load().ports()));
+    assertEquals(generic, SnapshotContents.of(index.load().generic()));
   }
 
   private static <T> Set<T> ids(List<T> ids) {

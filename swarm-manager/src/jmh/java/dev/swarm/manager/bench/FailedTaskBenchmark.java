@@ -53,8 +53,8 @@ public class FailedTaskBenchmark {
 
   @Setup
   public void build() {
-    before = Scenario.running(replicas, 10);
-    victim = new TaskId(Scenario.id('t', replicas / 2));
+    before = BenchmarkClusters.running(replicas, 10);
+    victim = new TaskId(BenchmarkClusters.id('t', replicas / 2));
     Task task = before.tasks().find(victim).orElseThrow();
     slot = new SlotKey(task.serviceId(), new Slot.Replica(replicas / 2));
   }

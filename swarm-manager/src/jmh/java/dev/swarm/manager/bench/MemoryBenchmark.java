@@ -38,7 +38,7 @@ public class MemoryBenchmark {
   @Benchmark
   public Snapshot runningTasks(Heap heap) {
     long before = used();
-    Snapshot snapshot = Scenario.running(TASKS, 1000);
+    Snapshot snapshot = BenchmarkClusters.running(TASKS, 1000);
     heap.bytesPerTask = (double) (used() - before) / TASKS;
     return snapshot;
   }

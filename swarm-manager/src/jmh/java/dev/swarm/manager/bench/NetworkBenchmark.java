@@ -117,14 +117,14 @@ public class NetworkBenchmark {
     settle();
     commit(cluster());
     for (int i = 0; i < NODES; i++) {
-      NodeId node = new NodeId(Scenario.id('n', i));
-      Follower follower = new Follower(node);
+      NodeId node = new NodeId(BenchmarkClusters.id('n', i));
+      SubscribedNode subscribedNode = new SubscribedNode(node);
       Cancellable _ =
           dispatcher.session(
               node,
               "192.0.%d.%d".formatted(i >> 8, i & 255),
               SessionRequest.newBuilder().setDescription(description()).build(),
-              follower);
+              subscribedNode);
       settle();
     }
     if (told < NODES) {
@@ -160,7 +160,7 @@ public class NetworkBenchmark {
       changes.add(
           new Change.PutNode(
               new Node(
-                      new NodeId(Scenario.id('n', i)),
+                      new NodeId(BenchmarkClusters.id('n', i)),
                       Meta.NONE,
                       NodeSpec.getDefaultInstance(),
                       description(),
@@ -177,13 +177,16 @@ public class NetworkBenchmark {
     changes.add(
         new Change.PutService(Service.create(web, spec.build(), Endpoint.getDefaultInstance(), 1)));
     for (int i = 0; i < TASKS; i++) {
-      TaskId id = new TaskId(Scenario.id('t', i));
+      TaskId id = new TaskId(BenchmarkClusters.id('t', i));
       changes.add(
           new Change.CreateTask(
               id, web, new Slot.Replica(i + 1), NodeId.NONE, TaskState.RUNNING, false));
       changes.add(
           new Change.AssignTask(
-              id, new NodeId(Scenario.id('n', i % NODES)), List.of(place(NODES + i)), List.of()));
+              id,
+              new NodeId(BenchmarkClusters.id('n', i % NODES)),
+              List.of(place(NODES + i)),
+              List.of()));
     }
     return changes;
   }
@@ -197,10 +200,10 @@ public class NetworkBenchmark {
   }
 
   /** A simulated node that subscribes to network updates as soon as it has a session. */
-  private final class Follower implements StreamReceiver<SessionMessage> {
+  private final class SubscribedNode implements StreamReceiver<SessionMessage> {
     private final NodeId node;
 
-    Follower(NodeId node) {
+    SubscribedNode(NodeId node) {
       this.node = node;
     }
 
@@ -243,7 +246,7 @@ public class NetworkBenchmark {
     long before = told;
     long start = System.nanoTime();
     for (int i = 0; i < CHANGES; i++, next++) {
-      TaskId task = new TaskId(Scenario.id('t', next % TASKS));
+      TaskId task = new TaskId(BenchmarkClusters.id('t', next % TASKS));
       commit(
           List.of(
               next < TASKS

@@ -37,33 +37,35 @@ public class SchedulingBenchmark {
 
   private int tasks;
   private byte[] image = new byte[0];
-  private Harness harness;
+  private ControlLoopHarness controlLoopHarness;
   private Snapshot result = Snapshot.EMPTY;
 
   @Setup(Level.Trial)
   public void build() {
     String[] parts = tasksOnNodes.split("/", 2);
     tasks = Integer.parseInt(parts[0]);
-    image = Scenario.image(Scenario.pending(tasks, Integer.parseInt(parts[1]), constraint));
+    image =
+        BenchmarkClusters.image(
+            BenchmarkClusters.pending(tasks, Integer.parseInt(parts[1]), constraint));
   }
 
   @Setup(Level.Iteration)
   public void restore() {
-    harness = new Harness(image, snapshot -> snapshot.waiting().isEmpty());
+    controlLoopHarness = new ControlLoopHarness(image, snapshot -> snapshot.waiting().isEmpty());
   }
 
   @Benchmark
   public Snapshot schedule() throws InterruptedException {
-    result = harness.run();
+    result = controlLoopHarness.run();
     return result;
   }
 
   @TearDown(Level.Iteration)
   public void check() {
-    harness.close();
-    Scenario.check(result, tasks, constraint);
+    controlLoopHarness.close();
+    BenchmarkClusters.check(result, tasks, constraint);
     // Two states of a million tasks do not fit into the benchmark's heap limit.
     result = Snapshot.EMPTY;
-    harness = null;
+    controlLoopHarness = null;
   }
 }

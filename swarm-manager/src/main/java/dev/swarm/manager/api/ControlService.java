@@ -77,25 +77,25 @@ import java.util.List;
  * Implements the Control gRPC service for operators. Writes are submitted to the control loop, and
  * reads are served from the latest committed state.
  */
-public final class ControlService extends UnavailableControl {
+public final class ControlService extends UnsupportedControlMethods {
   private final Requests requests;
-  private final Reads reads;
+  private final LinearizableReader linearizableReader;
   private final ControlSettings settings;
 
   public ControlService(Requests requests, ControlSettings settings) {
     this.requests = requests;
-    this.reads = new Reads(requests, settings.answers());
+    this.linearizableReader = new LinearizableReader(requests, settings.answers());
     this.settings = settings;
   }
 
   @Override
   public void getNode(GetNodeRequest request, StreamObserver<GetNodeResponse> observer) {
-    reads.query(s -> NodeQueries.get(s, request, settings.managers()), observer);
+    linearizableReader.query(s -> NodeQueries.get(s, request, settings.managers()), observer);
   }
 
   @Override
   public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> observer) {
-    reads.list(s -> NodeQueries.list(s, request, settings.managers()), observer);
+    linearizableReader.list(s -> NodeQueries.list(s, request, settings.managers()), observer);
   }
 
   @Override
@@ -110,12 +110,12 @@ public final class ControlService extends UnavailableControl {
 
   @Override
   public void getTask(GetTaskRequest request, StreamObserver<GetTaskResponse> observer) {
-    reads.query(s -> TaskControl.get(s, request), observer);
+    linearizableReader.query(s -> TaskControl.get(s, request), observer);
   }
 
   @Override
   public void listTasks(ListTasksRequest request, StreamObserver<ListTasksResponse> observer) {
-    reads.list(s -> TaskControl.list(s, request), observer);
+    linearizableReader.list(s -> TaskControl.list(s, request), observer);
   }
 
   @Override
@@ -125,13 +125,13 @@ public final class ControlService extends UnavailableControl {
 
   @Override
   public void getService(GetServiceRequest request, StreamObserver<GetServiceResponse> observer) {
-    reads.query(s -> ServiceQueries.get(s, request), observer);
+    linearizableReader.query(s -> ServiceQueries.get(s, request), observer);
   }
 
   @Override
   public void listServices(
       ListServicesRequest request, StreamObserver<ListServicesResponse> observer) {
-    reads.list(s -> ServiceQueries.list(s, request), observer);
+    linearizableReader.list(s -> ServiceQueries.list(s, request), observer);
   }
 
   @Override
@@ -155,18 +155,18 @@ public final class ControlService extends UnavailableControl {
   @Override
   public void listServiceStatuses(
       ListServiceStatusesRequest request, StreamObserver<ListServiceStatusesResponse> observer) {
-    reads.query(s -> ServiceQueries.statuses(s, request), observer);
+    linearizableReader.query(s -> ServiceQueries.statuses(s, request), observer);
   }
 
   @Override
   public void getNetwork(GetNetworkRequest request, StreamObserver<GetNetworkResponse> observer) {
-    reads.query(s -> NetworkControl.get(s, request), observer);
+    linearizableReader.query(s -> NetworkControl.get(s, request), observer);
   }
 
   @Override
   public void listNetworks(
       ListNetworksRequest request, StreamObserver<ListNetworksResponse> observer) {
-    reads.list(s -> NetworkControl.list(s, request), observer);
+    linearizableReader.list(s -> NetworkControl.list(s, request), observer);
   }
 
   @Override
@@ -183,14 +183,14 @@ public final class ControlService extends UnavailableControl {
 
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
-    reads.query(s -> ClusterControl.get(s, request), observer);
+    linearizableReader.query(s -> ClusterControl.get(s, request), observer);
   }
 
   @Override
   public void listClusters(
       ListClustersRequest request, StreamObserver<ListClustersResponse> observer) {
     List<String> setAside = settings.setAside().get();
-    reads.list(
+    linearizableReader.list(
         s -> ClusterControl.list(s, request).toBuilder().addAllSetAside(setAside).build(),
         observer);
   }
@@ -203,7 +203,7 @@ public final class ControlService extends UnavailableControl {
 
   @Override
   public void getSecret(GetSecretRequest request, StreamObserver<GetSecretResponse> observer) {
-    reads.query(s -> SecretControl.get(s, request), observer);
+    linearizableReader.query(s -> SecretControl.get(s, request), observer);
   }
 
   @Override
@@ -215,7 +215,7 @@ public final class ControlService extends UnavailableControl {
   @Override
   public void listSecrets(
       ListSecretsRequest request, StreamObserver<ListSecretsResponse> observer) {
-    reads.list(s -> SecretControl.list(s, request), observer);
+    linearizableReader.list(s -> SecretControl.list(s, request), observer);
   }
 
   @Override
@@ -232,7 +232,7 @@ public final class ControlService extends UnavailableControl {
 
   @Override
   public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> observer) {
-    reads.query(s -> ConfigControl.get(s, request), observer);
+    linearizableReader.query(s -> ConfigControl.get(s, request), observer);
   }
 
   @Override
@@ -244,7 +244,7 @@ public final class ControlService extends UnavailableControl {
   @Override
   public void listConfigs(
       ListConfigsRequest request, StreamObserver<ListConfigsResponse> observer) {
-    reads.list(s -> ConfigControl.list(s, request), observer);
+    linearizableReader.list(s -> ConfigControl.list(s, request), observer);
   }
 
   @Override

@@ -64,7 +64,7 @@ public final class Replies {
         });
   }
 
-  static <R> void notYet(String what, StreamObserver<R> observer) {
+  static <R> void unimplemented(String what, StreamObserver<R> observer) {
     observer.onError(
         Status.UNIMPLEMENTED
             .withDescription(what + " are not available in this version")

@@ -24,7 +24,7 @@ final class WatchFilter {
       Set.of("node", "service", "task", "network", "cluster", "secret", "config");
 
   /** Valid kinds that never have objects in this implementation, and so produce no events. */
-  private static final Set<String> VACANT = Set.of("volume", "extension");
+  private static final Set<String> KINDS_WITHOUT_OBJECTS = Set.of("volume", "extension");
 
   private static final int ACTIONS =
       WatchActionKind.WATCH_ACTION_CREATE_VALUE
@@ -63,7 +63,7 @@ final class WatchFilter {
     if (wire.getKind().isEmpty()) {
       throw new IllegalArgumentException("invalid watch request: no kind of object specified");
     }
-    if (!KINDS.contains(wire.getKind()) && !VACANT.contains(wire.getKind())) {
+    if (!KINDS.contains(wire.getKind()) && !KINDS_WITHOUT_OBJECTS.contains(wire.getKind())) {
       throw new IllegalArgumentException(
           "invalid watch request: unknown kind of object \"" + wire.getKind() + "\"");
     }

@@ -24,7 +24,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private static final int WATCHERS_MAX = 1000;
 
   private final Executor executor;
-  private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+  private final List<WatchStream> watchers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
   /**
@@ -56,7 +56,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       return;
     }
     begin(
-        new Watcher(
+        new WatchStream(
             (ServerCallStreamObserver<WatchMessage>) observer,
             filter,
             request.getIncludeOldObject(),
@@ -64,9 +64,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase
             watchers::remove));
   }
 
-  private void begin(Watcher watcher) {
-    watchers.add(watcher);
-    watcher.begin();
+  private void begin(WatchStream watchStream) {
+    watchers.add(watchStream);
+    watchStream.begin();
     if (closed) {
       endAll("this manager is stopping");
     }
@@ -81,7 +81,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
     if (watchers.isEmpty()) {
       return;
     }
-    watchers.forEach(watcher -> watcher.offer(snapshot, deltas));
+    watchers.forEach(watchStream -> watchStream.offer(snapshot, deltas));
   }
 
   @Override
@@ -92,13 +92,14 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   }
 
   private void endAll(String why) {
-    watchers.forEach(watcher -> watcher.end(Status.ABORTED.withDescription(why)));
+    watchers.forEach(watchStream -> watchStream.end(Status.ABORTED.withDescription(why)));
   }
 
   @Override
   public void close() {
     closed = true;
     watchers.forEach(
-        watcher -> watcher.end(Status.UNAVAILABLE.withDescription("this manager is stopping")));
+        watchStream ->
+            watchStream.end(Status.UNAVAILABLE.withDescription("this manager is stopping")));
   }
 }

@@ -99,7 +99,7 @@ public final class BackupFile {
     InputStream summed = new SummedInput(in);
     BackupHead head = BackupHead.read(summed);
     if (isNewer(head)) {
-      rest(summed);
+      drain(summed);
       throw new IOException(
           "this backup was created by a newer version ("
               + head.fact(BackupHead.PROGRAM)
@@ -110,10 +110,10 @@ public final class BackupFile {
     } catch (DamagedBackupException e) {
       throw e;
     } catch (UnsealException e) {
-      rest(summed);
+      drain(summed);
       throw new IOException(WRONG_KEY, e);
     } catch (IOException | RuntimeException e) {
-      rest(summed);
+      drain(summed);
       throw new IOException("the swarm state in this backup cannot be read: " + Reason.of(e), e);
     }
   }
@@ -127,7 +127,7 @@ public final class BackupFile {
   }
 
   /** Reads to the end, which throws if the checksum is wrong. Damage explains any other error. */
-  private static void rest(InputStream summed) throws IOException {
+  private static void drain(InputStream summed) throws IOException {
     summed.transferTo(OutputStream.nullOutputStream());
   }
 
@@ -137,7 +137,7 @@ public final class BackupFile {
     InputStream sealed = new SealedInput(marked, sealer, head.bytes(), "the backup");
     InputStream state = new BufferedInputStream(new GZIPInputStream(sealed), BUFFER_BYTES);
     Snapshot read = ImageReader.read(state);
-    rest(state); // Only the last frame proves that nothing is missing.
+    drain(state); // Only the last frame proves that nothing is missing.
     return read;
   }
 }

@@ -61,10 +61,10 @@ public final class CertificateIssuer {
   private final Optional<Validity> validity;
   private final OutsideAuthority outside;
   private final Executor blocking;
-  private volatile @Nullable Loaded loaded;
+  private volatile @Nullable CachedAuthority cachedAuthority;
 
   /** Caches the parsed CA together with the root CA object that it was loaded from. */
-  private record Loaded(RootCA root, CertificateAuthority authority) {}
+  private record CachedAuthority(RootCA root, CertificateAuthority authority) {}
 
   /**
    * @param validity overrides the cluster spec, to allow lifetimes under an hour
@@ -234,7 +234,7 @@ public final class CertificateIssuer {
    * Returns whether the token is a join token of this cluster (even a used-up one) or a valid
    * readmission token. Also true if no cluster exists yet.
    */
-  boolean takes(IssueNodeCertificateRequest request) {
+  boolean isKnownToken(IssueNodeCertificateRequest request) {
     Snapshot now = requests.snapshot();
     Optional<Cluster> cluster = now.cluster();
     String token = request.getToken();
@@ -337,10 +337,10 @@ public final class CertificateIssuer {
    */
   private CertificateAuthority authority(Cluster cluster) throws CredentialException {
     RootCA root = cluster.object().getRootCa();
-    Loaded known = loaded;
+    CachedAuthority known = cachedAuthority;
     if (known == null || !known.root().equals(root)) {
-      known = new Loaded(root, authority(root));
-      loaded = known;
+      known = new CachedAuthority(root, authority(root));
+      cachedAuthority = known;
     }
     return known.authority();
   }

@@ -31,7 +31,7 @@ import javax.net.ssl.TrustManagerFactory;
  * manager's certificate and trusts servers signed by the cluster's root CA. Thread-safe.
  */
 public final class Cfssl implements OutsideAuthority {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int REPLY_BYTES_MAX = 1 << 20;
   private static final int TEXT_MAX = 300;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -49,7 +49,7 @@ public final class Cfssl implements OutsideAuthority {
     byte[] body = body(request, subject);
     try (HttpClient client =
         HttpClient.newBuilder()
-            .connectTimeout(PATIENCE)
+            .connectTimeout(TIMEOUT)
             .sslContext(tls(identity.current()))
             .build()) {
       for (URI address : addresses) {
@@ -87,7 +87,7 @@ public final class Cfssl implements OutsideAuthority {
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(address)
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body))
             .build();

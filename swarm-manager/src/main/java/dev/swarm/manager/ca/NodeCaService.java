@@ -57,7 +57,7 @@ public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
       IssueNodeCertificateRequest request, StreamObserver<IssueNodeCertificateResponse> out) {
     NodeId caller = Caller.currentNode();
     boolean joins = caller.isNone() || !request.getToken().isEmpty();
-    if (joins && !issuer.takes(request)) {
+    if (joins && !issuer.isKnownToken(request)) {
       Status wrong = guesses.wrong(CallerAddress.current());
       boolean comesBack = !request.getNodeId().isEmpty();
       out.onError(

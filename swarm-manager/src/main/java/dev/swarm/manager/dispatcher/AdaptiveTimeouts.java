@@ -67,9 +67,9 @@ final class AdaptiveTimeouts {
   }
 
   /** Accounts for one liveness check of this manager. */
-  void checked(PauseDetector.Passed passed) {
-    now = now.plus(passed.counted());
-    if (passed.delayed()) {
+  void checked(PauseDetector.ElapsedTime elapsedTime) {
+    now = now.plus(elapsedTime.counted());
+    if (elapsedTime.delayed()) {
       manager.raise(1, DELAY_SCORE_MAX);
     }
     nodes.values().removeIf(score -> score.value() == 0);

@@ -31,13 +31,13 @@ final class AgentSession {
    * Whether this is a native agent. Native agents hedge their heartbeats, so their timeout is
    * shorter.
    */
-  final boolean isOurAgent;
+  final boolean isNative;
 
   final StreamReceiver<SessionMessage> messages;
   private volatile long beats;
   private volatile HeartbeatPlan plan;
   private long beatsSeen;
-  private Duration silence = Duration.ZERO;
+  private Duration heartbeatAge = Duration.ZERO;
   private Duration overdueAfter = Duration.ZERO;
   private volatile boolean open = true;
   private @Nullable SentAssignments assigned;
@@ -45,7 +45,7 @@ final class AgentSession {
   SessionMessage lastSent = SessionMessage.getDefaultInstance();
 
   /** The tasks that the node reported after a restore, if it was asked. Any thread. */
-  volatile Optional<Returned> told = Optional.empty();
+  volatile Optional<Returned> reportedTasks = Optional.empty();
 
   /** Whether session messages list other workers as gossip peers. */
   boolean advertisesPeers;
@@ -56,7 +56,7 @@ final class AgentSession {
   private volatile boolean hostAnswers;
 
   /** Whether the forwarding manager was unreachable since the last heartbeat. */
-  private volatile boolean stranded;
+  private volatile boolean relayLost;
 
   private boolean suspect;
 
@@ -65,25 +65,25 @@ final class AgentSession {
       String id,
       String addr,
       NodeId relay,
-      boolean isOurAgent,
+      boolean isNative,
       HeartbeatPlan plan,
       StreamReceiver<SessionMessage> messages) {
     this.node = node;
     this.id = id;
     this.addr = addr;
     this.relay = relay;
-    this.isOurAgent = isOurAgent;
+    this.isNative = isNative;
     this.plan = plan;
     this.messages = messages;
   }
 
   /** Records a heartbeat that is answered with the period of {@code given}. From any thread. */
-  void beat(HeartbeatPlan given) {
+  void recordHeartbeat(HeartbeatPlan given) {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
     hostAnswers = false;
-    stranded = false;
+    relayLost = false;
   }
 
   /** The plan whose period the agent was last given; before that, the one at registration. */
@@ -103,30 +103,30 @@ final class AgentSession {
 
   /** Whether a heartbeat was late at the last check. */
   boolean isOverdue() {
-    return silence.compareTo(overdueAfter) > 0;
+    return heartbeatAge.compareTo(overdueAfter) > 0;
   }
 
   /**
    * Adds {@code counted} to the time since the last heartbeat, or resets it if one arrived, and
    * returns it.
    */
-  Duration stillSilent(Duration counted) {
-    return silent(beats == beatsSeen ? silence.plus(counted) : Duration.ZERO);
+  Duration advanceHeartbeatAge(Duration counted) {
+    return setHeartbeatAge(beats == beatsSeen ? heartbeatAge.plus(counted) : Duration.ZERO);
   }
 
   /**
    * Sets the time since the last heartbeat to {@code now}, regardless of the heartbeats received.
    */
-  Duration silent(Duration now) {
+  Duration setHeartbeatAge(Duration now) {
     overdueAfter = plan.period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
     beatsSeen = beats;
-    silence = now;
+    heartbeatAge = now;
     return now;
   }
 
   /** Returns the time since the last heartbeat, as of the last check. */
-  Duration silence() {
-    return silence;
+  Duration heartbeatAge() {
+    return heartbeatAge;
   }
 
   boolean isOpen() {
@@ -140,12 +140,12 @@ final class AgentSession {
     return fresh;
   }
 
-  void strand() {
-    stranded = true;
+  void markRelayLost() {
+    relayLost = true;
   }
 
-  boolean isStranded() {
-    return stranded;
+  boolean isRelayLost() {
+    return relayLost;
   }
 
   void hostAnswered() {

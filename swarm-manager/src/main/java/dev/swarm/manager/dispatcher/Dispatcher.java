@@ -68,12 +68,12 @@ public final class Dispatcher implements CommitListener {
   /**
    * How long gossip peers are advertised to a Docker Engine node, which contacts them immediately.
    */
-  static final Duration INTRODUCED_FOR = Duration.ofSeconds(5);
+  static final Duration ADVERTISE_PEERS_FOR = Duration.ofSeconds(5);
 
   /** The poll interval while waiting for nodes to report their tasks after a restore. */
-  private static final Duration TELL_LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration TASK_REPORT_POLL_INTERVAL = Duration.ofMillis(100);
 
-  private static final int TELL_LOOKS_MAX = 50;
+  private static final int TASK_REPORT_POLLS_MAX = 50;
   private static final int STATUSES_MAX = 10_000;
   private static final String NOT_LEADING = "this manager is not the leader";
   private static final String SESSION_INVALID = "session invalid";
@@ -83,11 +83,11 @@ public final class Dispatcher implements CommitListener {
   private final Clock clock;
   private final IdSource ids;
   private final AgentSessions sessions = new AgentSessions();
-  private final ChangesForAgents changes = new ChangesForAgents(sessions);
-  private final AgentTeller teller;
-  private final NodeNews news;
-  private final NodeWatch watch;
-  private final RateLimit registrations;
+  private final AgentChangeBuffer changes = new AgentChangeBuffer(sessions);
+  private final AgentNotifier notifier;
+  private final NativeNodeUpdater nativeUpdates;
+  private final NodeFailureDetector failureDetector;
+  private final RegistrationRateLimiter registrations;
   private final HeardBeats heard;
   private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
   private volatile boolean leading;
@@ -111,11 +111,12 @@ public final class Dispatcher implements CommitListener {
     this.events = events;
     this.clock = clock;
     this.ids = ids;
-    registrations = new RateLimit(clock::nanoTime);
+    registrations = new RegistrationRateLimiter(clock::nanoTime);
     heard = new HeardBeats(clock);
-    teller = new AgentTeller(control, sessions, managers);
-    news = new NodeNews(events);
-    watch = new NodeWatch(control, events, clock, sessions, () -> plan, probe, probes, ears);
+    notifier = new AgentNotifier(control, sessions, managers);
+    nativeUpdates = new NativeNodeUpdater(events);
+    failureDetector =
+        new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
 
   /** Returns the last heartbeat of each node. The caller must register it as a commit listener. */
@@ -157,16 +158,16 @@ public final class Dispatcher implements CommitListener {
     if (leads) {
       flush();
       replan();
-      watch.start();
+      failureDetector.start();
     } else {
-      watch.stop();
+      failureDetector.stop();
       endAll();
     }
   }
 
   private void endAll() {
     sessions.closeAll("node must disconnect");
-    news.clear();
+    nativeUpdates.clear();
   }
 
   /** Ends every session; nothing more is sent. */
@@ -180,7 +181,7 @@ public final class Dispatcher implements CommitListener {
     events.execute(
         () -> {
           if (leading) {
-            teller.sendSessions();
+            notifier.sendSessions();
           }
         });
   }
@@ -237,12 +238,13 @@ public final class Dispatcher implements CommitListener {
     NodeDescription description = request.getDescription();
     if (!registrations.permits(node, goesOn, clock.nanoTime())) {
       if (now != null) {
-        now.beat(now.plan()); // the node is alive, and this limit keeps it from sending heartbeats
+        now.recordHeartbeat(
+            now.plan()); // the node is alive, and this limit keeps it from sending heartbeats
       }
       receiver.closed("node " + node + " exceeded rate limit count of registrations");
       return;
     }
-    watch.registers(node);
+    failureDetector.registers(node);
     control
         .submit(NodeDecisions.register(node, description, addr))
         .whenComplete(
@@ -254,7 +256,7 @@ public final class Dispatcher implements CommitListener {
                       } else {
                         open(node, addr, relay, description, receiver);
                       }
-                      watch.registered(node);
+                      failureDetector.registered(node);
                     }));
   }
 
@@ -276,17 +278,17 @@ public final class Dispatcher implements CommitListener {
         new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
-    teller.sendSession(session, true);
+    notifier.sendSession(session, true);
     if (session.advertisesPeers) {
-      events.schedule(INTRODUCED_FOR, () -> introduced(session));
+      events.schedule(ADVERTISE_PEERS_FOR, () -> stopAdvertisingPeers(session));
     }
     LOG.debug("node {} registered from {}", node, addr);
   }
 
-  private void introduced(AgentSession session) {
+  private void stopAdvertisingPeers(AgentSession session) {
     session.advertisesPeers = false;
     if (session.isOpen() && leading) {
-      teller.sendSession(session, false);
+      notifier.sendSession(session, false);
     }
   }
 
@@ -297,7 +299,7 @@ public final class Dispatcher implements CommitListener {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
     HeartbeatPlan given = plan;
-    session.beat(given);
+    session.recordHeartbeat(given);
     heard.heard(node, request.getSentAtMillis());
     return CompletableFuture.completedFuture(
         HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(given.period())).build());
@@ -323,7 +325,7 @@ public final class Dispatcher implements CommitListener {
           }
           SentAssignments set = new SentAssignments(node, (task, why) -> refuse(node, task, why));
           session.startAssignments(set, receiver);
-          teller.tell(session, () -> receiver.next(set.complete(seen)));
+          notifier.sendOrDrop(session, () -> receiver.next(set.complete(seen)));
         });
     return () ->
         events.execute(
@@ -345,7 +347,7 @@ public final class Dispatcher implements CommitListener {
    * Opens a native node's single ordered stream of task assignments and network state. Any thread.
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
-    CompletableFuture<NodeFeed> feed = new CompletableFuture<>();
+    CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
     events.execute(
         () -> {
           AgentSession session = sessions.get(node, request.getSessionId());
@@ -358,12 +360,13 @@ public final class Dispatcher implements CommitListener {
           if (seen.holdsStill()) {
             return;
           }
-          teller.tell(session, () -> feed.complete(news.follow(session, set, seen, receiver)));
+          notifier.sendOrDrop(
+              session, () -> feed.complete(nativeUpdates.follow(session, set, seen, receiver)));
         });
     return new Following() {
       @Override
       public void resume() {
-        var _ = feed.thenAccept(opened -> events.execute(() -> news.resume(opened)));
+        var _ = feed.thenAccept(opened -> events.execute(() -> nativeUpdates.resume(opened)));
       }
 
       @Override
@@ -373,7 +376,7 @@ public final class Dispatcher implements CommitListener {
     };
   }
 
-  private void stop(NodeId node, NodeFeed feed) {
+  private void stop(NodeId node, NodeUpdateStream feed) {
     feed.stop();
     AgentSession session = sessions.get(node);
     if (session != null) {
@@ -388,7 +391,7 @@ public final class Dispatcher implements CommitListener {
         () -> {
           if (sessions.get(node, request.getSessionId()) == null) {
             answer.completeExceptionally(new RejectedException(Rejection.invalid(SESSION_INVALID)));
-          } else if (!news.applied(node, request.getIndex())) {
+          } else if (!nativeUpdates.applied(node, request.getIndex())) {
             answer.completeExceptionally(
                 new RejectedException(
                     Rejection.invalid(
@@ -408,7 +411,7 @@ public final class Dispatcher implements CommitListener {
     if (session == null) {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
-    session.told = Optional.of(ToldByNodes.read(node, request));
+    session.reportedTasks = Optional.of(TaskReportConverter.read(node, request));
     return CompletableFuture.completedFuture(TellTasksResponse.getDefaultInstance());
   }
 
@@ -418,19 +421,19 @@ public final class Dispatcher implements CommitListener {
    */
   public CompletionStage<List<Returned>> returned() {
     CompletableFuture<List<Returned>> all = new CompletableFuture<>();
-    events.execute(() -> collect(all, TELL_LOOKS_MAX));
+    events.execute(() -> collect(all, TASK_REPORT_POLLS_MAX));
     return all;
   }
 
   private void collect(CompletableFuture<List<Returned>> all, int looks) {
     List<Returned> told = new ArrayList<>();
     for (AgentSession session : sessions.all()) {
-      Optional<Returned> one = session.told;
+      Optional<Returned> one = session.reportedTasks;
       if (one.isPresent()) {
         told.add(one.get());
-      } else if (session.isOurAgent && session.isOpen() && seen.holdsStill()) {
+      } else if (session.isNative && session.isOpen() && seen.holdsStill()) {
         if (looks > 0) {
-          events.schedule(TELL_LOOK_EVERY, () -> collect(all, looks - 1));
+          events.schedule(TASK_REPORT_POLL_INTERVAL, () -> collect(all, looks - 1));
         } else {
           String why =
               "node "
@@ -460,7 +463,7 @@ public final class Dispatcher implements CommitListener {
         .thenApplyAsync(
             away -> {
               sessions.drop(session, "the node's daemon is stopping gracefully");
-              away.ifPresent(watch::takesBreak);
+              away.ifPresent(failureDetector::nodeDisconnected);
               return TakeBreakResponse.getDefaultInstance();
             },
             events::execute);
@@ -471,12 +474,12 @@ public final class Dispatcher implements CommitListener {
    * manager is not the leader. Any thread.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
-    return CompletableFuture.supplyAsync(watch::silences, events::execute);
+    return CompletableFuture.supplyAsync(failureDetector::silences, events::execute);
   }
 
   /** Stores the current leader's result of {@link #silences}. Any thread. */
   public void leaderSaid(Map<NodeId, Duration> silences) {
-    events.execute(() -> watch.leaderSaid(silences));
+    events.execute(() -> failureDetector.storeLeaderReport(silences));
   }
 
   private void refuse(NodeId node, TaskId task, String why) {
@@ -529,10 +532,10 @@ public final class Dispatcher implements CommitListener {
   // ---- updates to agents ----
 
   private void flush() {
-    ChangesForAgents.Changes changed = changes.take();
+    AgentChangeBuffer.Changes changed = changes.take();
     boolean held = seen.holdsStill();
     seen = changed.snapshot();
-    if (changed.anew() || (held && !seen.holdsStill())) {
+    if (changed.resync() || (held && !seen.holdsStill())) {
       endAll();
     }
     if (!changed.nodes().isEmpty() || changed.cluster()) {
@@ -541,20 +544,20 @@ public final class Dispatcher implements CommitListener {
     // Send the node before its tasks: Docker Engine needs the node's attachment to a task's
     // network.
     if (changed.cluster()) {
-      teller.sendSessions();
+      notifier.sendSessions();
     } else {
       for (NodeId id : changed.nodes()) {
         AgentSession session = sessions.get(id);
         if (session != null) {
-          teller.sendSession(session, false);
+          notifier.sendSession(session, false);
         }
       }
     }
-    tellNews(changed);
+    sendNativeUpdates(changed);
     for (var entry : changed.tasks().entrySet()) {
       AgentSession session = sessions.get(entry.getKey());
       if (session != null) {
-        teller.sendAssignments(session, seen, entry.getValue());
+        notifier.sendAssignments(session, seen, entry.getValue());
       }
     }
   }
@@ -563,9 +566,9 @@ public final class Dispatcher implements CommitListener {
    * Sends network updates. An internal error leaves the nodes' state unknown, so it closes all
    * sessions.
    */
-  private void tellNews(ChangesForAgents.Changes changed) {
+  private void sendNativeUpdates(AgentChangeBuffer.Changes changed) {
     try {
-      news.committed(changed.snapshot(), changed.deltas());
+      nativeUpdates.committed(changed.snapshot(), changed.deltas());
     } catch (RuntimeException | Error fault) {
       endAll();
       control

@@ -33,13 +33,14 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
     NodeId node = Caller.currentNode();
     String addr = CallerAddress.current();
     NodeId relay = Caller.currentRelay();
-    CallReceiver.stream(out, receiver -> dispatcher.session(node, addr, relay, request, receiver));
+    GrpcStreamAdapter.stream(
+        out, receiver -> dispatcher.session(node, addr, relay, request, receiver));
   }
 
   @Override
   public void assignments(AssignmentsRequest request, StreamObserver<AssignmentsMessage> out) {
     NodeId node = Caller.currentNode();
-    CallReceiver.stream(out, receiver -> dispatcher.assignments(node, request, receiver));
+    GrpcStreamAdapter.stream(out, receiver -> dispatcher.assignments(node, request, receiver));
   }
 
   @Override

@@ -20,16 +20,16 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class HeardBeats implements CommitListener {
   /** The lag of a node that does not send its time. */
-  private static final long UNTOLD = Long.MAX_VALUE;
+  private static final long UNKNOWN_LAG = Long.MAX_VALUE;
 
   /** The number of heartbeats per window. The lowest lag estimates the clock offset. */
   private static final int WINDOW = 16;
 
   /** The minimum number of heartbeats for an estimate. */
-  private static final int TELLING_MIN = 3;
+  private static final int SAMPLES_MIN = 3;
 
   private final Clock clock;
-  private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<NodeId, HeartbeatStats> heard = new ConcurrentHashMap<>();
 
   /**
    * A node's last heartbeat and minimum lag. The minimum is used because network delay only ever
@@ -39,18 +39,18 @@ public final class HeardBeats implements CommitListener {
    * @param lagMillis the minimum lag in this window
    * @param lagBefore the minimum lag in the previous window
    */
-  private record Heard(long atNanos, int beats, long lagMillis, long lagBefore) {
-    static final Heard NEVER = new Heard(0, 0, UNTOLD, UNTOLD);
+  private record HeartbeatStats(long atNanos, int beats, long lagMillis, long lagBefore) {
+    static final HeartbeatStats NEVER = new HeartbeatStats(0, 0, UNKNOWN_LAG, UNKNOWN_LAG);
 
-    Heard and(long now, long lag) {
+    HeartbeatStats and(long now, long lag) {
       return beats < WINDOW
-          ? new Heard(now, beats + 1, Math.min(lag, lagMillis), lagBefore)
-          : new Heard(now, 1, lag, lagMillis);
+          ? new HeartbeatStats(now, beats + 1, Math.min(lag, lagMillis), lagBefore)
+          : new HeartbeatStats(now, 1, lag, lagMillis);
     }
 
     Optional<Duration> clockAhead() {
       long lag = Math.min(lagMillis, lagBefore);
-      return lag == UNTOLD || (beats < TELLING_MIN && lagBefore == UNTOLD)
+      return lag == UNKNOWN_LAG || (beats < SAMPLES_MIN && lagBefore == UNKNOWN_LAG)
           ? Optional.empty()
           : Optional.of(Duration.ofMillis(-lag));
     }
@@ -64,9 +64,10 @@ public final class HeardBeats implements CommitListener {
    * @param sentAtMillis the send time by the node's clock; 0 if unknown
    */
   void heard(NodeId node, long sentAtMillis) {
-    long lag = sentAtMillis == 0 ? UNTOLD : clock.now().toEpochMilli() - sentAtMillis;
+    long lag = sentAtMillis == 0 ? UNKNOWN_LAG : clock.now().toEpochMilli() - sentAtMillis;
     heard.compute(
-        node, (id, known) -> (known == null ? Heard.NEVER : known).and(clock.nanoTime(), lag));
+        node,
+        (id, known) -> (known == null ? HeartbeatStats.NEVER : known).and(clock.nanoTime(), lag));
   }
 
   /** Returns the last heartbeat of every node that has sent one. */
@@ -81,7 +82,7 @@ public final class HeardBeats implements CommitListener {
     return Optional.ofNullable(heard.get(node)).map(this::ago);
   }
 
-  private Duration ago(Heard last) {
+  private Duration ago(HeartbeatStats last) {
     return Duration.ofNanos(Math.max(0, clock.nanoTime() - last.atNanos()));
   }
 

@@ -12,24 +12,24 @@ import java.time.Duration;
  *
  * @param period the period sent to agents
  */
-record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
+record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTimeout) {
   /** The maximum heartbeat rate of all agents together. */
   static final int BEATS_A_SECOND_MAX = 400;
 
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);
-  private static final Duration SILENCE_OF_CUT = Duration.ofMillis(2300);
-  private static final Duration SILENCE_OF_CUT_STOCK = Duration.ofMillis(3400);
+  private static final Duration PARTITION_DELAY = Duration.ofMillis(2300);
+  private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
   private static final Duration SLACK = Duration.ofMillis(100);
 
   /** The timeout multiplier for a Docker Engine node whose host still answers probes. */
-  static final int STOCK_PATIENCE = 2;
+  static final int REACHABLE_HOST_FACTOR = 2;
 
   /**
    * How long a new leader waits for agents to register. An agent may notice that the former leader
    * is gone only at its next heartbeat, so a long period is added.
    */
   Duration registerWithin() {
-    Duration reconnect = Liveness.REGISTER_WITHIN.plus(ifLong(period));
+    Duration reconnect = HeartbeatTimeouts.REGISTER_WITHIN.plus(ifLong(period));
     return timeout.compareTo(reconnect) > 0 ? timeout : reconnect;
   }
 
@@ -49,7 +49,7 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration stockTimeout) {
     Duration lostBeat = ifLong(period);
     return new HeartbeatPlan(
         period,
-        period.plus(lostBeat).plus(SILENCE_OF_CUT).plus(SLACK),
-        period.plus(lostBeat).plus(SILENCE_OF_CUT_STOCK).plus(SLACK.multipliedBy(4)));
+        period.plus(lostBeat).plus(PARTITION_DELAY).plus(SLACK),
+        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK.multipliedBy(4)));
   }
 }

@@ -28,7 +28,7 @@ public final class NodeUpdatesService extends NodeUpdatesGrpc.NodeUpdatesImplBas
   @Override
   public void follow(FollowRequest request, StreamObserver<NodeUpdate> out) {
     NodeId node = Caller.currentNode();
-    CallReceiver.stream(
+    GrpcStreamAdapter.stream(
         out, receiver -> dispatcher.follow(node, request, receiver), Dispatcher.Following::resume);
   }
 

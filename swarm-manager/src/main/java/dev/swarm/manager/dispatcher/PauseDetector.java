@@ -27,7 +27,7 @@ final class PauseDetector {
    * @param pause the length of the pause; zero if there was none, or only a short one
    * @param delayed whether the check was late enough to indicate overload
    */
-  record Passed(Duration counted, Duration pause, boolean delayed) {
+  record ElapsedTime(Duration counted, Duration pause, boolean delayed) {
     boolean paused() {
       return !pause.isZero();
     }
@@ -42,7 +42,7 @@ final class PauseDetector {
     lastTime = now;
   }
 
-  Passed measure(long nowNanos, Instant now) {
+  ElapsedTime measure(long nowNanos, Instant now) {
     Duration steady = Duration.ofNanos(nowNanos - lastNanos);
     Duration ofDay = Duration.between(lastTime, now);
     lastNanos = nowNanos;
@@ -51,7 +51,7 @@ final class PauseDetector {
     Duration passed = ofDay.minus(steady).compareTo(LATE) > 0 ? ofDay : steady;
     Duration late = passed.minus(every);
     Duration counted = steady.compareTo(every.multipliedBy(2)) > 0 ? every.multipliedBy(2) : steady;
-    return new Passed(
+    return new ElapsedTime(
         counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO, late.compareTo(DELAYED) > 0);
   }
 }

@@ -33,13 +33,13 @@ import java.util.function.BiConsumer;
 final class SentAssignments {
   private final NodeId node;
   private final BiConsumer<TaskId, String> unsendable;
-  private final Map<TaskId, Sent> tasks = new HashMap<>();
+  private final Map<TaskId, SentTask> tasks = new HashMap<>();
   private final Map<String, Integer> secrets = new HashMap<>();
   private final Map<String, Integer> configs = new HashMap<>();
   private long sequence;
 
   /** A task as last sent. */
-  private record Sent(TaskState desired, List<String> secrets, List<String> configs) {}
+  private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {}
 
   /**
    * @param unsendable receives each invalid task that must not be sent, with the reason
@@ -113,7 +113,7 @@ final class SentAssignments {
       Task task,
       Map<String, AssignmentChange> dependencies,
       List<AssignmentChange> changes) {
-    Sent before = tasks.get(task.id());
+    SentTask before = tasks.get(task.id());
     // The status comes from the agent, so only a new task or desired state needs sending.
     boolean news = before == null || before.desired() != task.desired();
     boolean uses = task.isRunnable() && !task.state().isTerminal();
@@ -122,14 +122,14 @@ final class SentAssignments {
     if (news) {
       docker.swarmkit.v1.Task wire =
           withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
-      Optional<String> problem = WireGuard.problem(wire);
+      Optional<String> problem = AgentMessageValidator.problem(wire);
       if (problem.isPresent()) {
         unsendable.accept(task.id(), problem.get());
         return;
       }
       changes.add(update(Assignment.newBuilder().setTask(wire)));
     }
-    tasks.put(task.id(), new Sent(task.desired(), secretIds, configIds));
+    tasks.put(task.id(), new SentTask(task.desired(), secretIds, configIds));
     for (String id : secretIds) {
       if ((before == null || !before.secrets().contains(id))
           && secrets.merge(id, 1, Integer::sum) == 1) {
@@ -161,9 +161,9 @@ final class SentAssignments {
 
   private void forget(
       TaskId id, Map<String, AssignmentChange> dependencies, List<AssignmentChange> changes) {
-    Sent sent = tasks.remove(id);
-    if (sent != null) {
-      release(sent, List.of(), List.of(), dependencies);
+    SentTask sentTask = tasks.remove(id);
+    if (sentTask != null) {
+      release(sentTask, List.of(), List.of(), dependencies);
       changes.add(
           remove(
               Assignment.newBuilder()
@@ -172,7 +172,7 @@ final class SentAssignments {
   }
 
   private void release(
-      Sent before,
+      SentTask before,
       List<String> keptSecrets,
       List<String> keptConfigs,
       Map<String, AssignmentChange> dependencies) {

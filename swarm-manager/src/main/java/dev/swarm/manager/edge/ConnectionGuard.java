@@ -22,19 +22,20 @@ import org.slf4j.MDC;
  * time limit.
  */
 final class ConnectionGuard extends ChannelDuplexHandler {
-  private final Gate gate;
-  private final Limits limits;
+  private final ConnectionLimiter limiter;
+  private final ConnectionLimits connectionLimits;
   private final Clock clock;
   private final RemoteLog log;
   private String address = "";
-  private Gate.@Nullable Place place;
+  private ConnectionLimiter.@Nullable ConnectionPermit permit;
   private PeerKind kind = PeerKind.STRANGER;
   private boolean held = true;
   private boolean readWaits;
 
-  ConnectionGuard(Gate gate, Limits limits, Clock clock, RemoteLog log) {
-    this.gate = gate;
-    this.limits = limits;
+  ConnectionGuard(
+      ConnectionLimiter limiter, ConnectionLimits connectionLimits, Clock clock, RemoteLog log) {
+    this.limiter = limiter;
+    this.connectionLimits = connectionLimits;
     this.clock = clock;
     this.log = log;
   }
@@ -43,13 +44,15 @@ final class ConnectionGuard extends ChannelDuplexHandler {
   public void channelActive(ChannelHandlerContext ctx) {
     if (ctx.channel().remoteAddress() instanceof InetSocketAddress remote) {
       address = remote.getAddress().getHostAddress();
-      switch (gate.arrive(remote.getAddress())) {
-        case Gate.Arrival.Refused(String why) -> {
+      switch (limiter.admit(remote.getAddress())) {
+        case ConnectionLimiter.Admission.Refused(String why) -> {
           log.note(address, "was refused a connection: " + why);
           var _ = ctx.close();
         }
-        case Gate.Arrival.Admitted(Gate.Place mine, long waitNanos) -> {
-          place = mine;
+        case ConnectionLimiter.Admission.Admitted(
+                ConnectionLimiter.ConnectionPermit mine,
+                long waitNanos) -> {
+          permit = mine;
           begin(ctx, waitNanos);
         }
       }
@@ -63,13 +66,15 @@ final class ConnectionGuard extends ChannelDuplexHandler {
         .addListener(
             done -> {
               if (done.isSuccess()) {
-                shaken(ctx, tls);
+                onHandshakeDone(ctx, tls);
               }
             });
     var _ =
         ctx.executor()
             .schedule(
-                () -> endIfStranger(ctx), limits.strangerAge().toNanos(), TimeUnit.NANOSECONDS);
+                () -> closeIfUnauthenticated(ctx),
+                connectionLimits.unauthenticatedAge().toNanos(),
+                TimeUnit.NANOSECONDS);
     if (waitNanos == 0) {
       release(ctx);
     } else {
@@ -84,7 +89,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     }
   }
 
-  private void endIfStranger(ChannelHandlerContext ctx) {
+  private void closeIfUnauthenticated(ChannelHandlerContext ctx) {
     if (kind == PeerKind.STRANGER) {
       var _ = ctx.close();
     }
@@ -94,10 +99,10 @@ final class ConnectionGuard extends ChannelDuplexHandler {
    * Applies the peer's limits after the handshake, before any decrypted data is passed on, so all
    * frames are counted.
    */
-  private void shaken(ChannelHandlerContext ctx, SslHandler tls) {
+  private void onHandshakeDone(ChannelHandlerContext ctx, SslHandler tls) {
     Optional<PeerIdentity> peer = peer(tls.engine().getSession());
     kind = PeerKind.of(peer);
-    if (place != null && peer.isPresent() && !place.become(peer.get().nodeId())) {
+    if (permit != null && peer.isPresent() && !permit.assignToNode(peer.get().nodeId())) {
       log.note(
           address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
       var _ = ctx.close();
@@ -146,8 +151,8 @@ final class ConnectionGuard extends ChannelDuplexHandler {
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    if (place != null) {
-      place.giveBack();
+    if (permit != null) {
+      permit.release();
     }
     try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelInactive();

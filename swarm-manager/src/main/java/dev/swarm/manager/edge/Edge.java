@@ -34,11 +34,11 @@ public final class Edge {
 
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 20;
 
-  private final Limits limits;
+  private final ConnectionLimits connectionLimits;
   private final Clock clock;
-  private final Gate gate;
+  private final ConnectionLimiter connectionLimiter;
   private final RemoteLog log;
-  private final MessageBudgets budgets = new MessageBudgets();
+  private final InboundMemoryLimiter budgets = new InboundMemoryLimiter();
   private final ReceivedMessages received;
 
   /**
@@ -46,14 +46,18 @@ public final class Edge {
    *     behind unknown clients; queried at most every few seconds
    */
   public Edge(Supplier<Set<String>> nodeAddresses, Clock clock, RemoteLog log) {
-    this(Limits.USUAL, nodeAddresses, clock, log);
+    this(ConnectionLimits.DEFAULT, nodeAddresses, clock, log);
   }
 
-  Edge(Limits limits, Supplier<Set<String>> nodeAddresses, Clock clock, RemoteLog log) {
-    this.limits = limits;
+  Edge(
+      ConnectionLimits connectionLimits,
+      Supplier<Set<String>> nodeAddresses,
+      Clock clock,
+      RemoteLog log) {
+    this.connectionLimits = connectionLimits;
     this.clock = clock;
     this.log = log;
-    gate = new Gate(limits, nodeAddresses, clock);
+    connectionLimiter = new ConnectionLimiter(connectionLimits, nodeAddresses, clock);
     received = new ReceivedMessages(log, budgets);
   }
 
@@ -69,7 +73,7 @@ public final class Edge {
   /** Installs the connection limits on a server, which must use NIO event loops. */
   public void guard(NettyServerBuilder server) {
     server
-        .channelFactory(Listener::new)
+        .channelFactory(GuardedServerChannel::new)
         .addStreamTracerFactory(budgets)
         .maxConcurrentCallsPerConnection(PeerKind.MANAGER.allowance.callsAtOnce())
         .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
@@ -83,13 +87,15 @@ public final class Edge {
    * A server channel that adds a {@link ConnectionGuard} to the front of each accepted connection's
    * pipeline.
    */
-  private final class Listener extends NioServerSocketChannel {
+  private final class GuardedServerChannel extends NioServerSocketChannel {
     @Override
     protected int doReadMessages(List<Object> accepted) throws Exception {
       int before = accepted.size();
       int read = super.doReadMessages(accepted);
       for (Object connection : accepted.subList(before, accepted.size())) {
-        ((Channel) connection).pipeline().addFirst(new ConnectionGuard(gate, limits, clock, log));
+        ((Channel) connection)
+            .pipeline()
+            .addFirst(new ConnectionGuard(connectionLimiter, connectionLimits, clock, log));
       }
       return read;
     }

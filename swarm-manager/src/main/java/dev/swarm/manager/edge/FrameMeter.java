@@ -19,7 +19,7 @@ final class FrameMeter {
   private static final int SETTINGS = 4;
   private static final int PING = 6;
 
-  private final PeerKind.Allowance allowance;
+  private final PeerKind.TrafficLimits trafficLimits;
   private long windowNanos;
   private long skip = PREFACE_BYTES;
   private int headerBytes;
@@ -31,8 +31,8 @@ final class FrameMeter {
   private int settings;
   private int pings;
 
-  FrameMeter(PeerKind.Allowance allowance, long nowNanos) {
-    this.allowance = allowance;
+  FrameMeter(PeerKind.TrafficLimits trafficLimits, long nowNanos) {
+    this.trafficLimits = trafficLimits;
     windowNanos = nowNanos;
   }
 
@@ -87,21 +87,21 @@ final class FrameMeter {
   }
 
   private Optional<String> excess() {
-    if (bytes > allowance.bytes()) {
+    if (bytes > trafficLimits.bytes()) {
       return Optional.of("bytes");
     }
-    if (calls > allowance.calls()) {
+    if (calls > trafficLimits.calls()) {
       return Optional.of("calls");
     }
-    if (resets > allowance.resets()) {
+    if (resets > trafficLimits.resets()) {
       return Optional.of("HTTP/2 stream resets");
     }
-    if (settings > allowance.settings()) {
+    if (settings > trafficLimits.settings()) {
       return Optional.of("HTTP/2 SETTINGS frames");
     }
-    if (pings > allowance.pings()) {
+    if (pings > trafficLimits.pings()) {
       return Optional.of("HTTP/2 pings");
     }
-    return frames > allowance.frames() ? Optional.of("HTTP/2 frames") : Optional.empty();
+    return frames > trafficLimits.frames() ? Optional.of("HTTP/2 frames") : Optional.empty();
   }
 }

@@ -13,13 +13,13 @@ enum PeerKind {
    * An unauthenticated client, such as a joining node, which needs three or four short calls within
    * a minute.
    */
-  STRANGER(new Allowance(16, 100, 20, 10, 30, 1000, 64 << 10)),
+  STRANGER(new TrafficLimits(16, 100, 20, 10, 30, 1000, 64 << 10)),
 
   /** A worker, with a few streams, heartbeats, status reports and possibly large logs. */
-  WORKER(new Allowance(1024, 120_000, 6000, 100, 6000, 600_000, Long.MAX_VALUE)),
+  WORKER(new TrafficLimits(1024, 120_000, 6000, 100, 6000, 600_000, Long.MAX_VALUE)),
 
   /** A manager, which forwards the calls of all agents connected to it. */
-  MANAGER(new Allowance(200_000, 6_000_000, 600_000, 1000, 60_000, 60_000_000, Long.MAX_VALUE));
+  MANAGER(new TrafficLimits(200_000, 6_000_000, 600_000, 1000, 60_000, 60_000_000, Long.MAX_VALUE));
 
   /**
    * @param callsAtOnce concurrently open streams
@@ -28,13 +28,13 @@ enum PeerKind {
    * @param frames frames per minute, except non-empty DATA frames
    * @param bytes decrypted bytes per minute
    */
-  record Allowance(
+  record TrafficLimits(
       int callsAtOnce, int calls, int resets, int settings, int pings, int frames, long bytes) {}
 
-  final Allowance allowance;
+  final TrafficLimits allowance;
 
-  PeerKind(Allowance allowance) {
-    this.allowance = allowance;
+  PeerKind(TrafficLimits trafficLimits) {
+    this.allowance = trafficLimits;
   }
 
   static PeerKind of(Optional<PeerIdentity> peer) {

@@ -29,7 +29,7 @@ public final class ReceivedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(ReceivedMessages.class);
 
   private final RemoteLog log;
-  private final MessageBudgets budgets;
+  private final InboundMemoryLimiter budgets;
   private final LineBudget faults =
       LineBudget.real(
           (method, more) ->
@@ -38,13 +38,13 @@ public final class ReceivedMessages {
                   more,
                   method));
 
-  ReceivedMessages(RemoteLog log, MessageBudgets budgets) {
+  ReceivedMessages(RemoteLog log, InboundMemoryLimiter budgets) {
     this.log = log;
     this.budgets = budgets;
   }
 
   /** A placeholder for a message that could not be parsed. */
-  private record Malformed(String why) {}
+  private record MalformedMessage(String why) {}
 
   /**
    * Wraps a service to reject malformed and oversized messages.
@@ -66,42 +66,47 @@ public final class ReceivedMessages {
       ServerMethodDefinition<Q, R> method, Optional<Bounds> bounds) {
     MethodDescriptor<Q, R> original = method.getMethodDescriptor();
     MethodDescriptor<Object, R> lenient =
-        original.toBuilder(new Lenient<>(original), original.getResponseMarshaller()).build();
+        original.toBuilder(new LenientMarshaller<>(original), original.getResponseMarshaller())
+            .build();
     return ServerMethodDefinition.create(
         lenient,
         (call, headers) ->
-            start(new Cuttable<>(call, original), headers, method.getServerCallHandler(), bounds));
+            start(
+                new AbortableCall<>(call, original),
+                headers,
+                method.getServerCallHandler(),
+                bounds));
   }
 
   private <Q, R> ServerCall.Listener<Object> start(
-      Cuttable<Q, R> call,
+      AbortableCall<Q, R> call,
       Metadata headers,
       ServerCallHandler<Q, R> handler,
       Optional<Bounds> bounds) {
-    Optional<ArrivingMessage> arriving = ArrivingMessage.current();
+    Optional<InboundMessageTracker> arriving = InboundMessageTracker.current();
     arriving.ifPresent(one -> budgets.count(one, call.getAttributes(), () -> overdrawn(call)));
     try {
-      return new Guarded<>(call, handler.startCall(call, headers), bounds, arriving);
+      return new ValidatingListener<>(call, handler.startCall(call, headers), bounds, arriving);
     } catch (RuntimeException e) {
       fault(call, e);
       return new ServerCall.Listener<>() {};
     }
   }
 
-  private void overdrawn(Cuttable<?, ?> call) {
+  private void overdrawn(AbortableCall<?, ?> call) {
     log.note(address(call), "exceeded the per-node limit on concurrent gRPC messages");
-    call.cut(
+    call.abort(
         Status.RESOURCE_EXHAUSTED.withDescription(
             "this node is sending too many gRPC messages to the manager at the same time; finish"
                 + " one message before sending the next"));
   }
 
-  private void fault(Cuttable<?, ?> call, RuntimeException fault) {
+  private void fault(AbortableCall<?, ?> call, RuntimeException fault) {
     String method = call.getMethodDescriptor().getFullMethodName();
     if (faults.admits(method)) {
       LOG.error("internal error while handling a call to {} from {}", method, address(call), fault);
     }
-    call.cut(
+    call.abort(
         Status.INTERNAL.withDescription(
             "this manager failed to handle the call: see its daemon log"));
   }
@@ -113,7 +118,7 @@ public final class ReceivedMessages {
         : "this machine";
   }
 
-  private record Lenient<Q>(MethodDescriptor<Q, ?> original)
+  private record LenientMarshaller<Q>(MethodDescriptor<Q, ?> original)
       implements MethodDescriptor.Marshaller<Object> {
     @Override
     public InputStream stream(Object message) {
@@ -127,25 +132,25 @@ public final class ReceivedMessages {
         return original.parseRequest(bytes);
       } catch (StatusRuntimeException e) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
-        return new Malformed(String.valueOf(cause.getMessage()));
+        return new MalformedMessage(String.valueOf(cause.getMessage()));
       }
     }
   }
 
   /** A call that can be aborted while its service is still responding on other threads. */
-  private static final class Cuttable<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  private static final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
-    private boolean cut;
+    private boolean abort;
 
     @SuppressWarnings("unchecked") // safe because getMethodDescriptor is overridden below
-    Cuttable(ServerCall<Object, R> wire, MethodDescriptor<Q, R> method) {
+    AbortableCall(ServerCall<Object, R> wire, MethodDescriptor<Q, R> method) {
       super((ServerCall<Q, R>) wire);
       this.method = method;
     }
 
-    synchronized void cut(Status status) {
-      if (!cut) {
-        cut = true;
+    synchronized void abort(Status status) {
+      if (!abort) {
+        abort = true;
         super.close(status, new Metadata());
       }
     }
@@ -157,56 +162,56 @@ public final class ReceivedMessages {
 
     @Override
     public synchronized boolean isCancelled() {
-      return cut || super.isCancelled();
+      return abort || super.isCancelled();
     }
 
     @Override
     public synchronized boolean isReady() {
-      return !cut && super.isReady();
+      return !abort && super.isReady();
     }
 
     @Override
     public synchronized void request(int messages) {
-      if (!cut) {
+      if (!abort) {
         super.request(messages);
       }
     }
 
     @Override
     public synchronized void sendHeaders(Metadata headers) {
-      if (!cut) {
+      if (!abort) {
         super.sendHeaders(headers);
       }
     }
 
     @Override
     public synchronized void sendMessage(R message) {
-      if (!cut) {
+      if (!abort) {
         super.sendMessage(message);
       }
     }
 
     @Override
     public synchronized void close(Status status, Metadata trailers) {
-      if (!cut) {
+      if (!abort) {
         super.close(status, trailers);
       }
     }
   }
 
   /** A listener that delivers only well-formed messages within the limits to the service. */
-  private final class Guarded<Q, R> extends ServerCall.Listener<Object> {
-    private final Cuttable<Q, R> call;
+  private final class ValidatingListener<Q, R> extends ServerCall.Listener<Object> {
+    private final AbortableCall<Q, R> call;
     private final ServerCall.Listener<Q> service;
     private final Optional<Bounds> bounds;
-    private final Optional<ArrivingMessage> arriving;
+    private final Optional<InboundMessageTracker> arriving;
     private boolean over;
 
-    Guarded(
-        Cuttable<Q, R> call,
+    ValidatingListener(
+        AbortableCall<Q, R> call,
         ServerCall.Listener<Q> service,
         Optional<Bounds> bounds,
-        Optional<ArrivingMessage> arriving) {
+        Optional<InboundMessageTracker> arriving) {
       this.call = call;
       this.service = service;
       this.bounds = bounds;
@@ -215,8 +220,8 @@ public final class ReceivedMessages {
 
     @Override
     public void onMessage(Object message) {
-      arriving.ifPresent(ArrivingMessage::taken);
-      if (message instanceof Malformed(String why)) {
+      arriving.ifPresent(InboundMessageTracker::release);
+      if (message instanceof MalformedMessage(String why)) {
         malformed(why);
       } else {
         attempt(() -> take(message));
@@ -246,7 +251,7 @@ public final class ReceivedMessages {
     }
 
     private void end(Status status) {
-      call.cut(status);
+      call.abort(status);
       over = true;
       service.onCancel();
     }

@@ -24,7 +24,7 @@ final class TokenBucket {
   /**
    * Reserves a token and returns the wait in nanoseconds, or empty if the wait would be too long.
    */
-  synchronized OptionalLong begin(long nowNanos) {
+  synchronized OptionalLong reserve(long nowNanos) {
     if (next - (nowNanos - restNanos) < 0) {
       next = nowNanos - restNanos;
     }

@@ -45,9 +45,9 @@ public final class OwnCheckup {
   private final Optional<Path> directory;
   private final Clock clock;
   private final Executor blocking;
-  private @Nullable Tried last;
+  private @Nullable CachedCheck last;
 
-  private record Tried(
+  private record CachedCheck(
       CompletableFuture<CheckManagerResponse> answer, Leadership under, long atNanos) {}
 
   /**
@@ -70,17 +70,17 @@ public final class OwnCheckup {
    */
   public synchronized CompletionStage<CheckManagerResponse> check() {
     Leadership now = log.leadership();
-    Tried before = last;
+    CachedCheck before = last;
     if (before != null && (!before.answer().isDone() || stillHolds(before, now))) {
       return before.answer().minimalCompletionStage();
     }
     CompletableFuture<CheckManagerResponse> answer =
         CompletableFuture.supplyAsync(this::checkNow, blocking);
-    last = new Tried(answer, now, clock.nanoTime());
+    last = new CachedCheck(answer, now, clock.nanoTime());
     return answer.minimalCompletionStage();
   }
 
-  private boolean stillHolds(Tried before, Leadership now) {
+  private boolean stillHolds(CachedCheck before, Leadership now) {
     if (before.answer().isCompletedExceptionally() || !before.under().equals(now)) {
       return false;
     }
@@ -115,7 +115,7 @@ public final class OwnCheckup {
               ClusterCheckupGrpc.newBlockingStub(leader)
                   .withDeadlineAfter(TRIAL_MILLIS_MAX, TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
-      failure = Silence.of(e);
+      failure = HealthCheckFailures.of(e);
     }
     return Trial.newBuilder()
         .setTookMicros(TimeUnit.NANOSECONDS.toMicros(clock.nanoTime() - start))

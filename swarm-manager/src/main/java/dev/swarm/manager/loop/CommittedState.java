@@ -93,19 +93,19 @@ final class CommittedState implements StateMachine {
       own.applied = true;
       // Reply first, so that clients do not wait for listeners.
       own.inEffect.run();
-      tell(own.result, own.deltas);
+      notifyListeners(own.result, own.deltas);
       return;
     }
     EntryCodec.Decoded decoded = EntryCodec.decode(entry);
     if (decoded.sequence() == snapshot.index() + 1) {
       Snapshot.Step step = snapshot.apply(decoded.sequence(), decoded.at(), decoded.changes());
       snapshot = step.snapshot();
-      tell(step.snapshot(), List.of(step.delta()));
+      notifyListeners(step.snapshot(), List.of(step.delta()));
       unexpected.committed(step.snapshot(), List.of(step.delta()));
     }
   }
 
-  private void tell(Snapshot next, List<Delta> deltas) {
+  private void notifyListeners(Snapshot next, List<Delta> deltas) {
     for (CommitListener listener : listeners) {
       try {
         listener.committed(next, deltas);

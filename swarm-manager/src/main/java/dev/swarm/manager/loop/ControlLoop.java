@@ -56,13 +56,13 @@ public final class ControlLoop implements Requests {
 
   private final ReplicatedLog log;
   private final EventLoop events;
-  private final LogTime time;
+  private final EntryTimestampClock time;
   private final IdSource ids;
   private final Faults faults = new Faults();
   private final CommittedState replica;
   private final RequestQueue requests;
-  private final Reports reports = new Reports();
-  private final ReportIntake intake;
+  private final StatusReportQueue statusReportQueue = new StatusReportQueue();
+  private final StatusReportProcessor intake;
   private final Promises promises = new Promises(); // shared with callers
   private final KeyQueue keys;
   private final Rules rules;
@@ -76,14 +76,15 @@ public final class ControlLoop implements Requests {
   public ControlLoop(ReplicatedLog log, EventLoop events, Clock clock, IdSource ids, Rules rules) {
     this.log = log;
     this.events = events;
-    time = new LogTime(clock);
+    time = new EntryTimestampClock(clock);
     this.ids = ids;
     this.rules = rules;
-    keys = new KeyQueue(rules, new KeyLog(faults, this::snapshot));
-    intake = new ReportIntake(reports, faults, keys::wake);
+    keys = new KeyQueue(rules, new ReconcileLogger(faults, this::snapshot));
+    intake = new StatusReportProcessor(statusReportQueue, faults, keys::wake);
     replica =
         new CommittedState(
-            faults, (snapshot, deltas) -> events.execute(() -> takeOver(snapshot, deltas)));
+            faults,
+            (snapshot, deltas) -> events.execute(() -> onUnexpectedCommit(snapshot, deltas)));
     requests = new RequestQueue(faults, this::snapshot, keys::wake);
     replica.listen(
         new CommitListener() {
@@ -92,7 +93,7 @@ public final class ControlLoop implements Requests {
 
           @Override
           public void leading(boolean leads) {
-            events.execute(() -> lead(leads));
+            events.execute(() -> onLeadershipChange(leads));
           }
         });
   }
@@ -171,17 +172,17 @@ public final class ControlLoop implements Requests {
    * @return completes when the statuses are committed or superseded
    */
   public CompletionStage<Boolean> report(NodeId node, Map<TaskId, TaskStatus> statuses) {
-    Reports.Reporter reporter = new Reports.Reporter(promises.open());
+    StatusReportQueue.ReportCall reportCall = new StatusReportQueue.ReportCall(promises.open());
     events.execute(
         () -> {
-          if (!reports.add(node, statuses, reporter)) {
-            reporter.reply.completeExceptionally(
+          if (!statusReportQueue.add(node, statuses, reportCall)) {
+            reportCall.reply.completeExceptionally(
                 unavailable(
                     "this manager has too many task status reports waiting; try again shortly"));
           }
           wakeUp();
         });
-    return reporter.reply;
+    return reportCall.reply;
   }
 
   /** Describes the objects that are quarantined because their controller throws. Thread-safe. */
@@ -195,7 +196,7 @@ public final class ControlLoop implements Requests {
     promises.close(why);
   }
 
-  private void lead(boolean leads) {
+  private void onLeadershipChange(boolean leads) {
     if (leads == leading) {
       return;
     }
@@ -217,7 +218,7 @@ public final class ControlLoop implements Requests {
    * Queues the reconcile keys affected by an entry that was committed after this leader gave up on
    * it.
    */
-  private void takeOver(Snapshot snapshot, List<Delta> deltas) {
+  private void onUnexpectedCommit(Snapshot snapshot, List<Delta> deltas) {
     if (leading) {
       try {
         deltas.forEach(delta -> keys.wake(snapshot, delta));
@@ -234,7 +235,7 @@ public final class ControlLoop implements Requests {
   private void refuseAll() {
     RejectedException why = notLeading();
     requests.refuse(why);
-    reports.refuse(why);
+    statusReportQueue.refuse(why);
   }
 
   private static RejectedException notLeading() {
@@ -271,20 +272,20 @@ public final class ControlLoop implements Requests {
       return;
     }
     Instant now = time.now(snapshot().at()).truncatedTo(ChronoUnit.MILLIS);
-    Turn turn = new Turn(new Draft(rules, snapshot(), now, ids), faults);
+    LoopIteration loopIteration = new LoopIteration(new Draft(rules, snapshot(), now, ids), faults);
     try {
-      intake.decide(turn, REPORTS_BYTES);
-      requests.decide(turn, REQUESTS_UNTIL_BYTES);
-      keys.reconcile(turn.draft(), KEYS_UNTIL_BYTES);
+      intake.decide(loopIteration, REPORTS_BYTES);
+      requests.decide(loopIteration, REQUESTS_UNTIL_BYTES);
+      keys.reconcile(loopIteration.draft(), KEYS_UNTIL_BYTES);
       setAside = keys.failing();
-      if (turn.draft().isEmpty()) {
-        settle(turn);
-        rest(now);
+      if (loopIteration.draft().isEmpty()) {
+        replyWithoutCommit(loopIteration);
+        scheduleNextIteration(now);
       } else {
-        propose(turn);
+        propose(loopIteration);
       }
     } catch (RuntimeException | Error fault) {
-      turn.failed(new Decision.FaultException(fault));
+      loopIteration.failed(new Decision.FaultException(fault));
       faults.contain(
           "an iteration of the manager's control loop failed; discarding that iteration's changes"
               + " and rechecking all services, tasks and nodes",
@@ -297,9 +298,9 @@ public final class ControlLoop implements Requests {
    * Replies to requests that changed nothing, after a majority has confirmed that this manager is
    * still the leader.
    */
-  private void settle(Turn turn) {
-    if (!turn.isAsked()) {
-      turn.done();
+  private void replyWithoutCommit(LoopIteration loopIteration) {
+    if (!loopIteration.hasRequests()) {
+      loopIteration.done();
       return;
     }
     confirmed()
@@ -308,23 +309,24 @@ public final class ControlLoop implements Requests {
                 events.execute(
                     () -> {
                       if (failure == null) {
-                        turn.done();
+                        loopIteration.done();
                       } else {
-                        turn.failed(unconfirmed());
+                        loopIteration.failed(unconfirmed());
                       }
                     }));
   }
 
-  private void propose(Turn turn) {
-    Draft draft = turn.draft();
+  private void propose(LoopIteration loopIteration) {
+    Draft draft = loopIteration.draft();
     byte[] entry = draft.encode();
     CommittedState.Proposal proposal =
         new CommittedState.Proposal(
-            entry, draft.snapshot(), draft.deltas(), () -> events.execute(turn::done));
+            entry, draft.snapshot(), draft.deltas(), () -> events.execute(loopIteration::done));
     replica.expect(proposal);
     inFlight = proposal;
     committed(entry)
-        .whenComplete((done, failure) -> events.execute(() -> proposed(proposal, failure, turn)));
+        .whenComplete(
+            (done, failure) -> events.execute(() -> proposed(proposal, failure, loopIteration)));
   }
 
   private CompletionStage<Void> confirmed() {
@@ -346,7 +348,8 @@ public final class ControlLoop implements Requests {
     }
   }
 
-  private void proposed(CommittedState.Proposal proposal, @Nullable Throwable failure, Turn turn) {
+  private void proposed(
+      CommittedState.Proposal proposal, @Nullable Throwable failure, LoopIteration loopIteration) {
     if (proposal == inFlight) {
       inFlight = null;
       replica.expect(null);
@@ -360,7 +363,7 @@ public final class ControlLoop implements Requests {
     LOG.warn(
         "a Raft entry was not committed: {}",
         failure == null ? "the entry reached the Raft log out of order" : Reason.of(failure));
-    turn.failed(
+    loopIteration.failed(
         unavailable(
             "the managers could not confirm that the change was committed; check whether the change"
                 + " took effect, then try again"));
@@ -375,8 +378,8 @@ public final class ControlLoop implements Requests {
   }
 
   /** Runs another iteration if work remains, otherwise sleeps until the next timer. */
-  private void rest(Instant now) {
-    if (!keys.isEmpty() || !requests.isEmpty() || !reports.isEmpty()) {
+  private void scheduleNextIteration(Instant now) {
+    if (!keys.isEmpty() || !requests.isEmpty() || !statusReportQueue.isEmpty()) {
       wakeUp();
       return;
     }

@@ -31,9 +31,9 @@ final class RequestQueue {
   private final Supplier<Snapshot> committed;
   private final BiConsumer<Snapshot, Delta> effects;
   private final AtomicInteger count = new AtomicInteger(); // shared with callers
-  private final ArrayDeque<Pending<?>> waiting = new ArrayDeque<>();
+  private final ArrayDeque<PendingRequest<?>> waiting = new ArrayDeque<>();
 
-  private record Pending<R>(Decision<R> decision, CompletableFuture<R> reply) {}
+  private record PendingRequest<R>(Decision<R> decision, CompletableFuture<R> reply) {}
 
   /**
    * @param committed supplies the state from which replies are built
@@ -64,51 +64,52 @@ final class RequestQueue {
   }
 
   <R> void add(Decision<R> decision, CompletableFuture<R> reply) {
-    waiting.add(new Pending<>(decision, reply));
+    waiting.add(new PendingRequest<>(decision, reply));
   }
 
   /** Fails and removes all queued requests. */
   void refuse(Throwable why) {
-    waiting.forEach(pending -> pending.reply.completeExceptionally(why));
+    waiting.forEach(pendingRequest -> pendingRequest.reply.completeExceptionally(why));
     count.addAndGet(-waiting.size());
     waiting.clear();
   }
 
   /** Processes requests in order until the entry reaches {@code bytesMax}. */
-  void decide(Turn turn, int bytesMax) {
-    while (!waiting.isEmpty() && turn.draft().bytes() < bytesMax) {
-      Pending<?> pending = waiting.poll();
+  void decide(LoopIteration loopIteration, int bytesMax) {
+    while (!waiting.isEmpty() && loopIteration.draft().bytes() < bytesMax) {
+      PendingRequest<?> pendingRequest = waiting.poll();
       count.decrementAndGet();
-      decide(pending, turn);
+      decide(pendingRequest, loopIteration);
     }
   }
 
-  private <R> void decide(Pending<R> pending, Turn turn) {
+  private <R> void decide(PendingRequest<R> pendingRequest, LoopIteration loopIteration) {
     try {
-      Verdict<R> verdict = turn.draft().decide(pending.decision);
+      Verdict<R> verdict = loopIteration.draft().decide(pendingRequest.decision);
       switch (verdict) {
         case Verdict.Rejected<R> rejected ->
-            turn.refuse(pending.reply, new RejectedException(rejected.rejection()));
-        case Verdict.Accepted<R> accepted -> accept(pending, accepted, turn);
+            loopIteration.refuse(pendingRequest.reply, new RejectedException(rejected.rejection()));
+        case Verdict.Accepted<R> accepted -> accept(pendingRequest, accepted, loopIteration);
       }
     } catch (RuntimeException | Error fault) {
       // The draft is unchanged, so the internal error fails only this request.
-      pending.reply.completeExceptionally(new Decision.FaultException(fault));
+      pendingRequest.reply.completeExceptionally(new Decision.FaultException(fault));
       faults.contain("the leader cannot process an API request", fault);
     }
   }
 
-  private <R> void accept(Pending<R> pending, Verdict.Accepted<R> accepted, Turn turn) {
-    EntryCodec.Encoded encoded = turn.draft().encode(accepted.changes());
+  private <R> void accept(
+      PendingRequest<R> pendingRequest, Verdict.Accepted<R> accepted, LoopIteration loopIteration) {
+    EntryCodec.Encoded encoded = loopIteration.draft().encode(accepted.changes());
     if (encoded.bytes() > BYTES_MAX) {
-      pending.reply.completeExceptionally(new RejectedException(tooLarge(encoded.bytes())));
+      pendingRequest.reply.completeExceptionally(new RejectedException(tooLarge(encoded.bytes())));
       return;
     }
     if (!accepted.changes().isEmpty()) {
       EntryCodec.verify(encoded);
-      turn.draft().add(accepted.changes(), encoded, effects);
+      loopIteration.draft().add(accepted.changes(), encoded, effects);
     }
-    turn.answer(pending.reply, () -> accepted.reply().apply(committed.get()));
+    loopIteration.answer(pendingRequest.reply, () -> accepted.reply().apply(committed.get()));
   }
 
   private static Rejection tooLarge(int bytes) {

@@ -29,7 +29,7 @@ public final class LeaderGate implements ServerInterceptor {
       "The swarm does not have a leader. It's possible that too few managers are online. Make sure"
           + " more than half of the managers are online.";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration HOLD_TIMEOUT = Duration.ofSeconds(3);
   private static final int HELD_MAX = 1000;
 
   private final BooleanSupplier leads;
@@ -65,7 +65,7 @@ public final class LeaderGate implements ServerInterceptor {
     PendingCall<Q, R> waiting =
         new PendingCall<>(call, () -> begin(call, headers, next), held::remove);
     held.add(waiting);
-    waiting.endsWith(events.schedule(PATIENCE, waiting::refuse));
+    waiting.endsWith(events.schedule(HOLD_TIMEOUT, waiting::refuse));
     waiting.tryToBegin(); // a leader may have appeared just before the call was held
     return waiting.listener();
   }
@@ -77,7 +77,7 @@ public final class LeaderGate implements ServerInterceptor {
     }
     return ForwardedCaller.isForwarded(headers)
         ? Optional.empty()
-        : leader.get().map(channel -> Relay.start(call, headers, channel));
+        : leader.get().map(channel -> GrpcCallProxy.start(call, headers, channel));
   }
 
   /** Retries the held calls. Call when the leader may have changed. */

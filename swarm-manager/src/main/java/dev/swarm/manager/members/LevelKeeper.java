@@ -60,7 +60,7 @@ public final class LevelKeeper implements CommitListener {
     events.execute(
         () -> {
           leading = leads;
-          look();
+          checkLevels();
         });
   }
 
@@ -68,11 +68,11 @@ public final class LevelKeeper implements CommitListener {
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     // The cluster may have been initialized, or its level cap lifted.
     if (deltas.stream().anyMatch(delta -> !delta.clusters().isEmpty())) {
-      events.execute(this::look);
+      events.execute(this::checkLevels);
     }
   }
 
-  private void look() {
+  private void checkLevels() {
     if (!leading || asking || !FeatureLevels.couldRise(requests.snapshot(), known)) {
       return;
     }
@@ -90,16 +90,17 @@ public final class LevelKeeper implements CommitListener {
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenApply(all -> answers.stream().map(CompletableFuture::join).toList())
             .whenComplete(
-                (levels, failure) -> events.execute(() -> heard(members, levels, failure)));
+                (levels, failure) ->
+                    events.execute(() -> onLevelsReceived(members, levels, failure)));
   }
 
-  private void heard(List<Peer> asked, List<Integer> levels, Throwable failure) {
+  private void onLevelsReceived(List<Peer> asked, List<Integer> levels, Throwable failure) {
     // A manager that joined in the meantime may support only a lower level.
     if (failure != null || !asked.equals(log.peers())) {
       LOG.debug(
           "not raising the feature level (Raft log format version): not every manager responded",
           failure);
-      lookAgain();
+      scheduleRecheck();
       return;
     }
     int before = requests.snapshot().featureLevel();
@@ -118,16 +119,16 @@ public final class LevelKeeper implements CommitListener {
                         + " managers",
                     level);
               }
-              lookAgain();
+              scheduleRecheck();
             });
   }
 
-  private void lookAgain() {
+  private void scheduleRecheck() {
     events.schedule(
         EVERY,
         () -> {
           asking = false;
-          look();
+          checkLevels();
         });
   }
 }

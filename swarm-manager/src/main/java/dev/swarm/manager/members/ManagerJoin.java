@@ -33,14 +33,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
-  private static final String STOCK =
+  private static final String DOCKER_ENGINE_MANAGERS_ERROR =
       "the managers of this swarm are Docker Engines, and a node that runs the 'swarm' daemon"
           + " cannot join their Raft group: remove this node with 'docker node rm --force' on a"
           + " manager and 'swarm leave --force' here, then join this node again as a worker";
   private static final int PREPARE_SECONDS_MAX = 5;
   private static final int ENTER_SECONDS_MAX = 60;
   private static final Duration PREPARED_WITHIN = Duration.ofSeconds(20);
-  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(4));
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(4));
 
   private final Peer self;
   private final Supplier<List<String>> managers;
@@ -61,7 +61,7 @@ public final class ManagerJoin {
     this.clock = clock;
   }
 
-  private interface Question<T> {
+  private interface ManagerCall<T> {
     T ask(ManagersGrpc.ManagersBlockingStub manager);
   }
 
@@ -108,7 +108,7 @@ public final class ManagerJoin {
    */
   public void enter(ReplicatedLog log, Function<Peer, CompletionStage<Void>> alone)
       throws IOException {
-    Duration pause = PAUSES.first();
+    Duration pause = BACKOFF.first();
     while (!log.peers().contains(self)) {
       try {
         if (isOnlyVoter(log)) {
@@ -130,7 +130,7 @@ public final class ManagerJoin {
       if (!log.peers().contains(self)) {
         sleep(pause);
       }
-      pause = PAUSES.after(pause);
+      pause = BACKOFF.after(pause);
     }
   }
 
@@ -151,7 +151,7 @@ public final class ManagerJoin {
   }
 
   /** Tries each manager in turn until one succeeds, and repeats until {@code patience} elapses. */
-  private <T> T ask(Duration patience, Question<T> question) throws IOException {
+  private <T> T ask(Duration patience, ManagerCall<T> managerCall) throws IOException {
     long startNanos = clock.nanoTime();
     while (true) {
       List<String> failures = new ArrayList<>();
@@ -161,10 +161,10 @@ public final class ManagerJoin {
         }
         ManagedChannel channel = dial.apply(new Peer("", address));
         try {
-          return question.ask(ManagersGrpc.newBlockingStub(channel));
+          return managerCall.ask(ManagersGrpc.newBlockingStub(channel));
         } catch (StatusRuntimeException e) {
           if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-            throw new IOException(STOCK, e);
+            throw new IOException(DOCKER_ENGINE_MANAGERS_ERROR, e);
           }
           failures.add(address + ": " + e.getStatus().getDescription());
         } finally {
@@ -177,7 +177,7 @@ public final class ManagerJoin {
                 ? "this node does not know the address of any other manager"
                 : String.join("; ", failures));
       }
-      sleep(PAUSES.first().multipliedBy(5));
+      sleep(BACKOFF.first().multipliedBy(5));
     }
   }
 

@@ -45,7 +45,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private final Requests requests;
   private final ReplicatedLog log;
-  private final RemovalProof leftOut;
+  private final VoterRemovalCheck removalCheck;
   private final Supplier<ByteString> keys;
   private final Function<Peer, ManagedChannel> dial;
   private final Executor blocking;
@@ -64,7 +64,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
       Function<Peer, CompletionStage<Void>> enter) {
     this.requests = requests;
     this.log = log;
-    leftOut = new RemovalProof(log);
+    removalCheck = new VoterRemovalCheck(log);
     this.keys = keys;
     this.dial = dial;
     this.blocking = blocking;
@@ -80,7 +80,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
       observer.onError(Replies.status(refused.get()).asRuntimeException());
       return;
     }
-    leftOut
+    removalCheck
         .confirm(id)
         .whenComplete(
             (outside, failure) -> {
@@ -119,7 +119,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private void enter(Peer peer, StreamObserver<EnterManagerResponse> observer) {
     if (!log.peers().contains(peer)) {
-      Optional<String> silent = silent(peer);
+      Optional<String> silent = probe(peer);
       if (silent.isPresent()) {
         observer.onError(
             Status.FAILED_PRECONDITION
@@ -161,7 +161,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   }
 
   /** Probes a prospective voter's address; returns the error if it is unreachable. */
-  private Optional<String> silent(Peer peer) {
+  private Optional<String> probe(Peer peer) {
     ManagedChannel channel = dial.apply(peer);
     try {
       var _ =

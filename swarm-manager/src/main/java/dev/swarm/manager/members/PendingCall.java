@@ -19,7 +19,7 @@ final class PendingCall<Q, R> {
   private final Consumer<PendingCall<Q, R>> over;
   private final Context context = Context.current();
   private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // guarded by this
-  private Cancellable patience = () -> {}; // guarded by this
+  private Cancellable timeout = () -> {}; // guarded by this
   private boolean done; // guarded by this
 
   /**
@@ -42,7 +42,7 @@ final class PendingCall<Q, R> {
   }
 
   ServerCall.Listener<Q> listener() {
-    return new Events();
+    return new DeferringListener();
   }
 
   void tryToBegin() {
@@ -73,7 +73,7 @@ final class PendingCall<Q, R> {
     boolean late;
     synchronized (this) {
       late = done;
-      patience = end;
+      timeout = end;
     }
     if (late) {
       end.cancel();
@@ -83,7 +83,7 @@ final class PendingCall<Q, R> {
   private void over() {
     Cancellable end;
     synchronized (this) {
-      end = patience;
+      end = timeout;
     }
     end.cancel();
     over.accept(this);
@@ -111,7 +111,7 @@ final class PendingCall<Q, R> {
     listener.ifPresent(event);
   }
 
-  private final class Events extends ServerCall.Listener<Q> {
+  private final class DeferringListener extends ServerCall.Listener<Q> {
     @Override
     public void onMessage(Q message) {
       deliver(listener -> listener.onMessage(message));

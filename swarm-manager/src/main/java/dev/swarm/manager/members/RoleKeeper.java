@@ -44,11 +44,11 @@ public final class RoleKeeper implements CommitListener {
   private final String self;
   private final Runnable membersChanged;
   private final Set<NodeId> toCheck = new TreeSet<>(); // on the event loop
-  private final Deque<Entering> entering = new ArrayDeque<>(); // on the event loop
+  private final Deque<PendingJoin> entering = new ArrayDeque<>(); // on the event loop
   private boolean busy; // on the event loop
   private volatile boolean leading;
 
-  private record Entering(Peer peer, CompletableFuture<Void> done) {}
+  private record PendingJoin(Peer peer, CompletableFuture<Void> done) {}
 
   /**
    * @param self this manager's node ID
@@ -96,7 +96,7 @@ public final class RoleKeeper implements CommitListener {
     CompletableFuture<Void> done = new CompletableFuture<>();
     events.execute(
         () -> {
-          entering.add(new Entering(peer, done));
+          entering.add(new PendingJoin(peer, done));
           startNext();
         });
     return done;
@@ -144,7 +144,7 @@ public final class RoleKeeper implements CommitListener {
       return;
     }
     while (!busy && !entering.isEmpty()) {
-      letIn(entering.remove());
+      addVoter(entering.remove());
     }
     while (leading && !busy && !toCheck.isEmpty()) {
       NodeId id = toCheck.iterator().next();
@@ -157,7 +157,7 @@ public final class RoleKeeper implements CommitListener {
     }
   }
 
-  private void letIn(Entering one) {
+  private void addVoter(PendingJoin one) {
     Optional<Rejection> refusal =
         RoleDecisions.refusalToEnter(requests.snapshot(), new NodeId(one.peer.id()));
     if (refusal.isPresent()) {

@@ -53,26 +53,26 @@ public final class Measured {
 
   /** Wraps {@code log} to time its commits. */
   public ReplicatedLog log(ReplicatedLog log) {
-    return isOn() ? new MeasuredLog(log, start -> took(Work.COMMIT, start), clock) : log;
+    return isOn() ? new TimedReplicatedLog(log, start -> took(Work.COMMIT, start), clock) : log;
   }
 
   /** Wraps {@code machine} to count applied entries and time snapshots. */
   public StateMachine machine(StateMachine machine) {
     return isOn()
-        ? new MeasuredMachine(
+        ? new TimedStateMachine(
             machine, measures::applied, start -> took(Work.SNAPSHOT, start), clock)
         : machine;
   }
 
   /** Wraps {@code requests} to time writes. */
   public Requests requests(Requests requests) {
-    return isOn() ? new Writes(requests) : requests;
+    return isOn() ? new TimedRequests(requests) : requests;
   }
 
-  private final class Writes implements Requests {
+  private final class TimedRequests implements Requests {
     private final Requests requests;
 
-    private Writes(Requests requests) {
+    private TimedRequests(Requests requests) {
       this.requests = requests;
     }
 
@@ -95,10 +95,12 @@ public final class Measured {
 
   /** Wraps {@code service} to time its Get and List calls. */
   public BindableService reads(BindableService service) {
-    return isOn() ? () -> ServerInterceptors.intercept(service, new Reads()) : service;
+    return isOn()
+        ? () -> ServerInterceptors.intercept(service, new ReadTimingInterceptor())
+        : service;
   }
 
-  private final class Reads implements ServerInterceptor {
+  private final class ReadTimingInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

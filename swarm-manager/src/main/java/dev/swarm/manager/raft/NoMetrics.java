@@ -23,7 +23,7 @@ public final class NoMetrics extends MetricRegistries {
 
   @Override
   public RatisMetricRegistry create(MetricRegistryInfo info) {
-    return new Nowhere(info);
+    return new NoOpRegistry(info);
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class NoMetrics extends MetricRegistries {
   @Override
   public void enableConsoleReporter(TimeDuration rate) {}
 
-  private record Nowhere(MetricRegistryInfo info) implements RatisMetricRegistry {
+  private record NoOpRegistry(MetricRegistryInfo info) implements RatisMetricRegistry {
     private static final Timekeeper.Context NO_TIME = () -> 0;
     private static final LongCounter NO_COUNT =
         new LongCounter() {

@@ -14,18 +14,18 @@ import java.util.function.Function;
 
 /**
  * Holds the other managers' addresses and lazily opens Raft connections to them, one per traffic
- * class ({@link Lane}). Thread-safe.
+ * class ({@link TrafficClass}). Thread-safe.
  */
 final class PeerConnections implements AutoCloseable {
   /** Traffic classes. Each has its own connection, so heartbeats never queue behind bulk data. */
-  enum Lane {
+  enum TrafficClass {
     CONTROL,
     BULK
   }
 
   private final Function<Peer, ManagedChannel> dial;
   private final Map<String, Peer> peers = new HashMap<>();
-  private final Map<String, Map<Lane, ManagedChannel>> channels = new HashMap<>();
+  private final Map<String, Map<TrafficClass, ManagedChannel>> channels = new HashMap<>();
   private boolean closed;
 
   PeerConnections(Function<Peer, ManagedChannel> dial) {
@@ -33,7 +33,7 @@ final class PeerConnections implements AutoCloseable {
   }
 
   /** Records the peer's address, and closes connections to its previous address. */
-  synchronized void learn(Peer peer) {
+  synchronized void updateAddress(Peer peer) {
     Peer before = peers.put(peer.id(), peer);
     if (before != null && !before.equals(peer)) {
       drop(peer.id());
@@ -41,7 +41,7 @@ final class PeerConnections implements AutoCloseable {
   }
 
   /** Returns the peer's connection for {@code lane}, resetting its backoff if it is down. */
-  synchronized ManagedChannel to(String peerId, Lane lane) throws IOException {
+  synchronized ManagedChannel to(String peerId, TrafficClass trafficClass) throws IOException {
     if (closed) {
       throw new IOException("the Raft log is closed");
     }
@@ -51,8 +51,8 @@ final class PeerConnections implements AutoCloseable {
     }
     ManagedChannel channel =
         channels
-            .computeIfAbsent(peerId, id -> new EnumMap<>(Lane.class))
-            .computeIfAbsent(lane, key -> dial.apply(peer));
+            .computeIfAbsent(peerId, id -> new EnumMap<>(TrafficClass.class))
+            .computeIfAbsent(trafficClass, key -> dial.apply(peer));
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Callers limit their own retry rate; gRPC's backoff would add up to minutes.
       channel.resetConnectBackoff();
@@ -61,7 +61,7 @@ final class PeerConnections implements AutoCloseable {
   }
 
   private void drop(String peerId) {
-    Map<Lane, ManagedChannel> old = channels.remove(peerId);
+    Map<TrafficClass, ManagedChannel> old = channels.remove(peerId);
     if (old != null) {
       old.values().forEach(ManagedChannel::shutdownNow);
     }

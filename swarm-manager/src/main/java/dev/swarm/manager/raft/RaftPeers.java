@@ -25,7 +25,7 @@ import org.apache.ratis.server.RaftServer;
 final class RaftPeers {
   private final RaftServer server;
   private final RaftServer.Division division;
-  private final Proposals proposals;
+  private final RatisRequestTracker ratisRequestTracker;
   private final Duration timeout;
   private final Duration transferTimeout;
 
@@ -35,12 +35,12 @@ final class RaftPeers {
   RaftPeers(
       RaftServer server,
       RaftServer.Division division,
-      Proposals proposals,
+      RatisRequestTracker ratisRequestTracker,
       Duration timeout,
       Duration transferTimeout) {
     this.server = server;
     this.division = division;
-    this.proposals = proposals;
+    this.ratisRequestTracker = ratisRequestTracker;
     this.timeout = timeout;
     this.transferTimeout = transferTimeout;
   }
@@ -118,12 +118,12 @@ final class RaftPeers {
             .build();
     var request =
         new SetConfigurationRequest(
-            proposals.client(),
+            ratisRequestTracker.client(),
             server.getId(),
             division.getMemberId().getGroupId(),
-            proposals.nextCallId(),
+            ratisRequestTracker.nextCallId(),
             arguments);
-    return proposals.administer(() -> server.setConfigurationAsync(request), timeout);
+    return ratisRequestTracker.administer(() -> server.setConfigurationAsync(request), timeout);
   }
 
   /** Transfers leadership to {@code peerId}. If it is empty, tries the most up-to-date first. */
@@ -134,7 +134,9 @@ final class RaftPeers {
           new NotLeaderException(leader == null ? "" : leader.toString()));
     }
     Deque<RaftPeerId> candidates =
-        peerId.isEmpty() ? fittest() : new ArrayDeque<>(List.of(RaftPeerId.valueOf(peerId)));
+        peerId.isEmpty()
+            ? mostUpToDateFirst()
+            : new ArrayDeque<>(List.of(RaftPeerId.valueOf(peerId)));
     if (candidates.isEmpty()) {
       return CompletableFuture.failedFuture(
           new IOException("there is no other manager to transfer leadership to"));
@@ -146,14 +148,14 @@ final class RaftPeers {
     RaftPeerId candidate = candidates.removeFirst();
     var request =
         new TransferLeadershipRequest(
-            proposals.client(),
+            ratisRequestTracker.client(),
             server.getId(),
             division.getMemberId().getGroupId(),
-            proposals.nextCallId(),
+            ratisRequestTracker.nextCallId(),
             candidate,
             transferTimeout.toMillis());
     CompletableFuture<Void> result =
-        proposals.administer(
+        ratisRequestTracker.administer(
             () -> server.transferLeadershipAsync(request), transferTimeout.multipliedBy(2));
     return candidates.isEmpty()
         ? result
@@ -164,7 +166,7 @@ final class RaftPeers {
                     : CompletableFuture.completedFuture(null));
   }
 
-  private Deque<RaftPeerId> fittest() {
+  private Deque<RaftPeerId> mostUpToDateFirst() {
     return division.getCommitInfos().stream()
         .sorted(Comparator.comparingLong(CommitInfoProto::getCommitIndex).reversed())
         .map(info -> RaftPeerId.valueOf(info.getServer().getId()))

@@ -36,23 +36,23 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final RaftExecutors executors;
   private final Supplier<Optional<RaftServer>> server;
   private final Supplier<Optional<Snapshots>> snapshots;
-  private final CatchUp catchUp;
+  private final CatchUpTracker catchUpTracker;
 
   /**
    * @param server empty before the log has started and after it was closed
-   * @param catchUp receives the leader's commit index
+   * @param catchUpTracker receives the leader's commit index
    */
   RaftService(
       String clusterId,
       RaftExecutors executors,
       Supplier<Optional<RaftServer>> server,
       Supplier<Optional<Snapshots>> snapshots,
-      CatchUp catchUp) {
+      CatchUpTracker catchUpTracker) {
     this.clusterId = clusterId;
     this.executors = executors;
     this.server = server;
     this.snapshots = snapshots;
-    this.catchUp = catchUp;
+    this.catchUpTracker = catchUpTracker;
   }
 
   @Override
@@ -91,7 +91,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         .whenComplete(
             (reply, failure) -> {
               if (failure == null && reply.getResult() == AppendResult.SUCCESS) {
-                catchUp.heard(append.getLeaderTerm(), committed(append));
+                catchUpTracker.onLeaderMessage(append.getLeaderTerm(), committed(append));
               }
             });
   }

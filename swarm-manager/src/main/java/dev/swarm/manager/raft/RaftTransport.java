@@ -6,7 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.manager.raft.PeerConnections.Lane;
+import dev.swarm.manager.raft.PeerConnections.TrafficClass;
 import dev.swarm.v1.RaftGrpc;
 import dev.swarm.v1.RaftGrpc.RaftFutureStub;
 import dev.swarm.v1.RaftMessage;
@@ -94,7 +94,7 @@ final class RaftTransport implements RaftServerRpc {
   CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
     return call(
         request.getServerRequest().getReplyId().toStringUtf8(),
-        Lane.CONTROL,
+        TrafficClass.CONTROL,
         request,
         RaftFutureStub::heartbeat,
         AppendEntriesReplyProto::parseFrom);
@@ -103,7 +103,7 @@ final class RaftTransport implements RaftServerRpc {
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
     return call(
         request.getServerRequest().getReplyId().toStringUtf8(),
-        Lane.BULK,
+        TrafficClass.BULK,
         request,
         RaftFutureStub::appendEntries,
         AppendEntriesReplyProto::parseFrom);
@@ -112,14 +112,14 @@ final class RaftTransport implements RaftServerRpc {
   CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request) {
     return call(
         request.getServerRequest().getReplyId().toStringUtf8(),
-        Lane.CONTROL,
+        TrafficClass.CONTROL,
         request,
         RaftFutureStub::installSnapshot,
         InstallSnapshotReplyProto::parseFrom);
   }
 
   ReadSnapshotResponse readSnapshot(String peerId, ReadSnapshotRequest request) throws IOException {
-    return await(send(peerId, Lane.BULK, stub -> stub.readSnapshot(request)));
+    return await(send(peerId, TrafficClass.BULK, stub -> stub.readSnapshot(request)));
   }
 
   @Override
@@ -127,7 +127,7 @@ final class RaftTransport implements RaftServerRpc {
     candidate.run();
     Timestamp asked = Timestamp.currentTime();
     RequestVoteReplyProto reply = await(vote(request));
-    while (mayAgreeSoon(request, reply, asked)) {
+    while (shouldRetryPreVote(request, reply, asked)) {
       pause();
       reply = await(vote(request));
     }
@@ -144,8 +144,8 @@ final class RaftTransport implements RaftServerRpc {
   void connect(String peerId) {
     if (!peerId.equals(self.toString())) {
       try {
-        for (Lane lane : Lane.values()) {
-          var _ = connections.to(peerId, lane).getState(true);
+        for (TrafficClass trafficClass : TrafficClass.values()) {
+          var _ = connections.to(peerId, trafficClass).getState(true);
         }
       } catch (IOException e) {
         LOG.debug("cannot connect to manager {} yet", peerId, e);
@@ -156,7 +156,7 @@ final class RaftTransport implements RaftServerRpc {
   CompletableFuture<RequestVoteReplyProto> vote(RequestVoteRequestProto request) {
     return call(
         request.getServerRequest().getReplyId().toStringUtf8(),
-        Lane.CONTROL,
+        TrafficClass.CONTROL,
         request,
         RaftFutureStub::requestVote,
         RequestVoteReplyProto::parseFrom);
@@ -167,7 +167,7 @@ final class RaftTransport implements RaftServerRpc {
    * rejects it now but grants it shortly. Ratis would instead wait for the failed leader's vote,
    * and retry only after a full election timeout.
    */
-  private boolean mayAgreeSoon(
+  private boolean shouldRetryPreVote(
       RequestVoteRequestProto request, RequestVoteReplyProto reply, Timestamp asked) {
     return request.getPreVote()
         && !reply.getServerReply().getSuccess()
@@ -191,7 +191,7 @@ final class RaftTransport implements RaftServerRpc {
     return await(
         call(
             request.getServerRequest().getReplyId().toStringUtf8(),
-            Lane.CONTROL,
+            TrafficClass.CONTROL,
             request,
             RaftFutureStub::startLeaderElection,
             StartLeaderElectionReplyProto::parseFrom));
@@ -213,7 +213,7 @@ final class RaftTransport implements RaftServerRpc {
   public void addRaftPeers(Collection<RaftPeer> peers) {
     for (RaftPeer peer : peers) {
       if (!peer.getId().equals(self) && peer.getAddress() != null) {
-        connections.learn(new Peer(peer.getId().toString(), peer.getAddress()));
+        connections.updateAddress(new Peer(peer.getId().toString(), peer.getAddress()));
       }
     }
   }
@@ -250,12 +250,12 @@ final class RaftTransport implements RaftServerRpc {
 
   private <R> CompletableFuture<R> call(
       String peerId,
-      Lane lane,
+      TrafficClass trafficClass,
       MessageLite request,
       BiFunction<RaftFutureStub, RaftMessage, ListenableFuture<RaftMessage>> method,
       Parser<R> parser) {
     RaftMessage message = RaftMessage.newBuilder().setPayload(bytes(request)).build();
-    return send(peerId, lane, stub -> method.apply(stub, message))
+    return send(peerId, trafficClass, stub -> method.apply(stub, message))
         .thenApply(
             reply -> {
               try {
@@ -267,12 +267,15 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   private <R> CompletableFuture<R> send(
-      String peerId, Lane lane, Function<RaftFutureStub, ListenableFuture<R>> method) {
+      String peerId,
+      TrafficClass trafficClass,
+      Function<RaftFutureStub, ListenableFuture<R>> method) {
     var result = new CompletableFuture<R>();
     try {
-      Duration deadline = lane == Lane.CONTROL ? deadlines.control() : deadlines.bulk();
+      Duration deadline =
+          trafficClass == TrafficClass.CONTROL ? deadlines.control() : deadlines.bulk();
       RaftFutureStub stub =
-          RaftGrpc.newFutureStub(connections.to(peerId, lane))
+          RaftGrpc.newFutureStub(connections.to(peerId, trafficClass))
               .withExecutor(callbacks)
               .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
       ListenableFuture<R> reply = method.apply(stub);

@@ -31,10 +31,10 @@ public final class RatisLog implements ReplicatedLog {
   private final PeerConnections connections;
   private final RaftTransport transport;
   private final RaftService service;
-  private final LogState state = new LogState();
-  private final CatchUp catchUp = new CatchUp();
-  private volatile Optional<Replica> replica = Optional.empty();
-  private volatile Optional<LogDirectory> directory = Optional.empty();
+  private final RaftLogStatus state = new RaftLogStatus();
+  private final CatchUpTracker catchUpTracker = new CatchUpTracker();
+  private volatile Optional<RaftReplica> replica = Optional.empty();
+  private volatile Optional<RaftLogDirectory> directory = Optional.empty();
   private boolean closed;
 
   /**
@@ -54,21 +54,21 @@ public final class RatisLog implements ReplicatedLog {
             connections,
             executors.control(),
             deadlines,
-            () -> replica.ifPresent(Replica::leaderless),
+            () -> replica.ifPresent(RaftReplica::leaderless),
             state::expectEnd);
     this.service =
         new RaftService(
             options.clusterId(),
             executors,
-            () -> replica.map(Replica::server),
-            () -> directory.map(LogDirectory::snapshots),
-            catchUp);
+            () -> replica.map(RaftReplica::server),
+            () -> directory.map(RaftLogDirectory::snapshots),
+            catchUpTracker);
   }
 
   /** Returns whether {@code directory} contains a log to restart from. */
   public static boolean exists(Path directory, String clusterId) throws IOException {
-    Path storage = LogDirectory.storage(directory);
-    return new LogFiles(storage, LogFiles.group(clusterId)).exist();
+    Path storage = RaftLogDirectory.storage(directory);
+    return new RaftLogFiles(storage, RaftLogFiles.group(clusterId)).exist();
   }
 
   /**
@@ -79,7 +79,7 @@ public final class RatisLog implements ReplicatedLog {
   public static void begin(Path directory, Sealer sealer, StateMachine.Image image)
       throws IOException {
     DurableFiles.createDirectory(directory);
-    LogDirectory.begin(directory, sealer, image);
+    RaftLogDirectory.begin(directory, sealer, image);
   }
 
   /**
@@ -87,12 +87,12 @@ public final class RatisLog implements ReplicatedLog {
    * damaged log; empty if none were lost.
    */
   public static Optional<String> dropped(Path directory) throws IOException {
-    return LogDirectory.dropped(directory);
+    return RaftLogDirectory.dropped(directory);
   }
 
   /** Deletes the log of a replica that has left the Raft group. The log must not be open. */
   public static void delete(Path directory) throws IOException {
-    LogDirectory.delete(directory);
+    RaftLogDirectory.delete(directory);
   }
 
   /** Returns the Raft gRPC service. Register it on the manager's port, for managers only. */
@@ -118,11 +118,11 @@ public final class RatisLog implements ReplicatedLog {
     if (closed || replica.isPresent()) {
       throw new IllegalStateException("the Raft log can be started only once");
     }
-    LogDirectory opened = LogDirectory.open(options, sealer);
+    RaftLogDirectory opened = RaftLogDirectory.open(options, sealer);
     try {
       replica =
           Optional.of(
-              Replica.start(
+              RaftReplica.start(
                   options,
                   sealer,
                   executors,
@@ -131,7 +131,7 @@ public final class RatisLog implements ReplicatedLog {
                   transport,
                   connections,
                   machine,
-                  catchUp));
+                  catchUpTracker));
       directory = Optional.of(opened);
     } catch (IOException | RuntimeException e) {
       opened.close();
@@ -151,12 +151,12 @@ public final class RatisLog implements ReplicatedLog {
 
   @Override
   public CompletionStage<Void> confirm() {
-    return replica.map(Replica::confirm).orElseGet(RatisLog::notRunning);
+    return replica.map(RaftReplica::confirm).orElseGet(RatisLog::notRunning);
   }
 
   @Override
   public Leadership leadership() {
-    return replica.map(Replica::leadership).orElse(LogState.NOBODY);
+    return replica.map(RaftReplica::leadership).orElse(RaftLogStatus.NO_LEADER);
   }
 
   @Override
@@ -198,7 +198,7 @@ public final class RatisLog implements ReplicatedLog {
     }
     closed = true;
     state.expectEnd();
-    replica.ifPresent(Replica::close);
+    replica.ifPresent(RaftReplica::close);
     replica = Optional.empty();
     connections.close();
     executors.close();

@@ -50,7 +50,7 @@ public final class SwarmRpc implements RpcType {
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-      return new FollowerFeed(server, leader, follower, transport);
+      return new FollowerReplicator(server, leader, follower, transport);
     }
   }
 }

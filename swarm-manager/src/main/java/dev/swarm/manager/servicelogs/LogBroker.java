@@ -64,7 +64,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   public LogSubscription subscribe(
       LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader)
       throws Rejection.RejectedException {
-    Optional<Rejection> wrong = Selectors.check(selector, snapshots.get());
+    Optional<Rejection> wrong = LogSelectorValidator.check(selector, snapshots.get());
     if (wrong.isPresent()) {
       throw new Rejection.RejectedException(wrong.get());
     }
@@ -76,29 +76,30 @@ public final class LogBroker implements CommitListener, AutoCloseable {
               "this manager has reached its limit of %d open service log streams: close a stream and try again"
                   .formatted(SUBSCRIPTIONS_MAX)));
     }
-    Subscription subscription = new Subscription(selector, options, reader);
-    loop.execute(() -> registry.open(subscription));
-    return new Handle(subscription);
+    ClientLogSubscription clientLogSubscription =
+        new ClientLogSubscription(selector, options, reader);
+    loop.execute(() -> registry.open(clientLogSubscription));
+    return new Handle(clientLogSubscription);
   }
 
   private final class Handle implements LogSubscription {
-    private final Subscription subscription;
+    private final ClientLogSubscription clientLogSubscription;
 
-    Handle(Subscription subscription) {
-      this.subscription = subscription;
+    Handle(ClientLogSubscription clientLogSubscription) {
+      this.clientLogSubscription = clientLogSubscription;
     }
 
     @Override
     public void resume() {
-      loop.execute(subscription::drain);
+      loop.execute(clientLogSubscription::drain);
     }
 
     @Override
     public void cancel() {
       loop.execute(
           () -> {
-            subscription.abandon();
-            registry.close(subscription);
+            clientLogSubscription.abandon();
+            registry.close(clientLogSubscription);
           });
     }
   }

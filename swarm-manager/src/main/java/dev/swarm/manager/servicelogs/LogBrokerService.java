@@ -55,9 +55,9 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
     NodeId node = callerNodeId.get();
     if (node.isNone()) {
       observer.onError(anonymous());
-      return new Ignored();
+      return new DiscardingObserver();
     }
-    return new Call(node, (ServerCallStreamObserver<PublishLogsResponse>) observer);
+    return new PublishCall(node, (ServerCallStreamObserver<PublishLogsResponse>) observer);
   }
 
   private static RuntimeException anonymous() {
@@ -83,11 +83,11 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
    * A PublishLogs call that requests one message at a time, so that a slow client slows down the
    * agent.
    */
-  private final class Call implements StreamObserver<PublishLogsMessage> {
+  private final class PublishCall implements StreamObserver<PublishLogsMessage> {
     private final ServerCallStreamObserver<PublishLogsResponse> observer;
     private final Publication publication;
 
-    Call(NodeId node, ServerCallStreamObserver<PublishLogsResponse> observer) {
+    PublishCall(NodeId node, ServerCallStreamObserver<PublishLogsResponse> observer) {
       this.observer = observer;
       observer.disableAutoRequest();
       observer.setOnCancelHandler(() -> {}); // otherwise responding to a cancelled call throws
@@ -126,7 +126,7 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
     }
   }
 
-  private static final class Ignored implements StreamObserver<PublishLogsMessage> {
+  private static final class DiscardingObserver implements StreamObserver<PublishLogsMessage> {
     @Override
     public void onNext(PublishLogsMessage message) {}
 

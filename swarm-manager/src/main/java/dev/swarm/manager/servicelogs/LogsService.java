@@ -26,19 +26,21 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
   @Override
   public void subscribeLogs(
       SubscribeLogsRequest request, StreamObserver<SubscribeLogsMessage> observer) {
-    Call call = new Call((ServerCallStreamObserver<SubscribeLogsMessage>) observer);
+    SubscribeCall subscribeCall =
+        new SubscribeCall((ServerCallStreamObserver<SubscribeLogsMessage>) observer);
     try {
-      call.subscription = broker.subscribe(request.getSelector(), request.getOptions(), call);
+      subscribeCall.subscription =
+          broker.subscribe(request.getSelector(), request.getOptions(), subscribeCall);
     } catch (Rejection.RejectedException e) {
       observer.onError(statuses.apply(e.rejection()).asRuntimeException());
     }
   }
 
-  private static final class Call implements ServiceLogReader {
+  private static final class SubscribeCall implements ServiceLogReader {
     private final ServerCallStreamObserver<SubscribeLogsMessage> observer;
     private volatile @Nullable LogSubscription subscription;
 
-    Call(ServerCallStreamObserver<SubscribeLogsMessage> observer) {
+    SubscribeCall(ServerCallStreamObserver<SubscribeLogsMessage> observer) {
       this.observer = observer;
       // gRPC runs both handlers only after subscribeLogs has returned and set the subscription.
       observer.setOnReadyHandler(

@@ -30,7 +30,7 @@ public final class Publication implements AgentLink.LogPublication {
   private volatile Optional<Rejection> refusal = Optional.empty();
 
   // Event loop only: the subscription and its ID, set by the first message.
-  private Optional<NodeSubscription> part = Optional.empty();
+  private Optional<NodeLogRequest> part = Optional.empty();
   private String id = "";
 
   Publication(EventLoop loop, SubscriptionRegistry registry, NodeId node, Runnable changed) {
@@ -106,7 +106,7 @@ public final class Publication implements AgentLink.LogPublication {
     if (!id.equals(claimed)) {
       return refuse(Rejection.invalid("different subscription IDs in the same session"));
     }
-    NodeSubscription mine = part.get();
+    NodeLogRequest mine = part.get();
     if (!registry.isCurrent(id, mine)) {
       return refuse(OVER);
     }
@@ -117,7 +117,7 @@ public final class Publication implements AgentLink.LogPublication {
     return take(mine, message);
   }
 
-  private boolean take(NodeSubscription mine, PublishLogsMessage message) {
+  private boolean take(NodeLogRequest mine, PublishLogsMessage message) {
     for (LogMessage line : message.getMessagesList()) {
       if (!line.getContext().getNodeId().equals(node.value())) {
         registry.done(mine, Optional.of("node " + node + " published logs of another node"));
@@ -126,18 +126,18 @@ public final class Publication implements AgentLink.LogPublication {
       }
       mine.saw(line);
     }
-    Subscription subscription = mine.subscription;
+    ClientLogSubscription clientLogSubscription = mine.subscription;
     if (message.getMessagesCount() > 0
-        && !subscription.offer(
+        && !clientLogSubscription.offer(
             SubscribeLogsMessage.newBuilder().addAllMessages(message.getMessagesList()).build())) {
-      registry.close(subscription);
-      subscription.cutOff(
+      registry.close(clientLogSubscription);
+      clientLogSubscription.abort(
           "the log stream was closed because the client reads too slowly: resume with --since "
               + mine.newest);
       return refuse(OVER);
     }
-    if (subscription.isFull()) {
-      subscription.pause(this);
+    if (clientLogSubscription.isFull()) {
+      clientLogSubscription.pause(this);
       return true;
     }
     return false;

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 final class SubscriptionRegistry {
   private final IdSource ids;
   private final Supplier<Snapshot> snapshots;
-  private final Set<Subscription> subscriptions = new LinkedHashSet<>();
-  private final Map<String, NodeSubscription> asked = new HashMap<>();
+  private final Set<ClientLogSubscription> subscriptions = new LinkedHashSet<>();
+  private final Map<String, NodeLogRequest> asked = new HashMap<>();
   private final Map<NodeId, StreamReceiver<SubscriptionMessage>> listeners = new HashMap<>();
 
   /** The number of open subscriptions. Any thread. */
@@ -39,48 +39,51 @@ final class SubscriptionRegistry {
 
   // Clients.
 
-  void open(Subscription subscription) {
-    if (subscription.isOver()) {
+  void open(ClientLogSubscription clientLogSubscription) {
+    if (clientLogSubscription.isOver()) {
       subscribed.decrementAndGet(); // cancelled before it was opened
       return;
     }
-    for (NodeId node : subscription.match(snapshots.get())) {
-      join(subscription, node);
+    for (NodeId node : clientLogSubscription.match(snapshots.get())) {
+      join(clientLogSubscription, node);
     }
-    subscriptions.add(subscription);
-    endIfDone(subscription);
+    subscriptions.add(clientLogSubscription);
+    endIfDone(clientLogSubscription);
   }
 
   /** Removes a subscription and cancels its open requests to agents. */
-  void close(Subscription subscription) {
-    if (!subscriptions.remove(subscription)) {
+  void close(ClientLogSubscription clientLogSubscription) {
+    if (!subscriptions.remove(clientLogSubscription)) {
       return;
     }
     subscribed.decrementAndGet();
-    for (NodeSubscription part : subscription.parts.values()) {
+    for (NodeLogRequest part : clientLogSubscription.parts.values()) {
       if (asked.remove(part.id, part)) {
-        tell(part, part.close());
+        send(part, part.close());
       }
     }
   }
 
   void closeAll(String cause) {
-    for (Subscription subscription : List.copyOf(subscriptions)) {
-      close(subscription);
-      subscription.cutOff(cause);
+    for (ClientLogSubscription clientLogSubscription : List.copyOf(subscriptions)) {
+      close(clientLogSubscription);
+      clientLogSubscription.abort(cause);
     }
     List<StreamReceiver<SubscriptionMessage>> open = List.copyOf(listeners.values());
     listeners.clear();
     open.forEach(listener -> listener.closed(cause));
   }
 
-  private void endIfDone(Subscription subscription) {
+  private void endIfDone(ClientLogSubscription clientLogSubscription) {
     boolean done =
-        subscription.parts.values().stream().allMatch(s -> s.state == NodeSubscription.State.DONE);
+        clientLogSubscription.parts.values().stream()
+            .allMatch(s -> s.state == NodeLogRequest.State.DONE);
     // The subscription is not in the set while open() is still adding nodes.
-    if (done && !subscription.isFollowing() && subscriptions.contains(subscription)) {
-      close(subscription);
-      subscription.end();
+    if (done
+        && !clientLogSubscription.isFollowing()
+        && subscriptions.contains(clientLogSubscription)) {
+      close(clientLogSubscription);
+      clientLogSubscription.end();
     }
   }
 
@@ -109,37 +112,37 @@ final class SubscriptionRegistry {
     partsOf(node).filter(part -> isCurrent(part.id, part)).forEach(s -> done(s, problem));
   }
 
-  private void join(Subscription subscription, NodeId node) {
-    if (!subscription.parts.containsKey(node)) {
-      NodeSubscription part = new NodeSubscription(subscription, node);
-      subscription.parts.put(node, part);
+  private void join(ClientLogSubscription clientLogSubscription, NodeId node) {
+    if (!clientLogSubscription.parts.containsKey(node)) {
+      NodeLogRequest part = new NodeLogRequest(clientLogSubscription, node);
+      clientLogSubscription.parts.put(node, part);
       ask(part);
     }
   }
 
-  private void ask(NodeSubscription part) {
+  private void ask(NodeLogRequest part) {
     boolean down = snapshots.get().nodes().find(part.node).map(Node::isDown).orElse(true);
     if (down || !listeners.containsKey(part.node)) {
       unavailable(part);
       return;
     }
     if (!part.id.isEmpty()) {
-      tell(part, part.close()); // the agent may still serve the request of an earlier connection
+      send(part, part.close()); // the agent may still serve the request of an earlier connection
     }
     part.id = ids.next();
-    part.state = NodeSubscription.State.ASKED;
+    part.state = NodeLogRequest.State.ASKED;
     asked.put(part.id, part);
-    tell(part, part.ask());
+    send(part, part.ask());
   }
 
-  private void tell(NodeSubscription part, SubscriptionMessage message) {
+  private void send(NodeLogRequest part, SubscriptionMessage message) {
     StreamReceiver<SubscriptionMessage> listener = listeners.get(part.node);
     if (listener != null) {
       listener.next(message);
     }
   }
 
-  private void unavailable(NodeSubscription part) {
+  private void unavailable(NodeLogRequest part) {
     String problem = "node " + part.node + " is not available";
     if (part.subscription.isFollowing()) {
       part.subscription.problem(problem); // the node may reconnect
@@ -150,19 +153,19 @@ final class SubscriptionRegistry {
 
   // Publications.
 
-  Optional<NodeSubscription> find(String id) {
+  Optional<NodeLogRequest> find(String id) {
     return Optional.ofNullable(asked.get(id));
   }
 
   /** Returns whether {@code id} identifies the open request to that node. */
-  boolean isCurrent(String id, NodeSubscription part) {
+  boolean isCurrent(String id, NodeLogRequest part) {
     return asked.get(id) == part;
   }
 
   /** Records that the node has sent all its logs or has failed. */
-  void done(NodeSubscription part, Optional<String> problem) {
+  void done(NodeLogRequest part, Optional<String> problem) {
     asked.remove(part.id, part);
-    part.state = NodeSubscription.State.DONE;
+    part.state = NodeLogRequest.State.DONE;
     problem.ifPresent(part.subscription::problem);
     endIfDone(part.subscription);
   }
@@ -181,12 +184,12 @@ final class SubscriptionRegistry {
     if (sameNode && !task.node().isNone()) {
       return;
     }
-    for (Subscription subscription : List.copyOf(subscriptions)) {
-      if (subscription.isFollowing() && subscription.selects(task)) {
+    for (ClientLogSubscription clientLogSubscription : List.copyOf(subscriptions)) {
+      if (clientLogSubscription.isFollowing() && clientLogSubscription.selects(task)) {
         if (changed.after().isEmpty()) {
-          subscription.forget(task);
+          clientLogSubscription.forget(task);
         } else {
-          subscription.place(task).ifPresent(node -> join(subscription, node));
+          clientLogSubscription.place(task).ifPresent(node -> join(clientLogSubscription, node));
         }
       }
     }
@@ -195,19 +198,21 @@ final class SubscriptionRegistry {
   private void nodeChanged(Delta.Changed<Node> changed) {
     boolean up = changed.after().map(node -> !node.isDown()).orElse(false);
     boolean wasUp = changed.before().map(node -> !node.isDown()).orElse(false);
-    Stream<NodeSubscription> parts = up == wasUp ? Stream.empty() : partsOf(changed.latest().id());
+    Stream<NodeLogRequest> parts = up == wasUp ? Stream.empty() : partsOf(changed.latest().id());
     if (up) {
       parts
           .filter(
-              part -> part.subscription.isFollowing() && part.state != NodeSubscription.State.ASKED)
+              part -> part.subscription.isFollowing() && part.state != NodeLogRequest.State.ASKED)
           .forEach(this::ask);
     } else {
-      parts.filter(part -> part.state == NodeSubscription.State.ASKED).forEach(this::unavailable);
+      parts.filter(part -> part.state == NodeLogRequest.State.ASKED).forEach(this::unavailable);
     }
   }
 
-  private Stream<NodeSubscription> partsOf(NodeId node) {
+  private Stream<NodeLogRequest> partsOf(NodeId node) {
     return List.copyOf(subscriptions).stream()
-        .flatMap(subscription -> Optional.ofNullable(subscription.parts.get(node)).stream());
+        .flatMap(
+            clientLogSubscription ->
+                Optional.ofNullable(clientLogSubscription.parts.get(node)).stream());
   }
 }

@@ -75,7 +75,7 @@ public final class Authority {
   }
 
   /** How far the local cluster state is trusted. */
-  private enum Reliance {
+  private enum StateFreshness {
     /** The state may be stale, so only permanent facts such as removal count. */
     FOR_CERTAIN,
     /** The state is at least as recent as the start of the call. */
@@ -89,27 +89,30 @@ public final class Authority {
    * @param method the full name, {@code package.Service/Method}
    */
   Verdict admit(String method, CallerCredentials presented) {
-    return judge(method, presented, Reliance.FOR_CERTAIN);
+    return authorize(method, presented, StateFreshness.FOR_CERTAIN);
   }
 
   /** Makes the final authorization decision, on the manager that serves the call. */
   Verdict decide(String method, CallerCredentials presented) {
-    return judge(method, presented, Reliance.WHOLLY);
+    return authorize(method, presented, StateFreshness.WHOLLY);
   }
 
-  private Verdict judge(String method, CallerCredentials presented, Reliance reliance) {
+  private Verdict authorize(
+      String method, CallerCredentials presented, StateFreshness stateFreshness) {
     return switch (presented) {
-      case CallerCredentials.Directly(Optional<PeerCertificate> peer) ->
-          judge(method, peer, reliance);
+      case CallerCredentials.Direct(Optional<PeerCertificate> peer) ->
+          authorize(method, peer, stateFreshness);
       case CallerCredentials.Forwarded(
               Optional<PeerCertificate> forwarder,
               Optional<PeerCertificate> origin) ->
-          refusal(forwarder, reliance).orElseGet(() -> judge(method, origin, reliance));
+          refusal(forwarder, stateFreshness)
+              .orElseGet(() -> authorize(method, origin, stateFreshness));
     };
   }
 
-  private Optional<Verdict> refusal(Optional<PeerCertificate> forwarder, Reliance reliance) {
-    if (forwarder.isPresent() && isManager(forwarder.get(), reliance)) {
+  private Optional<Verdict> refusal(
+      Optional<PeerCertificate> forwarder, StateFreshness stateFreshness) {
+    if (forwarder.isPresent() && isManager(forwarder.get(), stateFreshness)) {
       return Optional.empty();
     }
     boolean once =
@@ -123,23 +126,24 @@ public final class Authority {
             : new Verdict.Denied("only managers can forward calls on behalf of other nodes"));
   }
 
-  private Verdict judge(String method, Optional<PeerCertificate> peer, Reliance reliance) {
+  private Verdict authorize(
+      String method, Optional<PeerCertificate> peer, StateFreshness stateFreshness) {
     Optional<Access> access = access(method);
     if (access.isEmpty()) {
       return new Verdict.Denied("unknown gRPC method " + method);
     }
     if (access.get() == Access.ANYONE) {
       // A non-member's certificate counts as none, since a machine may move between clusters.
-      return peer.filter(one -> isMember(one, reliance))
-          .<Verdict>map(one -> new Verdict.Granted(caller(one, reliance)))
+      return peer.filter(one -> isMember(one, stateFreshness))
+          .<Verdict>map(one -> new Verdict.Granted(caller(one, stateFreshness)))
           .orElseGet(() -> new Verdict.Granted(Caller.Anonymous.INSTANCE));
     }
-    return peer.map(one -> judge(access.get(), one, reliance))
+    return peer.map(one -> authorize(access.get(), one, stateFreshness))
         .orElseGet(() -> new Verdict.Denied("this call requires a node certificate of this swarm"));
   }
 
-  private Verdict judge(Access access, PeerCertificate peer, Reliance reliance) {
-    Reliance here = access == Access.LOG_MEMBER ? Reliance.FOR_CERTAIN : reliance;
+  private Verdict authorize(Access access, PeerCertificate peer, StateFreshness stateFreshness) {
+    StateFreshness here = access == Access.LOG_MEMBER ? StateFreshness.FOR_CERTAIN : stateFreshness;
     if (!isMember(peer, here)) {
       return new Verdict.Denied(whyNoMember(peer));
     }
@@ -149,15 +153,16 @@ public final class Authority {
         : new Verdict.Granted(caller(peer, here));
   }
 
-  private Caller caller(PeerCertificate peer, Reliance reliance) {
-    return new Caller.Node(peer, isManager(peer, reliance) ? NodeRole.MANAGER : NodeRole.WORKER);
+  private Caller caller(PeerCertificate peer, StateFreshness stateFreshness) {
+    return new Caller.Node(
+        peer, isManager(peer, stateFreshness) ? NodeRole.MANAGER : NodeRole.WORKER);
   }
 
-  private boolean isMember(PeerCertificate peer, Reliance reliance) {
+  private boolean isMember(PeerCertificate peer, StateFreshness stateFreshness) {
     return peer.holder().clusterId().equals(clusterId)
         && switch (standing.apply(peer)) {
           case MANAGER, WORKER, DEMOTED, AHEAD -> true;
-          case UNKNOWN -> reliance == Reliance.FOR_CERTAIN;
+          case UNKNOWN -> stateFreshness == StateFreshness.FOR_CERTAIN;
           case REMOVED -> false;
         };
   }
@@ -166,12 +171,12 @@ public final class Authority {
    * Requires both the certificate and the stored role: demotion applies before renewal, promotion
    * after it.
    */
-  private boolean isManager(PeerCertificate peer, Reliance reliance) {
+  private boolean isManager(PeerCertificate peer, StateFreshness stateFreshness) {
     return peer.holder().clusterId().equals(clusterId)
         && peer.holder().role() == NodeRole.MANAGER
         && switch (standing.apply(peer)) {
           case MANAGER -> true;
-          case UNKNOWN, AHEAD -> reliance == Reliance.FOR_CERTAIN;
+          case UNKNOWN, AHEAD -> stateFreshness == StateFreshness.FOR_CERTAIN;
           case WORKER, DEMOTED, REMOVED -> false;
         };
   }

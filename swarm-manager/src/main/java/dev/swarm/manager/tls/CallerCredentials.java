@@ -17,7 +17,7 @@ sealed interface CallerCredentials {
    *
    * @param peer the verified certificate of the connection, if there was one
    */
-  record Directly(Optional<PeerCertificate> peer) implements CallerCredentials {}
+  record Direct(Optional<PeerCertificate> peer) implements CallerCredentials {}
 
   /**
    * The call is forwarded by another manager.

@@ -38,7 +38,7 @@ public final class CallerInterceptor implements ServerInterceptor {
     try {
       presented = presented(call, headers);
     } catch (CredentialException e) {
-      return Refusals.close(call, new Authority.Verdict.Denied(e.getMessage()));
+      return CallRejections.close(call, new Authority.Verdict.Denied(e.getMessage()));
     }
     String method = call.getMethodDescriptor().getFullMethodName();
     return switch (authority.admit(method, presented)) {
@@ -50,8 +50,8 @@ public final class CallerInterceptor implements ServerInterceptor {
               call,
               headers,
               next);
-      case Authority.Verdict.Denied denied -> Refusals.close(call, denied);
-      case Authority.Verdict.AskAnother other -> Refusals.close(call, other);
+      case Authority.Verdict.Denied denied -> CallRejections.close(call, denied);
+      case Authority.Verdict.AskAnother other -> CallRejections.close(call, other);
     };
   }
 
@@ -60,7 +60,7 @@ public final class CallerInterceptor implements ServerInterceptor {
     Optional<PeerCertificate> peer = peer(call);
     return ForwardedCaller.isForwarded(headers)
         ? new CallerCredentials.Forwarded(peer, ForwardedCaller.origin(headers))
-        : new CallerCredentials.Directly(peer);
+        : new CallerCredentials.Direct(peer);
   }
 
   private static Optional<PeerCertificate> peer(ServerCall<?, ?> call) throws CredentialException {

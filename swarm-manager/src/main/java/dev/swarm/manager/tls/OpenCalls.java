@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Authority authority;
   private final Executor executor;
-  private final Map<String, Set<Stretch<?, ?>>> streams = new ConcurrentHashMap<>();
+  private final Map<String, Set<RevocableStream<?, ?>>> streams = new ConcurrentHashMap<>();
 
   /**
    * @param executor checks and closes streams, off the Raft log's thread
@@ -57,10 +57,10 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
         Context context = Context.current().withValue(Caller.KEY, caller);
         yield call.getMethodDescriptor().getType() == MethodType.UNARY
             ? Contexts.interceptCall(context, call, headers, next)
-            : begin(new Stretch<>(call, presented), context, headers, next);
+            : begin(new RevocableStream<>(call, presented), context, headers, next);
       }
-      case Authority.Verdict.Denied denied -> Refusals.close(call, denied);
-      case Authority.Verdict.AskAnother other -> Refusals.close(call, other);
+      case Authority.Verdict.Denied denied -> CallRejections.close(call, denied);
+      case Authority.Verdict.AskAnother other -> CallRejections.close(call, other);
     };
   }
 
@@ -70,22 +70,25 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   }
 
   private <Q, R> ServerCall.Listener<Q> begin(
-      Stretch<Q, R> stretch, Context context, Metadata headers, ServerCallHandler<Q, R> next) {
+      RevocableStream<Q, R> revocableStream,
+      Context context,
+      Metadata headers,
+      ServerCallHandler<Q, R> next) {
     ServerCall.Listener<Q> listener =
-        stretch.listener(Contexts.interceptCall(context, stretch, headers, next));
+        revocableStream.listener(Contexts.interceptCall(context, revocableStream, headers, next));
     // Track the stream only now: if the service fails to start it, no close event follows.
-    stretch.nodes().forEach(node -> note(node, stretch));
+    revocableStream.nodes().forEach(node -> track(node, revocableStream));
     // Check again, since commits after the first check did not see this stream.
-    judge(stretch);
+    reauthorize(revocableStream);
     return listener;
   }
 
-  private void note(String node, Stretch<?, ?> stretch) {
+  private void track(String node, RevocableStream<?, ?> revocableStream) {
     streams.compute(
         node,
         (id, some) -> {
-          Set<Stretch<?, ?>> all = some == null ? ConcurrentHashMap.newKeySet() : some;
-          all.add(stretch);
+          Set<RevocableStream<?, ?>> all = some == null ? ConcurrentHashMap.newKeySet() : some;
+          all.add(revocableStream);
           return all;
         });
   }
@@ -97,9 +100,9 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     }
     for (Delta delta : deltas) {
       for (Changed<Node> changed : delta.nodes()) {
-        Set<Stretch<?, ?>> affected = streams.get(changed.latest().id().value());
+        Set<RevocableStream<?, ?>> affected = streams.get(changed.latest().id().value());
         if (affected != null && rightsMayDiffer(changed)) {
-          executor.execute(() -> affected.forEach(this::judge));
+          executor.execute(() -> affected.forEach(this::reauthorize));
         }
       }
     }
@@ -116,40 +119,40 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
 
   @Override
   public void restored(Snapshot snapshot) {
-    streams.values().forEach(some -> executor.execute(() -> some.forEach(this::judge)));
+    streams.values().forEach(some -> executor.execute(() -> some.forEach(this::reauthorize)));
   }
 
-  private void judge(Stretch<?, ?> stretch) {
-    switch (authority.decide(stretch.method(), stretch.presented)) {
+  private void reauthorize(RevocableStream<?, ?> revocableStream) {
+    switch (authority.decide(revocableStream.method(), revocableStream.presented)) {
       case Authority.Verdict.Granted _ -> {
         // The stream keeps its original caller: no stream offers more to a manager than to a
         // worker.
       }
-      case Authority.Verdict.Denied denied -> stretch.end(Refusals.status(denied));
-      case Authority.Verdict.AskAnother other -> stretch.end(Refusals.status(other));
+      case Authority.Verdict.Denied denied -> revocableStream.end(CallRejections.status(denied));
+      case Authority.Verdict.AskAnother other -> revocableStream.end(CallRejections.status(other));
     }
   }
 
-  private void over(Stretch<?, ?> stretch) {
-    stretch
+  private void untrack(RevocableStream<?, ?> revocableStream) {
+    revocableStream
         .nodes()
         .forEach(
             node ->
                 streams.computeIfPresent(
                     node,
                     (id, some) -> {
-                      some.remove(stretch);
+                      some.remove(revocableStream);
                       return some.isEmpty() ? null : some;
                     }));
   }
 
   /** A streaming call that can be closed from outside the service that handles it. */
-  private final class Stretch<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  private final class RevocableStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final CallerCredentials presented;
     private boolean closed; // guarded by this
     private boolean cutOff; // guarded by this
 
-    Stretch(ServerCall<Q, R> call, CallerCredentials presented) {
+    RevocableStream(ServerCall<Q, R> call, CallerCredentials presented) {
       super(call);
       this.presented = presented;
     }
@@ -162,7 +165,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     List<String> nodes() {
       Stream<Optional<PeerCertificate>> certificates =
           switch (presented) {
-            case CallerCredentials.Directly(var peer) -> Stream.of(peer);
+            case CallerCredentials.Direct(var peer) -> Stream.of(peer);
             case CallerCredentials.Forwarded(var forwarder, var origin) ->
                 Stream.of(forwarder, origin);
           };
@@ -177,13 +180,13 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       return new SimpleForwardingServerCallListener<>(service) {
         @Override
         public void onCancel() {
-          over(Stretch.this);
+          untrack(RevocableStream.this);
           super.onCancel();
         }
 
         @Override
         public void onComplete() {
-          over(Stretch.this);
+          untrack(RevocableStream.this);
           if (isCutOff()) {
             // The service did not close the stream, so notify it with a cancellation.
             super.onCancel();

@@ -135,7 +135,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws WaitTimeoutException if the timeout expires; the message gives the node's state
    */
   public Node awaitReady(String nameOrId, Duration timeout) {
-    Wait.until(
+    ConditionPoller.until(
         connection,
         timeout,
         "node " + nameOrId + " to become ready",
@@ -155,7 +155,7 @@ public final class Nodes extends SwarmObjects<Node> {
    */
   public void awaitDrained(String nameOrId, Duration timeout) {
     String id = get(nameOrId).getId();
-    Wait.until(
+    ConditionPoller.until(
         connection,
         timeout,
         "node " + nameOrId + " to drain",

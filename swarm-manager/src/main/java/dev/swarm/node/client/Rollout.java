@@ -70,7 +70,7 @@ public final class Rollout {
 
   private List<Task> await(Duration timeout, String verb) {
     List<Task> converged = new ArrayList<>();
-    Wait.until(
+    ConditionPoller.until(
         connection,
         timeout,
         "service " + name() + " to " + verb,

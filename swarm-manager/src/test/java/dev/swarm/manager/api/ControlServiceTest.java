@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the Control and Health gRPC services over an in-process channel. */
 class ControlServiceTest {
-  private final OneThread requests = new OneThread();
+  private final SynchronousRequests requests = new SynchronousRequests();
   private final HealthService health = new HealthService();
   private volatile List<String> setAside = List.of();
   private final Server server = start();
@@ -60,7 +60,7 @@ class ControlServiceTest {
   private final ControlGrpc.ControlBlockingStub control = ControlGrpc.newBlockingStub(channel);
 
   /** A fake that commits each request synchronously. */
-  private static final class OneThread implements Requests {
+  private static final class SynchronousRequests implements Requests {
     private Snapshot snapshot = Snapshot.EMPTY;
     private final AtomicInteger drawn = new AtomicInteger();
     private Optional<Throwable> failure = Optional.empty();

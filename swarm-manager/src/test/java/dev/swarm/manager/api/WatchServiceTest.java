@@ -225,7 +225,7 @@ class WatchServiceTest {
     WatchGrpc.newStub(channel).watch(of("config", ALL).build(), slow);
     Client quick = watch(of("config", ALL));
     int commits = 0;
-    for (; commits < Watcher.OBJECTS_MAX / 1000 + 2; commits++) {
+    for (; commits < WatchStream.OBJECTS_MAX / 1000 + 2; commits++) {
       commit(
           IntStream.range(0, 1000)
               .mapToObj(i -> put("c" + i, "n" + i, Long.toString(snapshot.index())))

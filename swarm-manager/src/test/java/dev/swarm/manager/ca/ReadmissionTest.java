@@ -41,7 +41,8 @@ class ReadmissionTest {
   private static final Duration YEAR = Duration.ofDays(365);
 
   private final AtomicInteger drawn = new AtomicInteger();
-  private final CommitsAtOnce requests = new CommitsAtOnce(Instant.parse("2026-01-01T00:00:00Z"));
+  private final SynchronousRequests requests =
+      new SynchronousRequests(Instant.parse("2026-01-01T00:00:00Z"));
   private final Clock clock =
       new Clock() {
         @Override
@@ -75,9 +76,9 @@ class ReadmissionTest {
     return "id" + drawn.incrementAndGet();
   }
 
-  private Answer<IssueNodeCertificateResponse> ask(String token, String node) {
+  private RecordingObserver<IssueNodeCertificateResponse> ask(String token, String node) {
     byte[] csr = CertificateRequest.create(PrivateKeys.generate(RANDOM), RANDOM).pem();
-    Answer<IssueNodeCertificateResponse> answer = new Answer<>();
+    RecordingObserver<IssueNodeCertificateResponse> recordingObserver = new RecordingObserver<>();
     IssueNodeCertificateRequest request =
         IssueNodeCertificateRequest.newBuilder()
             .setCsr(ByteString.copyFrom(csr))
@@ -86,8 +87,8 @@ class ReadmissionTest {
             .build();
     Context.current()
         .withValue(Caller.KEY, Caller.Anonymous.INSTANCE)
-        .run(() -> service.issueNodeCertificate(request, answer));
-    return answer;
+        .run(() -> service.issueNodeCertificate(request, recordingObserver));
+    return recordingObserver;
   }
 
   /** Joins a node, stores its description and advances time until its certificate has expired. */

@@ -43,10 +43,10 @@ class RootRotationTest {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final AtomicInteger drawn = new AtomicInteger();
-  private final CommitsAtOnce requests = new CommitsAtOnce(NOW);
-  private final ClusterKeys secrets = new ClusterKeys(new Still(), RANDOM);
+  private final SynchronousRequests requests = new SynchronousRequests(NOW);
+  private final ClusterKeys secrets = new ClusterKeys(new FixedClock(), RANDOM);
   private final CertificateIssuer issuer =
-      new CertificateIssuer(requests, this::id, new Still(), RANDOM, Optional.empty());
+      new CertificateIssuer(requests, this::id, new FixedClock(), RANDOM, Optional.empty());
   private final ClusterBootstrap founding =
       ClusterBootstrap.create(
           ClusterBootstrap.defaultSpec(), NodeSpec.Availability.ACTIVE, this::id, RANDOM, NOW);
@@ -57,7 +57,7 @@ class RootRotationTest {
         List.of(new Change.PutCluster(founding.cluster()), new Change.PutNode(founding.node())));
   }
 
-  private record Still() implements Clock {
+  private record FixedClock() implements Clock {
     @Override
     public Instant now() {
       return NOW;

@@ -74,7 +74,7 @@ import org.junit.jupiter.api.Test;
 class DispatcherTest {
   private static final NodeId NODE = new NodeId("n1");
   private static final NodeId OTHER = new NodeId("n2");
-  private static final Duration TIMEOUT = HeartbeatPlan.of(2, Duration.ZERO).stockTimeout();
+  private static final Duration TIMEOUT = HeartbeatPlan.of(2, Duration.ZERO).dockerEngineTimeout();
   private static final Duration SOON = Duration.ofMillis(50);
 
   private final VirtualTime time = new VirtualTime();
@@ -149,19 +149,19 @@ class DispatcherTest {
     return assertInstanceOf(RejectedException.class, e.getCause()).rejection();
   }
 
-  private Heard<SessionMessage> register(NodeId node) {
+  private RecordingReceiver<SessionMessage> register(NodeId node) {
     return register(node, SessionRequest.getDefaultInstance());
   }
 
-  private Heard<SessionMessage> register(NodeId node, SessionRequest request) {
-    Heard<SessionMessage> session = new Heard<>();
+  private RecordingReceiver<SessionMessage> register(NodeId node, SessionRequest request) {
+    RecordingReceiver<SessionMessage> session = new RecordingReceiver<>();
     Cancellable _ = dispatcher.session(node, "192.0.2.9", request, session);
     time.pass(SOON);
     return session;
   }
 
-  private Heard<AssignmentsMessage> assignments(NodeId node, String session) {
-    Heard<AssignmentsMessage> stream = new Heard<>();
+  private RecordingReceiver<AssignmentsMessage> assignments(NodeId node, String session) {
+    RecordingReceiver<AssignmentsMessage> stream = new RecordingReceiver<>();
     Cancellable _ =
         dispatcher.assignments(
             node, AssignmentsRequest.newBuilder().setSessionId(session).build(), stream);
@@ -189,17 +189,17 @@ class DispatcherTest {
     return control.snapshot().nodes().find(node).orElseThrow().isReady();
   }
 
-  private static String sessionId(Heard<SessionMessage> session) {
+  private static String sessionId(RecordingReceiver<SessionMessage> session) {
     return session.messages.getFirst().getSessionId();
   }
 
   @Test
   void registeredNodeIsReadyAndReceivesSessionMessage() {
-    Heard<SessionMessage> session = register(NODE);
+    RecordingReceiver<SessionMessage> session = register(NODE);
     assertEquals("", session.closed);
     assertTrue(isReady(NODE));
     SessionMessage first = session.messages.getFirst();
-    assertEquals(Optional.empty(), WireGuard.problem(first));
+    assertEquals(Optional.empty(), AgentMessageValidator.problem(first));
     assertEquals(NODE.value(), first.getNode().getId());
     Duration period = Durations.toJava(result(beat(NODE, sessionId(session))).getPeriod());
     assertEquals(Duration.ofMillis(300), period);
@@ -237,15 +237,15 @@ class DispatcherTest {
             dispatcher.leading(false);
           }
         });
-    Heard<SessionMessage> session = register(NODE);
+    RecordingReceiver<SessionMessage> session = register(NODE);
     assertEquals("this manager is not the leader", session.closed);
     assertEquals(0, session.messages.size());
   }
 
   @Test
   void newSessionInvalidatesPreviousSession() {
-    Heard<SessionMessage> old = register(NODE);
-    Heard<SessionMessage> fresh = register(NODE);
+    RecordingReceiver<SessionMessage> old = register(NODE);
+    RecordingReceiver<SessionMessage> fresh = register(NODE);
     assertEquals(
         "this session was closed because the node opened another session with the manager",
         old.closed);
@@ -266,7 +266,7 @@ class DispatcherTest {
     for (int i = 0; i < 3; i++) {
       assertEquals("", register(NODE).closed);
     }
-    Heard<SessionMessage> fourth = register(NODE);
+    RecordingReceiver<SessionMessage> fourth = register(NODE);
     assertTrue(fourth.closed.contains("exceeded rate limit"), fourth.closed);
     assertEquals(0, fourth.messages.size());
     assertEquals("", register(OTHER).closed, "others pay nothing for it");
@@ -327,8 +327,8 @@ class DispatcherTest {
   @Test
   void nodeReceivesOnlyItsOwnTasksAndTheirChanges() {
     String session = sessionId(register(NODE));
-    Heard<AssignmentsMessage> stream = assignments(NODE, session);
-    FollowingAgent agent = FollowingAgent.of(stream.messages.getFirst());
+    RecordingReceiver<AssignmentsMessage> stream = assignments(NODE, session);
+    FakeAgent agent = FakeAgent.of(stream.messages.getFirst());
     assertEquals(Set.of("mine"), agent.tasks.keySet());
     commit(List.of(Change.AdvanceTask.desire(new TaskId("theirs"), TaskState.SHUTDOWN)));
     assertEquals(1, stream.messages.size());
@@ -341,9 +341,9 @@ class DispatcherTest {
 
   @Test
   void missedHeartbeatsMarkNodeDownAndCloseSession() {
-    Heard<SessionMessage> session = register(NODE);
-    Heard<AssignmentsMessage> stream = assignments(NODE, sessionId(session));
-    time.pass(HeartbeatPlan.of(2, Duration.ZERO).stockTimeout().plusSeconds(1));
+    RecordingReceiver<SessionMessage> session = register(NODE);
+    RecordingReceiver<AssignmentsMessage> stream = assignments(NODE, sessionId(session));
+    time.pass(HeartbeatPlan.of(2, Duration.ZERO).dockerEngineTimeout().plusSeconds(1));
     assertEquals("node must disconnect", session.closed);
     assertEquals("node must disconnect", stream.closed);
     assertFalse(isReady(NODE));
@@ -370,7 +370,7 @@ class DispatcherTest {
   void nodeTimesOutEvenIfReceiveBacklogNeverDrains() {
     register(NODE);
     caughtUp = new CompletableFuture<>();
-    time.pass(TIMEOUT.plus(NodeWatch.CATCH_UP_WITHIN).plusSeconds(1));
+    time.pass(TIMEOUT.plus(NodeFailureDetector.CATCH_UP_WITHIN).plusSeconds(1));
     assertFalse(isReady(NODE));
   }
 
@@ -389,10 +389,10 @@ class DispatcherTest {
   @Test
   void pauseOfNewLeaderRestartsRegistrationPeriod() {
     commit(List.of(hostname(OTHER)));
-    time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(2));
+    time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(2));
     assertFalse(isDown(OTHER));
     time.pause(Duration.ofMinutes(1));
-    time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(1));
+    time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(OTHER));
     time.pass(Duration.ofSeconds(2));
     assertTrue(isDown(OTHER));
@@ -417,7 +417,10 @@ class DispatcherTest {
     Duration beat = Duration.ofMillis(300);
     succeed(Map.of(NODE, beat, OTHER, beat), Duration.ofSeconds(3));
     Duration patience =
-        HeartbeatPlan.of(2, Duration.ZERO).timeout().plus(Awaited.RETURN_WITHIN).minus(beat);
+        HeartbeatPlan.of(2, Duration.ZERO)
+            .timeout()
+            .plus(PendingRegistrations.RECONNECT_WITHIN)
+            .minus(beat);
     time.pass(patience.minusMillis(500));
     assertFalse(isDown(NODE));
     NodeDescription.Builder ours = NodeDescription.newBuilder();
@@ -432,8 +435,8 @@ class DispatcherTest {
   @Test
   void staleHeartbeatAgesFromPreviousLeaderAreIgnored() {
     commit(List.of(hostname(NODE)));
-    succeed(Map.of(NODE, TIMEOUT), Awaited.SAID_WITHIN.plusSeconds(1));
-    time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(1));
+    succeed(Map.of(NODE, TIMEOUT), PendingRegistrations.REPORT_MAX_AGE.plusSeconds(1));
+    time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(NODE));
     time.pass(Duration.ofSeconds(2));
     assertTrue(isDown(NODE));
@@ -444,7 +447,7 @@ class DispatcherTest {
     commit(List.of(hostname(NODE)));
     succeed(Map.of(NODE, Duration.ofSeconds(1)), SOON);
     time.pause(Duration.ofSeconds(2));
-    time.pass(NodeWatch.REGISTER_WITHIN.minusSeconds(1));
+    time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(NODE));
   }
 
@@ -559,7 +562,7 @@ class DispatcherTest {
     setPeriod(Duration.ofSeconds(2));
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     succeed(result(dispatcher.silences()), SOON);
-    assertDownAfter(NODE, LONG_PERIOD.plus(NodeWatch.REGISTER_WITHIN));
+    assertDownAfter(NODE, LONG_PERIOD.plus(NodeFailureDetector.REGISTER_WITHIN));
   }
 
   @Test
@@ -568,7 +571,7 @@ class DispatcherTest {
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);
     succeed(Map.of(), SOON);
-    assertDownAfter(NODE, NodeWatch.REGISTER_WITHIN);
+    assertDownAfter(NODE, NodeFailureDetector.REGISTER_WITHIN);
   }
 
   @Test
@@ -576,7 +579,7 @@ class DispatcherTest {
     setPeriod(Duration.ofSeconds(4));
     registerNative(NODE);
     succeed(Map.of(), SOON);
-    assertDownAfter(NODE, NodeWatch.REGISTER_WITHIN.plusSeconds(4));
+    assertDownAfter(NODE, NodeFailureDetector.REGISTER_WITHIN.plusSeconds(4));
   }
 
   @Test
@@ -603,7 +606,7 @@ class DispatcherTest {
   private void sendLateHeartbeat(String session) {
     time.pass(Duration.ofMillis(2200));
     result(beat(NODE, session));
-    time.pass(Liveness.LOOK_EVERY);
+    time.pass(HeartbeatTimeouts.CHECK_INTERVAL);
   }
 
   @Test
@@ -636,7 +639,7 @@ class DispatcherTest {
     for (int i = 0; i < 6; i++) {
       time.pause(Duration.ofMillis(450));
       result(beat(NODE, session));
-      time.pass(Liveness.LOOK_EVERY);
+      time.pass(HeartbeatTimeouts.CHECK_INTERVAL);
     }
   }
 
@@ -673,7 +676,7 @@ class DispatcherTest {
   void disconnectedNodeIsMarkedDownAfterOneMinute() {
     hostsAnswer = true;
     takeBreak(NODE);
-    time.pass(Breaks.LENGTH_MAX.minusSeconds(1));
+    time.pass(DisconnectedNodes.LENGTH_MAX.minusSeconds(1));
     assertTrue(isOnBreak(NODE));
     time.pass(Duration.ofSeconds(2));
     assertTrue(isDown(NODE));
@@ -696,7 +699,10 @@ class DispatcherTest {
   @Test
   void disconnectedNodeWithUnreachableHostIsMarkedDownEarly() {
     takeBreak(NODE);
-    time.pass(Breaks.PROBE_EVERY.multipliedBy(Breaks.UNANSWERED_MAX).plusSeconds(1));
+    time.pass(
+        DisconnectedNodes.PROBE_EVERY
+            .multipliedBy(DisconnectedNodes.UNANSWERED_MAX)
+            .plusSeconds(1));
     assertTrue(isDown(NODE));
   }
 
@@ -735,7 +741,7 @@ class DispatcherTest {
   }
 
   /** Records the messages and close reason of one stream. */
-  private static final class Heard<T> implements StreamReceiver<T> {
+  private static final class RecordingReceiver<T> implements StreamReceiver<T> {
     final List<T> messages = new ArrayList<>();
     String closed = "";
 

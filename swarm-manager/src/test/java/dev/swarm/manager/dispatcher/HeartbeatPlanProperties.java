@@ -65,7 +65,7 @@ class HeartbeatPlanProperties {
   private static void assertOrdered(HeartbeatPlan less, HeartbeatPlan more) {
     assertTrue(less.period().compareTo(more.period()) <= 0);
     assertTrue(less.timeout().compareTo(more.timeout()) <= 0);
-    assertTrue(less.stockTimeout().compareTo(more.stockTimeout()) <= 0);
+    assertTrue(less.dockerEngineTimeout().compareTo(more.dockerEngineTimeout()) <= 0);
   }
 
   /** The timeouts cover a 2 s partition and one lost heartbeat of a long period. */
@@ -75,14 +75,15 @@ class HeartbeatPlanProperties {
     HeartbeatPlan plan = asked(millis);
     long beats = millis > 1000 ? 2L * millis : millis;
     assertTrue(plan.timeout().toMillis() > beats + CUT_MILLIS);
-    assertTrue(plan.stockTimeout().toMillis() > beats + CUT_STOCK_MILLIS);
-    assertTrue(plan.stockTimeout().compareTo(plan.timeout()) > 0);
+    assertTrue(plan.dockerEngineTimeout().toMillis() > beats + CUT_STOCK_MILLIS);
+    assertTrue(plan.dockerEngineTimeout().compareTo(plan.timeout()) > 0);
   }
 
   @Example
   void smallClusterDetectsFailureWithinThreeSeconds() {
     HeartbeatPlan plan = adapted(100);
     assertEquals(Duration.ofMillis(300), plan.period());
-    assertTrue(plan.timeout().plus(Liveness.LOOK_EVERY).compareTo(Duration.ofSeconds(3)) < 0);
+    assertTrue(
+        plan.timeout().plus(HeartbeatTimeouts.CHECK_INTERVAL).compareTo(Duration.ofSeconds(3)) < 0);
   }
 }

@@ -24,25 +24,27 @@ class NodeUpdatesProperties {
 
   @Property(tries = 60)
   void allNodesConvergeToLatestNetworkState(@ForAll @Size(max = 40) List<Integer> numbers) {
-    Followed world = new Followed();
-    List<SimFollower> followers = new ArrayList<>();
+    DispatcherFixture world = new DispatcherFixture();
+    List<SimulatedNativeNode> followers = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
-      followers.add(new SimFollower(world, world.node("node" + i), "192.0.2." + (i + 1)).connect());
+      followers.add(
+          new SimulatedNativeNode(world, world.node("node" + i), "192.0.2." + (i + 1)).connect());
     }
     world.network("a");
     world.network("b");
     for (int number : numbers) {
       move(world, followers, new Random(number));
     }
-    for (SimFollower follower : followers) {
+    for (SimulatedNativeNode follower : followers) {
       follower.busy(false);
       assertEquals("", follower.closed);
       follower.assertUpToDate();
     }
   }
 
-  private static void move(Followed world, List<SimFollower> followers, Random dice) {
-    SimFollower follower = followers.get(dice.nextInt(NODES));
+  private static void move(
+      DispatcherFixture world, List<SimulatedNativeNode> followers, Random dice) {
+    SimulatedNativeNode follower = followers.get(dice.nextInt(NODES));
     switch (dice.nextInt(8)) {
       case 0, 1 -> {
         List<String> networks = new ArrayList<>(List.of("a", "b"));
@@ -73,7 +75,7 @@ class NodeUpdatesProperties {
     }
   }
 
-  private static void report(Followed world, Random dice) {
+  private static void report(DispatcherFixture world, Random dice) {
     List<Task> tasks =
         world.snapshot().tasks().stream()
             .filter(task -> task.isDispatched() && !task.state().isTerminal())

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the network updates that native nodes receive from the dispatcher. */
 class NodeUpdatesTest {
-  private final Followed world = new Followed();
-  private final SimFollower a = follower("a", "192.0.2.1");
-  private final SimFollower b = follower("b", "192.0.2.2");
+  private final DispatcherFixture world = new DispatcherFixture();
+  private final SimulatedNativeNode a = follower("a", "192.0.2.1");
+  private final SimulatedNativeNode b = follower("b", "192.0.2.2");
 
-  private SimFollower follower(String id, String addr) {
+  private SimulatedNativeNode follower(String id, String addr) {
     NodeId node = world.node(id);
-    return new SimFollower(world, node, addr).connect();
+    return new SimulatedNativeNode(world, node, addr).connect();
   }
 
   private ServiceId runningWeb() {
@@ -41,18 +41,18 @@ class NodeUpdatesTest {
     return web;
   }
 
-  private static NetworkEndpoint endpoint(SimFollower at, TaskId task) {
+  private static NetworkEndpoint endpoint(SimulatedNativeNode at, TaskId task) {
     return at.endpoints("back").stream().filter(e -> e.task().equals(task)).findAny().orElseThrow();
   }
 
   @Test
   void everyNodeReceivesIngressPortsAndEndpointsOfItsNetworks() {
-    SimFollower idle = follower("idle", "192.0.2.3");
+    SimulatedNativeNode idle = follower("idle", "192.0.2.3");
     world.network("back");
     ServiceId web = world.service("web", 2, 8080, "back");
     Set<String> on = Set.of("back", "ingress");
     for (Task task : world.tasks(web)) {
-      SimFollower at =
+      SimulatedNativeNode at =
           List.of(a, b, idle).stream()
               .filter(f -> f.node.equals(task.node()))
               .findAny()
@@ -63,7 +63,7 @@ class NodeUpdatesTest {
           List.of("web." + task.slot() + "." + task.id()), endpoint(at, task.id()).names());
       assertEquals(List.of("web-alias"), endpoint(at, task.id()).aliases());
     }
-    for (SimFollower each : List.of(a, b, idle)) {
+    for (SimulatedNativeNode each : List.of(a, b, idle)) {
       each.assertUpToDate();
       assertEquals(2, each.endpoints("ingress").size());
       assertEquals(
@@ -76,15 +76,15 @@ class NodeUpdatesTest {
   void taskMayStopOnlyAfterAllNodesAppliedItsDraining() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimFollower its = leaving.node().equals(a.node) ? a : b;
-    SimFollower other = its == a ? b : a;
+    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
+    SimulatedNativeNode other = its == a ? b : a;
     other.follows = false;
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertTrue(endpoint(its, leaving.id()).draining());
     assertTrue(endpoint(other, leaving.id()).draining());
     assertEquals(Set.of(), its.withdrawn, "one still sends to it");
     other.apply(other.view.index());
-    world.time.pass(Followed.SOON);
+    world.time.pass(DispatcherFixture.SOON);
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
     assertEquals(Set.of(), other.withdrawn);
   }
@@ -93,13 +93,13 @@ class NodeUpdatesTest {
   void hungNodeDelaysTaskShutdownOnlyUntilTimeout() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimFollower its = leaving.node().equals(a.node) ? a : b;
-    SimFollower other = its == a ? b : a;
+    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
+    SimulatedNativeNode other = its == a ? b : a;
     other.follows = false;
     other.busy(true);
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertEquals(Set.of(), its.withdrawn);
-    world.time.pass(Withdrawals.PATIENCE);
+    world.time.pass(TaskDrainTracker.DRAIN_TIMEOUT);
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
   }
 
@@ -107,7 +107,7 @@ class NodeUpdatesTest {
   void nodeWithoutStreamDoesNotDelayTaskShutdown() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimFollower its = leaving.node().equals(a.node) ? a : b;
+    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
     (its == a ? b : a).stop();
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
@@ -116,7 +116,7 @@ class NodeUpdatesTest {
   @Test
   void changesDuringBackpressureAreCoalescedIntoOneMessage() {
     ServiceId web = runningWeb();
-    SimFollower idle = follower("idle", "192.0.2.3");
+    SimulatedNativeNode idle = follower("idle", "192.0.2.3");
     idle.busy(true);
     int before = idle.messages.size();
     for (int port = 8081; port < 8090; port++) {
@@ -145,8 +145,8 @@ class NodeUpdatesTest {
   void endpointsAreRemovedForDownNodeButKeptForUnknownNode() {
     ServiceId web = runningWeb();
     Task task = world.tasks(web).getFirst();
-    SimFollower its = task.node().equals(a.node) ? a : b;
-    SimFollower other = its == a ? b : a;
+    SimulatedNativeNode its = task.node().equals(a.node) ? a : b;
+    SimulatedNativeNode other = its == a ? b : a;
     var node = world.snapshot().nodes().find(task.node()).orElseThrow();
     world.commit(
         new Change.PutNode(
@@ -185,7 +185,7 @@ class NodeUpdatesTest {
     assertThrows(CompletionException.class, () -> other.toCompletableFuture().getNow(null));
   }
 
-  private static NetworkState ingress(SimFollower of) {
+  private static NetworkState ingress(SimulatedNativeNode of) {
     return requireNonNull(of.view.networks().get("ingress"));
   }
 }

@@ -28,7 +28,7 @@ class SentAssignmentsProperties {
   private static final int TASKS = 6;
   private static final int MOVES_MAX = 60;
 
-  private OneNode cluster = new OneNode();
+  private AssignmentFixture cluster = new AssignmentFixture();
   private final Map<TaskId, String> held = new HashMap<>();
   private SentAssignments set = set();
 
@@ -37,7 +37,7 @@ class SentAssignmentsProperties {
   }
 
   private void startAnew() {
-    cluster = new OneNode();
+    cluster = new AssignmentFixture();
     held.clear();
     set = set();
     cluster.service("plain", "nginx");
@@ -47,14 +47,14 @@ class SentAssignmentsProperties {
   }
 
   private SentAssignments set() {
-    return new SentAssignments(OneNode.NODE, held::put);
+    return new SentAssignments(AssignmentFixture.NODE, held::put);
   }
 
-  private FollowingAgent fresh() {
-    return FollowingAgent.of(set().complete(cluster.snapshot));
+  private FakeAgent fresh() {
+    return FakeAgent.of(set().complete(cluster.snapshot));
   }
 
-  private void tell(FollowingAgent agent) {
+  private void tell(FakeAgent agent) {
     set.incremental(cluster.snapshot, cluster.changed).ifPresent(agent::take);
     cluster.changed.clear();
   }
@@ -96,8 +96,8 @@ class SentAssignmentsProperties {
           cluster.create(task, service, move.task + 1);
         }
       }
-      case GIVE_TO_NODE -> cluster.assign(task, OneNode.NODE);
-      case GIVE_ELSEWHERE -> cluster.assign(task, OneNode.ELSEWHERE);
+      case GIVE_TO_NODE -> cluster.assign(task, AssignmentFixture.NODE);
+      case GIVE_ELSEWHERE -> cluster.assign(task, AssignmentFixture.ELSEWHERE);
       case RUNS -> cluster.report(task, TaskState.RUNNING);
       case FAILS -> cluster.report(task, TaskState.FAILED);
       case STOP -> cluster.desire(task, TaskState.SHUTDOWN);
@@ -112,7 +112,7 @@ class SentAssignmentsProperties {
     startAnew();
     before.forEach(this::make);
     cluster.changed.clear();
-    FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
+    FakeAgent agent = FakeAgent.of(set.complete(cluster.snapshot));
     for (Move move : after) {
       make(move);
       if (move.tell) {
@@ -130,7 +130,7 @@ class SentAssignmentsProperties {
   private Set<String> secretsInUse() {
     return cluster
         .snapshot
-        .tasksOnInOrder(OneNode.NODE)
+        .tasksOnInOrder(AssignmentFixture.NODE)
         .filter(task -> task.isDispatched() && task.isRunnable() && !task.state().isTerminal())
         .flatMap(task -> task.template().spec().getContainer().getSecretsList().stream())
         .map(SecretReference::getSecretId)
@@ -140,7 +140,7 @@ class SentAssignmentsProperties {
   private Set<String> tasksToSend() {
     return cluster
         .snapshot
-        .tasksOnInOrder(OneNode.NODE)
+        .tasksOnInOrder(AssignmentFixture.NODE)
         .filter(Task::isDispatched)
         .filter(task -> !task.serviceId().value().equals("broken"))
         .map(task -> task.id().value())
@@ -167,7 +167,7 @@ class SentAssignmentsProperties {
   @Example
   void skippedUpdateLeavesNoSequenceGap() {
     cluster.assigned("t", "plain", 1);
-    FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
+    FakeAgent agent = FakeAgent.of(set.complete(cluster.snapshot));
     cluster.report("t", TaskState.RUNNING);
     tell(agent);
     cluster.desire("t", TaskState.SHUTDOWN);
@@ -177,7 +177,7 @@ class SentAssignmentsProperties {
 
   @Example
   void secretsAndConfigsAreSentWithFirstTaskAndRemovedWithLast() {
-    FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
+    FakeAgent agent = FakeAgent.of(set.complete(cluster.snapshot));
     cluster.assigned("a", "one", 1);
     tell(agent);
     cluster.assigned("b", "both", 1);
@@ -199,7 +199,7 @@ class SentAssignmentsProperties {
   void invalidTaskIsWithheldAndValidTaskIsSent() {
     cluster.assigned("bad", "broken", 1);
     cluster.assigned("good", "one", 1);
-    FollowingAgent agent = FollowingAgent.of(set.complete(cluster.snapshot));
+    FakeAgent agent = FakeAgent.of(set.complete(cluster.snapshot));
     assertEquals(Set.of("good"), agent.tasks.keySet());
     assertEquals(Set.of(new TaskId("bad")), held.keySet());
     assertFalse(held.containsValue(""));

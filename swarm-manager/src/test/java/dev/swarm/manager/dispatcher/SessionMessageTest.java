@@ -97,17 +97,18 @@ class SessionMessageTest {
                     .object()
                     .getNetworkBootstrapKeysList())
             .build();
-    assertEquals(Optional.empty(), WireGuard.problem(message));
+    assertEquals(Optional.empty(), AgentMessageValidator.problem(message));
     assertTrue(
-        WireGuard.problem(message.toBuilder().removeNetworkBootstrapKeys(0).build()).isPresent());
+        AgentMessageValidator.problem(message.toBuilder().removeNetworkBootstrapKeys(0).build())
+            .isPresent());
     SessionMessage.Builder shortKey = message.toBuilder();
     shortKey.getNetworkBootstrapKeysBuilder(0).setKey(ByteString.copyFromUtf8("short"));
-    assertTrue(WireGuard.problem(shortKey.build()).isPresent());
+    assertTrue(AgentMessageValidator.problem(shortKey.build()).isPresent());
     SessionMessage.Builder sameTime = message.toBuilder();
     sameTime
         .getNetworkBootstrapKeysBuilder(0)
         .setLamportTime(message.getNetworkBootstrapKeys(5).getLamportTime());
-    assertTrue(WireGuard.problem(sameTime.build()).isPresent());
+    assertTrue(AgentMessageValidator.problem(sameTime.build()).isPresent());
   }
 
   @Test
@@ -131,7 +132,7 @@ class SessionMessageTest {
             .setNode(ToWire.node(node, id -> Optional.of(net)))
             .build();
     assertEquals("net", message.getNode().getAttachments(0).getNetwork().getId());
-    assertEquals(Optional.empty(), WireGuard.problem(message));
+    assertEquals(Optional.empty(), AgentMessageValidator.problem(message));
   }
 
   private List<String> peers(String id) {

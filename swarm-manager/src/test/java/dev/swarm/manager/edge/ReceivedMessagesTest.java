@@ -48,7 +48,7 @@ class ReceivedMessagesTest {
     try {
       return NettyServerBuilder.forAddress(address)
           .addService(
-              new ReceivedMessages(new RemoteLog(), new MessageBudgets())
+              new ReceivedMessages(new RemoteLog(), new InboundMemoryLimiter())
                   .guard(new Logs().bindService(), Optional.of(Bounds.OF_NODES)))
           .build()
           .start();

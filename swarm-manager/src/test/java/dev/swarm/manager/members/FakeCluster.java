@@ -86,7 +86,7 @@ final class FakeCluster implements Requests {
     commit(new Change.PutNode(node(id, role, desired)));
   }
 
-  void wish(String id, NodeRole desired) {
+  void setDesiredRole(String id, NodeRole desired) {
     Node node = get(id);
     commit(
         new Change.PutNode(node.withSpec(node.spec().toBuilder().setDesiredRole(desired).build())));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the connection to the leader during a leader change. */
 @Timeout(60)
 class LeaderChannelTest {
-  private final FakeLog log = new FakeLog();
+  private final FakeRaftLog log = new FakeRaftLog();
   private final List<ManagedChannel> dialled = new ArrayList<>();
 
   private ManagedChannel dial(Peer peer) {

@@ -27,22 +27,22 @@ class LeaderGateTest {
   private static final Metadata.Key<String> FORWARDED_FOR =
       Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final Words own = new Words("own");
-  private final Words other = new Words("other");
-  private final TwoManagers managers = new TwoManagers(own.service(), other.service());
+  private final EchoService own = new EchoService("own");
+  private final EchoService other = new EchoService("other");
+  private final ForwardingFixture managers = new ForwardingFixture(own.service(), other.service());
 
   @AfterEach
   void close() {
     managers.close();
   }
 
-  private Heard say(String word) {
-    return managers.call(Words.SAY, word);
+  private ResponseRecorder say(String word) {
+    return managers.call(EchoService.SAY, word);
   }
 
-  private void assertRefused(Heard heard) {
-    assertEquals(Code.UNAVAILABLE, heard.end().code());
-    assertEquals(LeaderGate.NO_LEADER, heard.end().description());
+  private void assertRefused(ResponseRecorder responseRecorder) {
+    assertEquals(Code.UNAVAILABLE, responseRecorder.end().code());
+    assertEquals(LeaderGate.NO_LEADER, responseRecorder.end().description());
   }
 
   @Test
@@ -58,7 +58,7 @@ class LeaderGateTest {
   void followerForwardsCallWithCallerIdentity() {
     managers.otherLeads();
     assertEquals(List.of("other: hello"), say("hello").all());
-    assertEquals("swarm-worker/ours/w", managers.passedOn.get(FORWARDED_FOR));
+    assertEquals("swarm-worker/ours/w", managers.forwardedHeaders.get(FORWARDED_FOR));
     assertEquals("10.1.2.3", other.address);
     assertEquals(0, own.calls.get());
     assertFalse(other.hasDeadline);
@@ -73,28 +73,28 @@ class LeaderGateTest {
     Metadata.Key<String> key = Metadata.Key.of("program", Metadata.ASCII_STRING_MARSHALLER);
     Metadata headers = new Metadata();
     headers.put(key, "1");
-    Heard heard =
+    ResponseRecorder responseRecorder =
         managers.say(
             "hello",
             headers,
             CallOptions.DEFAULT.withDeadline(Deadline.after(1, TimeUnit.MINUTES)));
-    assertEquals(List.of("other: hello"), heard.all());
-    assertEquals("1", managers.passedOn.get(key));
+    assertEquals(List.of("other: hello"), responseRecorder.all());
+    assertEquals("1", managers.forwardedHeaders.get(key));
     assertTrue(other.hasDeadline);
   }
 
   @Test
   void leadersErrorReachesTheCallerUnchanged() {
     managers.otherLeads();
-    Heard heard = new Heard();
-    StreamObserver<String> talk = managers.stream(Words.TALK, heard);
+    ResponseRecorder responseRecorder = new ResponseRecorder();
+    StreamObserver<String> talk = managers.stream(EchoService.TALK, responseRecorder);
     talk.onNext("one");
-    assertEquals("other: one", heard.next());
+    assertEquals("other: one", responseRecorder.next());
     talk.onNext("fail");
-    for (Heard failed : List.of(say("fail"), heard)) {
+    for (ResponseRecorder failed : List.of(say("fail"), responseRecorder)) {
       assertEquals(Code.ALREADY_EXISTS, failed.end().code());
       assertEquals("that is taken", failed.end().description());
-      assertEquals("because", failed.end().trailers().get(Words.TRAILER));
+      assertEquals("because", failed.end().trailers().get(EchoService.TRAILER));
     }
   }
 
@@ -102,11 +102,11 @@ class LeaderGateTest {
   void streamsAreForwardedInBothDirections() {
     managers.otherLeads();
     assertEquals(
-        List.of("other: 0", "other: 1", "other: 2"), managers.call(Words.COUNT, "3").all());
-    assertEquals(List.of(), managers.call(Words.COUNT, "0").all());
+        List.of("other: 0", "other: 1", "other: 2"), managers.call(EchoService.COUNT, "3").all());
+    assertEquals(List.of(), managers.call(EchoService.COUNT, "0").all());
 
-    Heard collected = new Heard();
-    StreamObserver<String> sent = managers.stream(Words.COLLECT, collected);
+    ResponseRecorder collected = new ResponseRecorder();
+    StreamObserver<String> sent = managers.stream(EchoService.COLLECT, collected);
     for (String word : List.of("log", "lines", "of a task")) {
       sent.onNext(word);
     }
@@ -114,8 +114,8 @@ class LeaderGateTest {
     sent.onCompleted();
     assertEquals(List.of("other: log lines of a task"), collected.all());
 
-    Heard answers = new Heard();
-    StreamObserver<String> talk = managers.stream(Words.TALK, answers);
+    ResponseRecorder answers = new ResponseRecorder();
+    StreamObserver<String> talk = managers.stream(EchoService.TALK, answers);
     for (String word : List.of("one", "two")) {
       talk.onNext(word);
       assertEquals("other: " + word, answers.next());
@@ -127,20 +127,20 @@ class LeaderGateTest {
   @Test
   void cancellationIsForwardedToTheLeader() {
     managers.otherLeads();
-    Heard heard = managers.call(Words.COUNT, "-1");
-    assertEquals("other: 0", heard.next());
-    Heard.await(other.hanging);
-    heard.cancel();
-    Heard.await(other.cancelled);
-    assertEquals(Code.CANCELLED, heard.end().code());
+    ResponseRecorder responseRecorder = managers.call(EchoService.COUNT, "-1");
+    assertEquals("other: 0", responseRecorder.next());
+    ResponseRecorder.await(other.hanging);
+    responseRecorder.cancel();
+    ResponseRecorder.await(other.cancelled);
+    assertEquals(Code.CANCELLED, responseRecorder.end().code());
   }
 
   @Test
   void forwardedCallsFailWhenTheLeaderIsLost() {
     managers.otherLeads();
-    Heard unary = say("hang");
-    Heard.await(other.hanging);
-    Heard stream = managers.call(Words.COUNT, "-1");
+    ResponseRecorder unary = say("hang");
+    ResponseRecorder.await(other.hanging);
+    ResponseRecorder stream = managers.call(EchoService.COUNT, "-1");
     assertEquals("other: 0", stream.next());
     managers.leader.dropFormer();
     assertFalse(unary.isOver());
@@ -150,7 +150,7 @@ class LeaderGateTest {
     managers.leader.dropFormer();
     assertEquals(Code.UNAVAILABLE, unary.end().code());
     assertEquals(Code.UNAVAILABLE, stream.end().code());
-    Heard.await(other.cancelled);
+    ResponseRecorder.await(other.cancelled);
 
     managers.otherLeads();
     assertEquals(List.of("other: back"), say("back").all());
@@ -159,19 +159,19 @@ class LeaderGateTest {
 
   @Test
   void heldCallIsForwardedOnceALeaderIsElected() {
-    Heard heard = say("hello");
-    Heard streamed = new Heard();
-    StreamObserver<String> collect = managers.stream(Words.COLLECT, streamed);
+    ResponseRecorder responseRecorder = say("hello");
+    ResponseRecorder streamed = new ResponseRecorder();
+    StreamObserver<String> collect = managers.stream(EchoService.COLLECT, streamed);
     collect.onNext("one");
     managers.arrived(2);
     managers.time.pass(Duration.ofMillis(2900));
     managers.gate.retryPending();
-    assertFalse(heard.isOver());
+    assertFalse(responseRecorder.isOver());
 
     managers.otherLeads();
     managers.gate.retryPending();
-    assertEquals(List.of("other: hello"), heard.all());
-    assertEquals("swarm-worker/ours/w", managers.passedOn.get(FORWARDED_FOR));
+    assertEquals(List.of("other: hello"), responseRecorder.all());
+    assertEquals("swarm-worker/ours/w", managers.forwardedHeaders.get(FORWARDED_FOR));
     assertEquals("10.1.2.3", other.address);
     collect.onNext("two");
     collect.onCompleted();
@@ -181,13 +181,13 @@ class LeaderGateTest {
 
   @Test
   void heldCallIsHandledLocallyOnceThisManagerIsLeader() {
-    Heard heard = say("hello");
-    Heard counted = managers.call(Words.COUNT, "2");
+    ResponseRecorder responseRecorder = say("hello");
+    ResponseRecorder counted = managers.call(EchoService.COUNT, "2");
     managers.arrived(2);
     managers.leads = true;
     managers.log.leader("own", true);
     managers.gate.retryPending();
-    assertEquals(List.of("own: hello"), heard.all());
+    assertEquals(List.of("own: hello"), responseRecorder.all());
     assertEquals(List.of("own: 0", "own: 1"), counted.all());
     assertEquals(0, other.calls.get());
   }
@@ -198,34 +198,34 @@ class LeaderGateTest {
     for (boolean leads : new boolean[] {false, true}) {
       managers.leads = false;
       managers.log.leaderless();
-      Heard heard = new Heard();
-      managers.stream(Words.COLLECT, heard).onCompleted();
+      ResponseRecorder responseRecorder = new ResponseRecorder();
+      managers.stream(EchoService.COLLECT, responseRecorder).onCompleted();
       managers.arrived(1);
       // A later call on the same connection arrives after the half-close.
-      Heard after = say("hello");
+      ResponseRecorder after = say("hello");
       managers.arrived(1);
       managers.leads = leads;
       managers.otherLeads();
       managers.gate.retryPending();
-      assertEquals(List.of((leads ? "own" : "other") + ": "), heard.all());
+      assertEquals(List.of((leads ? "own" : "other") + ": "), responseRecorder.all());
       assertEquals(Code.OK, after.end().code());
     }
   }
 
   @Test
   void callIsRejectedAfterThreeSecondsWithoutALeader() {
-    Heard heard = say("hello");
+    ResponseRecorder responseRecorder = say("hello");
     managers.arrived(1);
     managers.time.pass(Duration.ofSeconds(2));
-    Heard later = say("hello");
+    ResponseRecorder later = say("hello");
     managers.arrived(1);
     managers.time.pass(Duration.ofMillis(999));
     managers.gate.retryPending();
-    assertFalse(heard.isOver());
+    assertFalse(responseRecorder.isOver());
 
     managers.time.pass(Duration.ofMillis(1));
     managers.gate.retryPending();
-    assertRefused(heard);
+    assertRefused(responseRecorder);
     assertFalse(later.isOver());
     managers.time.pass(Duration.ofSeconds(2));
     managers.gate.retryPending();
@@ -235,18 +235,18 @@ class LeaderGateTest {
 
   @Test
   void heldCallsAreRejectedOnClose() {
-    Heard heard = say("hello");
+    ResponseRecorder responseRecorder = say("hello");
     managers.arrived(1);
     managers.gate.close();
-    assertRefused(heard);
+    assertRefused(responseRecorder);
   }
 
   @Test
   void callWaitingForALeaderCanBeCancelled() {
-    Heard heard = say("hello");
+    ResponseRecorder responseRecorder = say("hello");
     managers.arrived(1);
-    heard.cancel();
-    assertEquals(Code.CANCELLED, heard.end().code());
+    responseRecorder.cancel();
+    assertEquals(Code.CANCELLED, responseRecorder.end().code());
     managers.otherLeads();
     managers.gate.retryPending();
     managers.time.pass(Duration.ofSeconds(9));
@@ -256,7 +256,7 @@ class LeaderGateTest {
 
   @Test
   void atMostAThousandCallsWaitForALeader() {
-    List<Heard> held = new ArrayList<>();
+    List<ResponseRecorder> held = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       held.add(say("word " + i));
     }
@@ -269,7 +269,7 @@ class LeaderGateTest {
     }
     managers.log.leaderless();
     managers.leader.dropFormer();
-    Heard again = say("again");
+    ResponseRecorder again = say("again");
     managers.arrived(2);
     assertFalse(again.isOver());
   }
@@ -279,13 +279,13 @@ class LeaderGateTest {
   void callIsHeldWhileTheLeaderIsUnknownOrNotReady() {
     for (String named : List.of("stranger", "own")) {
       managers.log.leader(named, false);
-      Heard heard = say("hello");
+      ResponseRecorder responseRecorder = say("hello");
       managers.arrived(1);
       managers.gate.retryPending();
-      assertFalse(heard.isOver());
+      assertFalse(responseRecorder.isOver());
       managers.otherLeads();
       managers.gate.retryPending();
-      assertEquals(List.of("other: hello"), heard.all());
+      assertEquals(List.of("other: hello"), responseRecorder.all());
     }
   }
 
@@ -316,8 +316,8 @@ class LeaderGateTest {
             answer.onError(Status.INTERNAL.withDescription("own").asRuntimeException());
           }
         };
-    try (var alone = new TwoManagers(health.bindService(), other.service())) {
-      Heard heard = new Heard();
+    try (var alone = new ForwardingFixture(health.bindService(), other.service())) {
+      ResponseRecorder responseRecorder = new ResponseRecorder();
       HealthGrpc.newStub(alone.channel)
           .check(
               HealthCheckRequest.getDefaultInstance(),
@@ -327,15 +327,15 @@ class LeaderGateTest {
 
                 @Override
                 public void onError(Throwable failure) {
-                  heard.onError(failure);
+                  responseRecorder.onError(failure);
                 }
 
                 @Override
                 public void onCompleted() {
-                  heard.onCompleted();
+                  responseRecorder.onCompleted();
                 }
               });
-      assertEquals("own", heard.end().description());
+      assertEquals("own", responseRecorder.end().description());
     }
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the queries on Raft membership: voters, safe removal, manager status and manager lists. */
 class LogVotersTest {
-  private final FakeLog log = new FakeLog();
+  private final FakeRaftLog log = new FakeRaftLog();
   private final LogVoters voters = new LogVoters(log, true);
 
   private static NodeId id(String id) {
@@ -28,7 +28,7 @@ class LogVotersTest {
 
   private void voters(int count) {
     log.peers.clear();
-    log.silent.clear();
+    log.unreachable.clear();
     for (int i = 0; i < count; i++) {
       log.peers.add(new Peer("m" + i, "host" + i + ":2377"));
     }
@@ -66,7 +66,7 @@ class LogVotersTest {
       @ForAll @IntRange(min = 1, max = 9) int count, @ForAll @IntRange(max = 9) int silent) {
     voters(count);
     for (int i = 0; i < Math.min(silent, count); i++) {
-      log.silent.add("m" + i);
+      log.unreachable.add("m" + i);
     }
     for (int i = 0; i < count; i++) {
       int left = count - 1;
@@ -81,7 +81,7 @@ class LogVotersTest {
     assertFalse(voters.canDoWithout(id("m0")));
     voters(2);
     assertTrue(voters.canDoWithout(id("m0")));
-    log.silent.add("m1");
+    log.unreachable.add("m1");
     assertFalse(voters.canDoWithout(id("m0")));
     assertTrue(voters.canDoWithout(id("m1")));
   }
@@ -90,7 +90,7 @@ class LogVotersTest {
   void managerStatusShowsAddressLeadershipAndReachability() {
     voters(2);
     log.leader("m0", true);
-    log.silent.add("m1");
+    log.unreachable.add("m1");
     var leader = voters.status(id("m0")).orElseThrow();
     assertEquals("host0:2377", leader.getAddr());
     assertTrue(leader.getLeader());

@@ -41,7 +41,7 @@ class ManagersServiceTest {
   private static final String ADDRESS = "10.0.0.2:2377";
   private static final ByteString KEYS = ByteString.copyFromUtf8("data keys");
 
-  private final FakeLog log = new FakeLog();
+  private final FakeRaftLog log = new FakeRaftLog();
   private final FakeCluster cluster = new FakeCluster();
   private final List<Peer> dialled = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -94,7 +94,7 @@ class ManagersServiceTest {
             .start());
   }
 
-  private static final class Answer<T> implements StreamObserver<T> {
+  private static final class RecordingObserver<T> implements StreamObserver<T> {
     final List<T> values = new ArrayList<>();
     final List<Status> ends = new ArrayList<>();
 
@@ -132,19 +132,21 @@ class ManagersServiceTest {
         new PeerCertificate(new PeerIdentity("ours", MANAGER, id), "1f"), MANAGER);
   }
 
-  private Answer<EnterManagerResponse> enter(Caller caller, String address) {
-    Answer<EnterManagerResponse> answer = new Answer<>();
+  private RecordingObserver<EnterManagerResponse> enter(Caller caller, String address) {
+    RecordingObserver<EnterManagerResponse> recordingObserver = new RecordingObserver<>();
     var request =
         EnterManagerRequest.newBuilder()
             .setAddr(address)
             .setFeatureLevel(FeatureLevel.known())
             .build();
-    Context.current().withValue(Caller.KEY, caller).run(() -> service.enter(request, answer));
-    return answer;
+    Context.current()
+        .withValue(Caller.KEY, caller)
+        .run(() -> service.enter(request, recordingObserver));
+    return recordingObserver;
   }
 
-  private Answer<PrepareManagerResponse> prepare(Caller caller) {
-    Answer<PrepareManagerResponse> answer = new Answer<>();
+  private RecordingObserver<PrepareManagerResponse> prepare(Caller caller) {
+    RecordingObserver<PrepareManagerResponse> recordingObserver = new RecordingObserver<>();
     Context.current()
         .withValue(Caller.KEY, caller)
         .run(
@@ -153,16 +155,16 @@ class ManagersServiceTest {
                     PrepareManagerRequest.newBuilder()
                         .setFeatureLevel(FeatureLevel.known())
                         .build(),
-                    answer));
-    return answer;
+                    recordingObserver));
+    return recordingObserver;
   }
 
   @Test
   void onlyNodesWithDesiredRoleManagerReceiveTheKeys() {
     for (String id : List.of("m", "coming")) {
-      var answer = prepare(caller(id));
+      var recordingObserver = prepare(caller(id));
       log.open("propose").complete(null);
-      assertEquals(KEYS, answer.value().getDataKeys());
+      assertEquals(KEYS, recordingObserver.value().getDataKeys());
     }
     for (String id : List.of("w", "leaving", "unknown")) {
       assertEquals(
@@ -174,10 +176,10 @@ class ManagersServiceTest {
 
   @Test
   void prepareReportsNonVoterStatusOnlyAfterACommit() {
-    var answer = prepare(caller("coming"));
-    assertEquals(List.of(), answer.ends);
+    var recordingObserver = prepare(caller("coming"));
+    assertEquals(List.of(), recordingObserver.ends);
     log.open("propose").complete(null);
-    assertTrue(answer.value().getOutside());
+    assertTrue(recordingObserver.value().getOutside());
     log.peers.add(new Peer("coming", ADDRESS));
     assertFalse(prepare(caller("coming")).value().getOutside());
   }
@@ -185,11 +187,11 @@ class ManagersServiceTest {
   /** The node could otherwise delete entries that a majority still depends on. */
   @Test
   void prepareFailsIfTheLeaderCannotCommit() {
-    var answer = prepare(caller("coming"));
+    var recordingObserver = prepare(caller("coming"));
     log.open("propose").completeExceptionally(new IOException("no majority"));
     assertEquals(
         "this manager cannot currently determine whether node coming is a Raft voter: no majority",
-        answer.refusal(Code.UNAVAILABLE));
+        recordingObserver.refusal(Code.UNAVAILABLE));
   }
 
   @Test
@@ -257,11 +259,11 @@ class ManagersServiceTest {
       })
   void reachableManagerIsAddedAsAVoter(String address) throws IOException {
     listen(Status.OK);
-    var answer = enter(caller("m"), address);
+    var recordingObserver = enter(caller("m"), address);
     assertEquals(List.of(new Peer("m", address)), dialled);
-    assertEquals(List.of(), answer.ends);
+    assertEquals(List.of(), recordingObserver.ends);
     log.open("add m at " + address).complete(null);
-    answer.value();
+    recordingObserver.value();
   }
 
   /** The peer may not know this manager yet, but it is reachable. */
@@ -299,10 +301,10 @@ class ManagersServiceTest {
   @Test
   void existingVoterAtTheSameAddressIsNotProbed() {
     log.peers.add(new Peer("m", ADDRESS));
-    var answer = enter(caller("m"), ADDRESS);
+    var recordingObserver = enter(caller("m"), ADDRESS);
     assertEquals(List.of(), dialled);
     log.open("add m at " + ADDRESS).complete(null);
-    answer.value();
+    recordingObserver.value();
   }
 
   @Test
@@ -317,12 +319,12 @@ class ManagersServiceTest {
   @Test
   void raftMembershipErrorIsReturnedToTheJoiningManager() throws IOException {
     listen(Status.OK);
-    var answer = enter(caller("m"), ADDRESS);
+    var recordingObserver = enter(caller("m"), ADDRESS);
     log.open("add m at " + ADDRESS)
         .completeExceptionally(
             new CompletionException(new IOException("another change is under way")));
     assertEquals(
         "the joining manager cannot be added to the Raft group yet: another change is under way",
-        answer.refusal(Code.UNAVAILABLE));
+        recordingObserver.refusal(Code.UNAVAILABLE));
   }
 }

@@ -12,9 +12,9 @@ import java.util.Optional;
 
 /** Fake clock and event loop that advance only when the test advances them. */
 final class ManualTime implements Clock, EventLoop {
-  private record Due(long atNanos, Runnable task) {}
+  private record ScheduledTask(long atNanos, Runnable task) {}
 
-  private final List<Due> tasks = new ArrayList<>();
+  private final List<ScheduledTask> tasks = new ArrayList<>();
   private long nanos = Long.MAX_VALUE - 1_000_000_000; // nanoTime may overflow
 
   @Override
@@ -34,13 +34,13 @@ final class ManualTime implements Clock, EventLoop {
 
   @Override
   public synchronized Cancellable schedule(Duration delay, Runnable task) {
-    Due due = new Due(nanos + Math.max(0, delay.toNanos()), task);
-    tasks.add(due);
-    return () -> cancel(due);
+    ScheduledTask scheduledTask = new ScheduledTask(nanos + Math.max(0, delay.toNanos()), task);
+    tasks.add(scheduledTask);
+    return () -> cancel(scheduledTask);
   }
 
-  private synchronized void cancel(Due due) {
-    tasks.remove(due);
+  private synchronized void cancel(ScheduledTask scheduledTask) {
+    tasks.remove(scheduledTask);
   }
 
   /** Runs the tasks that are due now. */
@@ -50,7 +50,7 @@ final class ManualTime implements Clock, EventLoop {
 
   void pass(Duration time) {
     long until = nanoTime() + time.toNanos();
-    for (Optional<Due> due = next(until); due.isPresent(); due = next(until)) {
+    for (Optional<ScheduledTask> due = next(until); due.isPresent(); due = next(until)) {
       due.get().task().run();
     }
     synchronized (this) {
@@ -59,8 +59,8 @@ final class ManualTime implements Clock, EventLoop {
   }
 
   /** Removes and returns the earliest due task; ties go to the first one scheduled. */
-  private synchronized Optional<Due> next(long until) {
-    Optional<Due> due =
+  private synchronized Optional<ScheduledTask> next(long until) {
+    Optional<ScheduledTask> due =
         tasks.stream()
             .filter(one -> one.atNanos() - until <= 0)
             .min(Comparator.comparingLong(one -> one.atNanos() - until));

@@ -55,7 +55,7 @@ class UnlockKeySyncTest {
   }
 
   /** Sets the cluster's unlock key; 0 means none. */
-  private void wish(int number) {
+  private void setUnlockKey(int number) {
     var object = docker.swarmkit.v1.Cluster.newBuilder().setId("c");
     if (number > 0) {
       object.addUnlockKeys(
@@ -70,16 +70,16 @@ class UnlockKeySyncTest {
   @Test
   void staleStateDoesNotTriggerReencryption() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
-    wish(0);
+    setUnlockKey(0);
     time.run();
-    wish(1);
+    setUnlockKey(1);
     time.run();
     assertEquals(List.of(), sealed);
-    wish(3);
+    setUnlockKey(3);
     sync.current();
     time.run();
     assertEquals(List.of(), sealed);
-    wish(4);
+    setUnlockKey(4);
     time.run();
     assertEquals(List.of(Optional.of(key(4))), sealed);
   }
@@ -87,7 +87,7 @@ class UnlockKeySyncTest {
   @Test
   void missedKeyChangeIsAppliedAfterCatchingUp() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
-    wish(4);
+    setUnlockKey(4);
     time.run();
     assertEquals(List.of(), sealed);
     sync.current();
@@ -98,18 +98,18 @@ class UnlockKeySyncTest {
   @Test
   void filesAreReencryptedOncePerKeyChange() {
     sync(Optional.empty());
-    wish(0);
+    setUnlockKey(0);
     time.run();
     assertEquals(List.of(), sealed);
-    wish(1);
+    setUnlockKey(1);
     assertEquals(List.of(), sealed, "files are not written on the log's thread");
     time.run();
-    wish(1);
+    setUnlockKey(1);
     time.run();
     assertEquals(List.of(Optional.of(key(1))), sealed);
-    wish(2);
+    setUnlockKey(2);
     time.run();
-    wish(0);
+    setUnlockKey(0);
     time.run();
     assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2)), Optional.empty()), sealed);
     assertTrue(time.isIdle());
@@ -118,7 +118,7 @@ class UnlockKeySyncTest {
   @Test
   void unchangedKeyDoesNotTriggerReencryption() {
     sync(Optional.of(key(1)));
-    wish(1);
+    setUnlockKey(1);
     time.run();
     assertEquals(List.of(), sealed);
   }
@@ -132,7 +132,7 @@ class UnlockKeySyncTest {
 
   @Test
   void keyFromARestoredSnapshotIsApplied() {
-    wish(1);
+    setUnlockKey(1);
     sync(Optional.empty()).restored(cluster.snapshot());
     time.run();
     assertEquals(List.of(Optional.of(key(1))), sealed);
@@ -142,7 +142,7 @@ class UnlockKeySyncTest {
   void failedWriteIsRetriedUntilItSucceeds() {
     sync(Optional.empty());
     broken = true;
-    wish(1);
+    setUnlockKey(1);
     time.run();
     time.pass(RETRY.minusMillis(1));
     assertEquals(1, sealed.size());
@@ -160,9 +160,9 @@ class UnlockKeySyncTest {
   void retryUsesTheLatestKey() {
     sync(Optional.empty());
     broken = true;
-    wish(1);
+    setUnlockKey(1);
     time.run();
-    wish(2);
+    setUnlockKey(2);
     broken = false;
     time.pass(Duration.ofMinutes(1));
     assertEquals(List.of(Optional.of(key(1)), Optional.of(key(2))), sealed);
@@ -172,10 +172,10 @@ class UnlockKeySyncTest {
   void clusterUpdateRetriesAFailedWriteImmediately() {
     sync(Optional.empty());
     broken = true;
-    wish(1);
+    setUnlockKey(1);
     time.run();
     broken = false;
-    wish(1);
+    setUnlockKey(1);
     time.run();
     assertEquals(2, sealed.size());
     time.pass(Duration.ofMinutes(1));
@@ -187,10 +187,10 @@ class UnlockKeySyncTest {
   void revertingTheKeyAfterAFailedWriteRewritesTheFiles() {
     sync(Optional.of(key(1)));
     broken = true;
-    wish(2);
+    setUnlockKey(2);
     time.run();
     broken = false;
-    wish(1);
+    setUnlockKey(1);
     time.pass(Duration.ofMinutes(1));
     assertEquals(List.of(Optional.of(key(2)), Optional.of(key(1))), sealed);
   }

@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft;
 
-import static dev.swarm.manager.raft.Managers.bytes;
-import static dev.swarm.manager.raft.Managers.done;
-import static dev.swarm.manager.raft.Managers.failure;
+import static dev.swarm.manager.raft.RaftTestCluster.bytes;
+import static dev.swarm.manager.raft.RaftTestCluster.done;
+import static dev.swarm.manager.raft.RaftTestCluster.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 class MemoryLogTest {
   private static final Peer SELF = new Peer("one", "one:2377");
 
-  private final Diary diary = new Diary();
+  private final RecordingStateMachine recordingStateMachine = new RecordingStateMachine();
 
   @Test
   @SuppressWarnings("try") // it is closed twice
   void directExecutorCommitsEntriesImmediately() {
     try (var log = new MemoryLog(SELF, Runnable::run)) {
       failure(log.propose(bytes("too early")));
-      log.start(diary);
-      assertEquals(List.of(new Leadership("one", 1, true)), diary.leaderships());
+      log.start(recordingStateMachine);
+      assertEquals(List.of(new Leadership("one", 1, true)), recordingStateMachine.leaderships());
       done(log.propose(bytes("a")));
       done(log.propose(bytes("b")));
-      assertEquals(List.of("a", "b"), diary.entries());
+      assertEquals(List.of("a", "b"), recordingStateMachine.entries());
       assertEquals(List.of(SELF), log.peers());
       log.close();
       failure(log.propose(bytes("too late")));
@@ -42,21 +42,21 @@ class MemoryLogTest {
   void entryIsCommittedOnlyWhenTheExecutorRuns() {
     Queue<Runnable> tasks = new ArrayDeque<>();
     try (var log = new MemoryLog(SELF, tasks::add)) {
-      log.start(diary);
+      log.start(recordingStateMachine);
       CompletableFuture<Void> stage = log.propose(bytes("a")).toCompletableFuture();
       assertFalse(stage.isDone());
       while (!tasks.isEmpty()) {
         tasks.remove().run();
       }
       assertTrue(stage.isDone());
-      assertEquals(List.of("a"), diary.entries());
+      assertEquals(List.of("a"), recordingStateMachine.entries());
     }
   }
 
   @Test
   void membershipChangesAndLeadershipTransferFail() {
     try (var log = new MemoryLog(SELF, Runnable::run)) {
-      log.start(diary);
+      log.start(recordingStateMachine);
       failure(log.addPeer(new Peer("two", "two:2377")));
       failure(log.removePeer("one"));
       failure(log.transferLeadership(""));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.manager.raft.Managers.Manager;
 import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,24 +42,24 @@ class RandomFailuresTest {
 
   @Test
   void randomFailuresLoseNoAcknowledgedEntryAndReplicasAgree() throws IOException {
-    try (var managers =
-        new Managers(
+    try (var raftTestCluster =
+        new RaftTestCluster(
             directory,
             options ->
                 options
                     .withSnapshots(40, 1 << 20, 1, 5)
                     .withTimeouts(Duration.ofSeconds(3), Duration.ofSeconds(30)))) {
-      up.put("one", managers.found("one"));
-      up.put("two", managers.join("two"));
-      up.put("three", managers.join("three"));
+      up.put("one", raftTestCluster.bootstrap("one"));
+      up.put("two", raftTestCluster.join("two"));
+      up.put("three", raftTestCluster.join("three"));
       for (int round = 0; round < ROUNDS; round++) {
         propose();
-        disturb(managers);
+        disturb(raftTestCluster);
       }
-      restart(managers);
+      restart(raftTestCluster);
       proposals.forEach(CompletableFuture::join);
-      String last = proposeLast(managers);
-      up.values().forEach(manager -> manager.diary().awaitEntry(last));
+      String last = proposeLast(raftTestCluster);
+      up.values().forEach(manager -> manager.stateMachine().awaitEntry(last));
       check();
     }
   }
@@ -73,7 +73,7 @@ class RandomFailuresTest {
           leader
               .get()
               .log()
-              .propose(Managers.bytes(entry))
+              .propose(RaftTestCluster.bytes(entry))
               .handle((done, failure) -> note(entry, failure))
               .toCompletableFuture());
     }
@@ -85,11 +85,11 @@ class RandomFailuresTest {
         : failure instanceof NotLeaderException && refused.add(entry);
   }
 
-  private void disturb(Managers managers) throws IOException {
+  private void disturb(RaftTestCluster raftTestCluster) throws IOException {
     String id = IDS.get(random.nextInt(IDS.size()));
     switch (random.nextInt(5)) {
-      case 0 -> stop(managers, id);
-      case 1 -> restart(managers);
+      case 0 -> stop(raftTestCluster, id);
+      case 1 -> restart(raftTestCluster);
       case 2 -> {
         for (Manager manager : up.values()) {
           var _ = manager.log().transferLeadership(random.nextBoolean() ? "" : id);
@@ -97,39 +97,39 @@ class RandomFailuresTest {
       }
       case 3 -> {
         if (up.size() == IDS.size()) {
-          managers.cutOff(id);
+          raftTestCluster.makeUnreachable(id);
           propose();
-          stop(managers, id);
+          stop(raftTestCluster, id);
         }
       }
-      default -> managers.leader();
+      default -> raftTestCluster.leader();
     }
   }
 
-  private void stop(Managers managers, String id) {
+  private void stop(RaftTestCluster raftTestCluster, String id) {
     if (up.size() == IDS.size()) {
-      managers.stop(id);
+      raftTestCluster.stop(id);
       up.remove(id);
     }
   }
 
-  private void restart(Managers managers) throws IOException {
+  private void restart(RaftTestCluster raftTestCluster) throws IOException {
     for (String id : IDS) {
       if (!up.containsKey(id)) {
-        up.put(id, managers.start(id, Start.RESTART));
+        up.put(id, raftTestCluster.start(id, Start.RESTART));
       }
     }
   }
 
   /** Leadership may move once more between finding the leader and proposing to it. */
-  private static String proposeLast(Managers managers) {
+  private static String proposeLast(RaftTestCluster raftTestCluster) {
     for (int tries = 0; tries < 100; tries++) {
       String entry = "last " + tries;
       boolean done =
-          managers
+          raftTestCluster
               .leader()
               .log()
-              .propose(Managers.bytes(entry))
+              .propose(RaftTestCluster.bytes(entry))
               .handle((ok, failure) -> failure == null)
               .toCompletableFuture()
               .join();
@@ -141,8 +141,8 @@ class RandomFailuresTest {
   }
 
   private void check() {
-    List<String> entries = up.firstEntry().getValue().diary().entries();
-    up.values().forEach(manager -> assertEquals(entries, manager.diary().entries()));
+    List<String> entries = up.firstEntry().getValue().stateMachine().entries();
+    up.values().forEach(manager -> assertEquals(entries, manager.stateMachine().entries()));
     Set<String> committed = new HashSet<>(entries);
     assertEquals(entries.size(), committed.size(), "an entry was applied twice");
     assertTrue(committed.containsAll(acknowledged), "an acknowledged entry is missing");

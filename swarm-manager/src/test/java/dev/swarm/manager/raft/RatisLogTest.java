@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft;
 
-import static dev.swarm.manager.raft.Managers.bytes;
-import static dev.swarm.manager.raft.Managers.done;
-import static dev.swarm.manager.raft.Managers.failure;
+import static dev.swarm.manager.raft.RaftTestCluster.bytes;
+import static dev.swarm.manager.raft.RaftTestCluster.done;
+import static dev.swarm.manager.raft.RaftTestCluster.failure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.manager.raft.Managers.Manager;
 import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,73 +34,74 @@ class RatisLogTest {
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(10);
 
   @TempDir Path directory = Path.of("");
-  private Managers managers = new Managers(directory, UnaryOperator.identity());
+  private RaftTestCluster raftTestCluster =
+      new RaftTestCluster(directory, UnaryOperator.identity());
 
   @BeforeEach
   void open() {
-    managers = new Managers(directory, UnaryOperator.identity());
+    raftTestCluster = new RaftTestCluster(directory, UnaryOperator.identity());
   }
 
   @AfterEach
   void close() {
-    managers.close();
+    raftTestCluster.close();
   }
 
   @Test
   void entryIsAcknowledgedOnlyAfterItIsApplied() throws IOException {
-    Manager one = managers.found("one");
+    Manager one = raftTestCluster.bootstrap("one");
     for (int i = 0; i < 20; i++) {
       one.propose("entry " + i);
-      assertEquals(i + 1, one.diary().entries().size());
+      assertEquals(i + 1, one.stateMachine().entries().size());
     }
-    assertEquals(numbered(0, 20), one.diary().entries());
+    assertEquals(numbered(0, 20), one.stateMachine().entries());
     assertEquals(List.of(one.peer()), one.log().peers());
-    assertEquals(1, one.diary().threads().size());
+    assertEquals(1, one.stateMachine().threads().size());
   }
 
   @Test
   void pipelinedProposalsAreAppliedInOrder() throws IOException {
-    Manager one = managers.found("one");
+    Manager one = raftTestCluster.bootstrap("one");
     List<CompletionStage<Void>> underWay = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       underWay.add(one.log().propose(bytes("entry " + i)));
     }
-    underWay.forEach(Managers::done);
-    assertEquals(numbered(0, 500), one.diary().entries());
+    underWay.forEach(RaftTestCluster::done);
+    assertEquals(numbered(0, 500), one.stateMachine().entries());
   }
 
   @Test
   void allEntriesSurviveARestart() throws IOException {
-    Manager before = managers.found("one");
+    Manager before = raftTestCluster.bootstrap("one");
     for (int i = 0; i < 50; i++) {
       before.propose("entry " + i);
     }
-    managers.stop("one");
-    Manager after = managers.start("one", Start.RESTART);
-    after.diary().awaitLeading();
-    assertEquals(numbered(0, 50), after.diary().entries());
+    raftTestCluster.stop("one");
+    Manager after = raftTestCluster.start("one", Start.RESTART);
+    after.stateMachine().awaitLeading();
+    assertEquals(numbered(0, 50), after.stateMachine().entries());
     after.propose("entry 50");
-    assertEquals(numbered(0, 51), after.diary().entries());
+    assertEquals(numbered(0, 51), after.stateMachine().entries());
   }
 
   @Test
   void leadershipIsAnnouncedAfterEarlierEntriesAreApplied() throws IOException {
-    Manager before = managers.found("one");
+    Manager before = raftTestCluster.bootstrap("one");
     before.propose("old");
-    managers.stop("one");
+    raftTestCluster.stop("one");
     List<Integer> applied = new ArrayList<>();
-    RatisLog log = managers.log("one", Start.RESTART);
-    var diary = new Diary();
+    RatisLog log = raftTestCluster.log("one", Start.RESTART);
+    var recordingStateMachine = new RecordingStateMachine();
     log.start(
-        new Told(
-            diary,
+        new LeadershipHookStateMachine(
+            recordingStateMachine,
             leadership -> {
               if (leadership.self()) {
-                applied.add(diary.entries().size());
+                applied.add(recordingStateMachine.entries().size());
               }
             }));
     try {
-      diary.awaitLeading();
+      recordingStateMachine.awaitLeading();
       assertEquals(List.of(1), applied);
       assertEquals(new Leadership("one", log.leadership().term(), true), log.leadership());
     } finally {
@@ -110,9 +111,9 @@ class RatisLogTest {
 
   @Test
   void proposalFailsIfLogIsStoppedOrNotLeaderOrEntryIsTooLarge() throws IOException {
-    RatisLog unstarted = managers.log("two", Start.JOIN);
+    RatisLog unstarted = raftTestCluster.log("two", Start.JOIN);
     failure(unstarted.propose(bytes("too early")));
-    unstarted.start(new Diary());
+    unstarted.start(new RecordingStateMachine());
     assertInstanceOf(NotLeaderException.class, failure(unstarted.propose(bytes("no leader"))));
     assertFalse(unstarted.leadership().self());
     byte[] big = new byte[ReplicatedLog.ENTRY_BYTES_MAX + 1];
@@ -123,36 +124,36 @@ class RatisLogTest {
 
   @Test
   void entriesOfMaximumSizeSurviveARestart() throws IOException {
-    Manager one = managers.found("one");
+    Manager one = raftTestCluster.bootstrap("one");
     byte[] largest = new byte[ReplicatedLog.ENTRY_BYTES_MAX];
     java.util.Arrays.fill(largest, (byte) 'x');
     for (int i = 0; i < 5; i++) {
       done(one.log().propose(largest));
     }
-    managers.stop("one");
-    Manager after = managers.start("one", Start.RESTART);
-    after.diary().awaitLeading();
-    assertEquals(5, after.diary().entries().size());
-    assertEquals(largest.length, after.diary().entries().getLast().length());
+    raftTestCluster.stop("one");
+    Manager after = raftTestCluster.start("one", Start.RESTART);
+    after.stateMachine().awaitLeading();
+    assertEquals(5, after.stateMachine().entries().size());
+    assertEquals(largest.length, after.stateMachine().entries().getLast().length());
   }
 
   @Test
   void startFailsIfTheDirectoryIsInUseOrDoesNotSuitTheStartMode() throws IOException {
-    assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
-    assertFalse(RatisLog.exists(managers.home("one"), Managers.CLUSTER));
-    managers.found("one").propose("entry");
-    assertThrows(IOException.class, () -> managers.start("one", Start.RESTART), "in use");
-    managers.stop("one");
-    assertTrue(RatisLog.exists(managers.home("one"), Managers.CLUSTER));
-    assertThrows(IOException.class, () -> managers.start("one", Start.NEW_CLUSTER));
+    assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
+    assertFalse(RatisLog.exists(raftTestCluster.home("one"), RaftTestCluster.CLUSTER));
+    raftTestCluster.bootstrap("one").propose("entry");
+    assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART), "in use");
+    raftTestCluster.stop("one");
+    assertTrue(RatisLog.exists(raftTestCluster.home("one"), RaftTestCluster.CLUSTER));
+    assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.NEW_CLUSTER));
   }
 
   @Test
   void closingTheLogLeaksNoThreads() throws IOException, InterruptedException {
     Set<Thread> before = new HashSet<>(Thread.getAllStackTraces().keySet());
-    Manager one = managers.found("one");
+    Manager one = raftTestCluster.bootstrap("one");
     one.propose("entry");
-    managers.stop("one");
+    raftTestCluster.stop("one");
     List<String> left = new ArrayList<>();
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       String name = thread.getName();
@@ -167,13 +168,13 @@ class RatisLogTest {
 
   @Test
   void twoLogsInOneJvmAreIndependent() throws IOException {
-    try (var others = new Managers(directory.resolve("others"), UnaryOperator.identity())) {
-      Manager one = managers.found("one");
-      Manager another = others.found("one");
+    try (var others = new RaftTestCluster(directory.resolve("others"), UnaryOperator.identity())) {
+      Manager one = raftTestCluster.bootstrap("one");
+      Manager another = others.bootstrap("one");
       one.propose("mine");
       another.propose("theirs");
-      assertEquals(List.of("mine"), one.diary().entries());
-      assertEquals(List.of("theirs"), another.diary().entries());
+      assertEquals(List.of("mine"), one.stateMachine().entries());
+      assertEquals(List.of("theirs"), another.stateMachine().entries());
     }
   }
 

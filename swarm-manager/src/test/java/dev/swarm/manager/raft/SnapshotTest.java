@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.port.StateMachine.SnapshotRule;
-import dev.swarm.manager.raft.Managers.Manager;
 import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,84 +25,88 @@ class SnapshotTest {
 
   @Test
   void snapshotIsTakenAtTheEntryLimitAndUsedOnRestart() throws IOException {
-    try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 2, 0))) {
-      Manager one = managers.found("one");
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(10, 1 << 30, 2, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
       for (int i = 0; i < 105; i++) {
         one.propose("entry " + i);
       }
-      eventually("a snapshot", () -> snapshots(managers).size() > 0);
-      managers.stop("one");
-      assertTrue(snapshots(managers).size() <= 2, snapshots(managers).toString());
-      Manager again = managers.start("one", Start.RESTART);
-      again.diary().awaitLeading();
-      assertEquals(1, again.diary().restores());
-      assertEquals(RatisLogTest.numbered(0, 105), again.diary().entries());
+      eventually("a snapshot", () -> snapshots(raftTestCluster).size() > 0);
+      raftTestCluster.stop("one");
+      assertTrue(snapshots(raftTestCluster).size() <= 2, snapshots(raftTestCluster).toString());
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(1, again.stateMachine().restores());
+      assertEquals(RatisLogTest.numbered(0, 105), again.stateMachine().entries());
     }
   }
 
   @Test
   void stateMachinesSnapshotRuleOverridesTheDefaults() throws IOException {
-    try (var managers = new Managers(directory, o -> o.withSnapshots(1 << 30, 1 << 30, 1, 0))) {
-      Manager one = managers.found("one");
-      one.diary().setRule(new SnapshotRule(5, 2));
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 30, 1, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
+      one.stateMachine().setRule(new SnapshotRule(5, 2));
       List<String> proposed = new ArrayList<>();
       eventually(
           "three snapshots",
           () -> {
             proposed.add("entry " + proposed.size());
             one.propose(proposed.getLast());
-            return snapshots(managers).size() == 3;
+            return snapshots(raftTestCluster).size() == 3;
           });
-      one.diary().setRule(new SnapshotRule(5, 0));
+      one.stateMachine().setRule(new SnapshotRule(5, 0));
       eventually(
           "one snapshot",
           () -> {
             proposed.add("entry " + proposed.size());
             one.propose(proposed.getLast());
-            return snapshots(managers).size() == 1;
+            return snapshots(raftTestCluster).size() == 1;
           });
-      managers.stop("one");
-      Manager again = managers.start("one", Start.RESTART);
-      again.diary().awaitLeading();
-      assertEquals(proposed, again.diary().entries());
+      raftTestCluster.stop("one");
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(proposed, again.stateMachine().entries());
     }
   }
 
   @Test
   void snapshotAtTheByteLimitKeepsTheLogSmall() throws IOException {
-    try (var managers = new Managers(directory, o -> o.withSnapshots(1 << 30, 1 << 20, 1, 0))) {
-      Manager one = managers.found("one");
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 20, 1, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
       List<String> proposed = new ArrayList<>();
       for (int i = 0; i < 60; i++) {
         proposed.add(i + "x".repeat(500_000));
         one.propose(proposed.getLast());
       }
-      eventually("a small log", () -> logBytes(managers) < 12 << 20);
-      managers.stop("one");
-      Manager again = managers.start("one", Start.RESTART);
-      again.diary().awaitLeading();
-      assertEquals(1, again.diary().restores());
-      assertEquals(proposed, again.diary().entries());
+      eventually("a small log", () -> logBytes(raftTestCluster) < 12 << 20);
+      raftTestCluster.stop("one");
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(1, again.stateMachine().restores());
+      assertEquals(proposed, again.stateMachine().entries());
     }
   }
 
   @Test
   void partialSnapshotFileIsDeletedOnStartup() throws IOException {
-    try (var managers = new Managers(directory, o -> o.withSnapshots(10, 1 << 30, 1, 0))) {
-      Path half = managers.home("one").resolve("snapshots");
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(10, 1 << 30, 1, 0))) {
+      Path half = raftTestCluster.home("one").resolve("snapshots");
       Files.createDirectories(half);
       Files.writeString(half.resolve("snapshot-1-2.written.tmp"), "half");
-      managers.found("one").propose("entry");
+      raftTestCluster.bootstrap("one").propose("entry");
       assertEquals(List.of(), list(half));
     }
   }
 
-  private static List<Path> snapshots(Managers managers) {
-    return list(managers.home("one").resolve("snapshots"));
+  private static List<Path> snapshots(RaftTestCluster raftTestCluster) {
+    return list(raftTestCluster.home("one").resolve("snapshots"));
   }
 
-  private static long logBytes(Managers managers) {
-    try (Stream<Path> files = Files.walk(managers.home("one").resolve("raft"))) {
+  private static long logBytes(RaftTestCluster raftTestCluster) {
+    try (Stream<Path> files = Files.walk(raftTestCluster.home("one").resolve("raft"))) {
       long sum = 0;
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         sum += file.toFile().length();
@@ -127,7 +131,7 @@ class SnapshotTest {
       if (condition.getAsBoolean()) {
         return;
       }
-      Managers.waitALittle(nobody);
+      RaftTestCluster.waitALittle(nobody);
     }
     throw new AssertionError("no " + what);
   }

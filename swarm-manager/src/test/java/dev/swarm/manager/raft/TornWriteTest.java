@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.CodedInputStream;
-import dev.swarm.manager.raft.Managers.Manager;
 import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,20 +32,21 @@ class TornWriteTest {
   private static final int SECTOR_BYTES = 512;
 
   @TempDir Path directory = Path.of("");
-  private Managers managers = new Managers(directory, UnaryOperator.identity());
+  private RaftTestCluster raftTestCluster =
+      new RaftTestCluster(directory, UnaryOperator.identity());
   private Path segment = Path.of("");
 
   /** Writes nine short entries and a long one, which the tests then damage. */
   @BeforeEach
   void write() throws IOException {
-    managers = new Managers(directory, UnaryOperator.identity());
-    Manager one = managers.found("one");
+    raftTestCluster = new RaftTestCluster(directory, UnaryOperator.identity());
+    Manager one = raftTestCluster.bootstrap("one");
     for (int i = 0; i < 9; i++) {
       one.propose("entry " + i);
     }
     one.propose("x".repeat(5000));
-    managers.stop("one");
-    try (Stream<Path> files = Files.walk(managers.home("one"))) {
+    raftTestCluster.stop("one");
+    try (Stream<Path> files = Files.walk(raftTestCluster.home("one"))) {
       segment =
           files.filter(f -> f.toString().contains("log_inprogress")).findFirst().orElseThrow();
     }
@@ -53,7 +54,7 @@ class TornWriteTest {
 
   @AfterEach
   void close() {
-    managers.close();
+    raftTestCluster.close();
   }
 
   @Test
@@ -102,7 +103,8 @@ class TornWriteTest {
           content[content.length - 2000] ^= 1;
           return Arrays.copyOf(content, content.length + 4096);
         });
-    var failure = assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
+    var failure =
+        assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
     assertTrue(failure.toString().contains(segment.toString()), failure.toString());
     assertTrue(failure.toString().contains("after entry 9"), failure.toString());
   }
@@ -114,7 +116,7 @@ class TornWriteTest {
           content[400] ^= 1;
           return content;
         });
-    assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
+    assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
   }
 
   @Test
@@ -126,18 +128,18 @@ class TornWriteTest {
           content[10] = 0x7f;
           return content;
         });
-    assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
+    assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
   }
 
   /** Fills several log segments, and returns the closed ones. */
   private List<Path> severalFiles() throws IOException {
-    Manager one = managers.start("one", Start.RESTART);
-    one.diary().awaitLeading();
+    Manager one = raftTestCluster.start("one", Start.RESTART);
+    one.stateMachine().awaitLeading();
     for (int i = 0; i < 4; i++) {
       one.propose("x".repeat(1_900_000));
     }
-    managers.stop("one");
-    return closedFiles(managers.home("one"));
+    raftTestCluster.stop("one");
+    return closedFiles(raftTestCluster.home("one"));
   }
 
   private static List<Path> closedFiles(Path home) throws IOException {
@@ -154,22 +156,22 @@ class TornWriteTest {
   }
 
   /** Forces a new cluster and asserts the entry count; returns whether a loss was reported. */
-  private boolean goesOnAloneWith(int entries) throws IOException {
-    Manager alone = managers.start("one", Start.FORCE_NEW_CLUSTER);
-    alone.diary().awaitLeading();
-    assertEquals(entries, alone.diary().entries().size());
+  private boolean forceNewClusterExpecting(int entries) throws IOException {
+    Manager alone = raftTestCluster.start("one", Start.FORCE_NEW_CLUSTER);
+    alone.stateMachine().awaitLeading();
+    assertEquals(entries, alone.stateMachine().entries().size());
     alone.propose("after");
-    managers.stop("one");
-    Manager again = managers.start("one", Start.RESTART);
-    again.diary().awaitLeading();
-    assertEquals(entries + 1, again.diary().entries().size());
-    return RatisLog.dropped(managers.home("one")).isPresent();
+    raftTestCluster.stop("one");
+    Manager again = raftTestCluster.start("one", Start.RESTART);
+    again.stateMachine().awaitLeading();
+    assertEquals(entries + 1, again.stateMachine().entries().size());
+    return RatisLog.dropped(raftTestCluster.home("one")).isPresent();
   }
 
   @Test
   void forceNewClusterTruncatesATornEntryWithoutReportingLoss() throws IOException {
     change(content -> Arrays.copyOf(content, content.length - 1234));
-    assertFalse(goesOnAloneWith(9));
+    assertFalse(forceNewClusterExpecting(9));
   }
 
   @Test
@@ -180,10 +182,10 @@ class TornWriteTest {
           return content;
         });
     byte[] damaged = Files.readAllBytes(segment);
-    assertTrue(goesOnAloneWith(9));
-    String lost = RatisLog.dropped(managers.home("one")).orElseThrow();
+    assertTrue(forceNewClusterExpecting(9));
+    String lost = RatisLog.dropped(raftTestCluster.home("one")).orElseThrow();
     assertTrue(lost.startsWith("entries 10 to 10 of the Raft log could not be read"), lost);
-    Path aside = managers.home("one").resolve("dropped").resolve(segment.getFileName());
+    Path aside = raftTestCluster.home("one").resolve("dropped").resolve(segment.getFileName());
     assertArrayEquals(damaged, Files.readAllBytes(aside), "nothing is destroyed");
   }
 
@@ -199,8 +201,8 @@ class TornWriteTest {
       content[content.length / 2] ^= 1;
       Files.write(closed.get(1), content);
     }
-    assertTrue(goesOnAloneWith(10));
-    String lost = RatisLog.dropped(managers.home("one")).orElseThrow();
+    assertTrue(forceNewClusterExpecting(10));
+    String lost = RatisLog.dropped(raftTestCluster.home("one")).orElseThrow();
     // If the segment is only damaged further in, its first entry is intact.
     long first = start(closed.get(1)) + (missing ? 0 : 1);
     assertTrue(lost.startsWith("entries " + first + " to "), lost);
@@ -210,8 +212,8 @@ class TornWriteTest {
   @Test
   void logGapCoveredByASnapshotIsTolerated() throws IOException {
     UnaryOperator<RaftOptions> pruning = options -> options.withSnapshots(6, 64L << 20, 1, 0);
-    try (Managers others = new Managers(directory.resolve("others"), pruning)) {
-      Manager one = others.found("one");
+    try (RaftTestCluster others = new RaftTestCluster(directory.resolve("others"), pruning)) {
+      Manager one = others.bootstrap("one");
       one.propose("x".repeat(1_900_000));
       one.propose("x".repeat(1_900_000));
       Path oldest = closedFiles(others.home("one")).getFirst();
@@ -220,14 +222,14 @@ class TornWriteTest {
         one.propose("x".repeat(1_900_000));
       }
       for (int tries = 0; tries < 600 && Files.exists(oldest); tries++) {
-        Managers.waitALittle(one.diary());
+        RaftTestCluster.waitALittle(one.stateMachine());
       }
       assertFalse(Files.exists(oldest));
       others.stop("one");
       Files.write(oldest, content);
       Manager again = others.start("one", Start.RESTART);
-      again.diary().awaitLeading();
-      assertEquals(10, again.diary().entries().size());
+      again.stateMachine().awaitLeading();
+      assertEquals(10, again.stateMachine().entries().size());
       assertFalse(Files.exists(oldest));
     }
   }
@@ -236,7 +238,8 @@ class TornWriteTest {
   void missingSegmentFailsStartup() throws IOException {
     List<Path> closed = severalFiles();
     Files.delete(closed.get(1));
-    var failure = assertThrows(IOException.class, () -> managers.start("one", Start.RESTART));
+    var failure =
+        assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
     assertTrue(failure.toString().contains("of the Raft log are missing in"), failure.toString());
   }
 
@@ -256,14 +259,14 @@ class TornWriteTest {
   }
 
   private void assertNineAreLeft() throws IOException {
-    Manager again = managers.start("one", Start.RESTART);
-    again.diary().awaitLeading();
-    assertEquals(RatisLogTest.numbered(0, 9), again.diary().entries());
+    Manager again = raftTestCluster.start("one", Start.RESTART);
+    again.stateMachine().awaitLeading();
+    assertEquals(RatisLogTest.numbered(0, 9), again.stateMachine().entries());
     again.propose("entry 9");
-    managers.stop("one");
-    Manager once = managers.start("one", Start.RESTART);
-    once.diary().awaitLeading();
-    assertEquals(RatisLogTest.numbered(0, 10), once.diary().entries());
+    raftTestCluster.stop("one");
+    Manager once = raftTestCluster.start("one", Start.RESTART);
+    once.stateMachine().awaitLeading();
+    assertEquals(RatisLogTest.numbered(0, 10), once.stateMachine().entries());
   }
 
   private void change(UnaryOperator<byte[]> change) throws IOException {

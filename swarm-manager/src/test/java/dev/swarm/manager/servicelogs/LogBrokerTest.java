@@ -262,7 +262,7 @@ class LogBrokerTest {
     reader.ready = false;
     List<String> woken = new ArrayList<>();
     Publication publication = broker.publish(n1.node, () -> woken.add("ready"));
-    String text = "x".repeat(Subscription.BUFFERED_BYTES_HIGH / 4);
+    String text = "x".repeat(ClientLogSubscription.BUFFERED_BYTES_HIGH / 4);
 
     int sent = 0;
     while (publication.ready()) {

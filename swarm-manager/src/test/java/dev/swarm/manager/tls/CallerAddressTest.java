@@ -32,10 +32,10 @@ class CallerAddressTest {
   }
 
   /** A stub server call that has only connection attributes. */
-  private static final class Incoming extends ServerCall<Object, Object> {
+  private static final class StubServerCall extends ServerCall<Object, Object> {
     private final Attributes connection;
 
-    Incoming(Attributes connection) {
+    StubServerCall(Attributes connection) {
       this.connection = connection;
     }
 
@@ -67,7 +67,7 @@ class CallerAddressTest {
     }
   }
 
-  private static final class Outgoing<Q, R> extends ClientCall<Q, R> {
+  private static final class StubClientCall<Q, R> extends ClientCall<Q, R> {
     @Override
     public void start(Listener<R> listener, Metadata headers) {}
 
@@ -84,10 +84,10 @@ class CallerAddressTest {
     public void sendMessage(Q message) {}
   }
 
-  private static final class Nowhere extends Channel {
+  private static final class StubChannel extends Channel {
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-      return new Outgoing<>();
+      return new StubClientCall<>();
     }
 
     @Override
@@ -101,7 +101,7 @@ class CallerAddressTest {
     var _ =
         new CallerAddress("192.0.2.77")
             .interceptCall(
-                new Incoming(connection),
+                new StubServerCall(connection),
                 headers,
                 (call, same) -> {
                   method.run();
@@ -166,7 +166,7 @@ class CallerAddressTest {
     Metadata headers = forwarded("203.0.113.9");
     headers.put(ForwardedCaller.HEADER, "swarm-manager/ours/boss");
     new ForwardedCaller()
-        .interceptCall(HealthGrpc.getCheckMethod(), CallOptions.DEFAULT, new Nowhere())
+        .interceptCall(HealthGrpc.getCheckMethod(), CallOptions.DEFAULT, new StubChannel())
         .start(new ClientCall.Listener<>() {}, headers);
     return headers;
   }

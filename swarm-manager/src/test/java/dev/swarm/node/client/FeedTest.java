@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,7 +32,7 @@ class FeedTest {
   }
 
   private static <T> T next(Feed<T> feed) {
-    return feed.poll(PATIENCE).orElseThrow();
+    return feed.poll(TIMEOUT).orElseThrow();
   }
 
   @Test
@@ -77,7 +77,7 @@ class FeedTest {
   void followedLogsResumeWithoutLossOrDuplicates() {
     swarm.addWorker("first");
     Task task =
-        client.services().create(container("web", "nginx")).awaitRunning(PATIENCE).getFirst();
+        client.services().create(container("web", "nginx")).awaitRunning(TIMEOUT).getFirst();
     swarm.output.add("one\ntwo");
     try (Feed<LogLine> lines = client.services().logs("web", LogQuery.all().follow())) {
       assertEquals("one", next(lines).text());

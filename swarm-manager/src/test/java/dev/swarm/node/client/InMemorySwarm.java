@@ -16,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * "exit" returns, and anything else logs the lines in {@link #output} until the task is stopped.
  */
 final class InMemorySwarm implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Manager manager = Manager.inMemory();
   private final List<Worker> workers = new ArrayList<>();
@@ -24,10 +24,10 @@ final class InMemorySwarm implements AutoCloseable {
 
   final BlockingQueue<String> output = new LinkedBlockingQueue<>();
   final FaultyChannel faults = new FaultyChannel(manager.localChannel());
-  final SwarmClient client = SwarmClient.of(faults).withTimeout(PATIENCE);
+  final SwarmClient client = SwarmClient.of(faults).withTimeout(TIMEOUT);
 
   /** A second user, whose calls never fail. */
-  final SwarmClient other = SwarmClient.of(manager.localChannel()).withTimeout(PATIENCE);
+  final SwarmClient other = SwarmClient.of(manager.localChannel()).withTimeout(TIMEOUT);
 
   InMemorySwarm() {
     manager.ready().toCompletableFuture().join();
@@ -46,7 +46,7 @@ final class InMemorySwarm implements AutoCloseable {
             .build();
     workers.add(worker);
     worker.start();
-    return other.nodes().awaitReady(id.value(), PATIENCE).getId();
+    return other.nodes().awaitReady(id.value(), TIMEOUT).getId();
   }
 
   private void run(TaskContext task) throws InterruptedException {

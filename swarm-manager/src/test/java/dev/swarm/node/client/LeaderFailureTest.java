@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,14 +47,14 @@ class LeaderFailureTest {
     String address = freeAddress();
     SwarmNode first = start(address);
     first.init(address);
-    SwarmClient setup = first.client().withTimeout(PATIENCE);
+    SwarmClient setup = first.client().withTimeout(TIMEOUT);
     for (int i = 0; i < 2; i++) {
       SwarmNode node = start(freeAddress());
       node.join(setup.joinTokens().manager(), address);
-      setup.nodes().awaitReady(node.id(), PATIENCE);
+      setup.nodes().awaitReady(node.id(), TIMEOUT);
     }
     SwarmNode leader = first.manager().orElseThrow().leads() ? first : managers.get(1);
-    SwarmClient client = managers.getLast().client().withTimeout(PATIENCE);
+    SwarmClient client = managers.getLast().client().withTimeout(TIMEOUT);
     client.services().create(container("counter", "nginx").replicas(0));
 
     int writes = 0;
@@ -67,7 +67,7 @@ class LeaderFailureTest {
       stopped.join();
       // If the feed was connected to the old leader, it reports a gap instead of the new config.
       client.configs().create("after", new byte[] {1});
-      assertTrue(events.poll(PATIENCE).isPresent());
+      assertTrue(events.poll(TIMEOUT).isPresent());
     }
 
     assertEquals(writes, client.secrets().list().size());

@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,7 +30,7 @@ class RolloutTest {
 
   /** Repeats a short wait until its timeout message contains {@code expected}. */
   private static String explanation(Rollout rollout, String expected) {
-    Deadline deadline = Connection.after(PATIENCE);
+    Deadline deadline = Connection.after(TIMEOUT);
     while (true) {
       String message =
           assertThrows(
@@ -54,15 +54,15 @@ class RolloutTest {
     ServiceBuilder web = container("web", "nginx:1").replicas(3);
     monitor(web, Duration.ofMillis(1), FailureAction.PAUSE);
 
-    assertEquals(3, client.services().create(web).awaitRunning(PATIENCE).size());
-    assertEquals(2, client.services().scale("web", 2).awaitRunning(PATIENCE).size());
+    assertEquals(3, client.services().create(web).awaitRunning(TIMEOUT).size());
+    assertEquals(2, client.services().scale("web", 2).awaitRunning(TIMEOUT).size());
     List<Task> updated =
-        client.services().update("web", w -> w.image("nginx:2")).awaitRunning(PATIENCE);
+        client.services().update("web", w -> w.image("nginx:2")).awaitRunning(TIMEOUT);
 
     assertEquals(
         List.of("nginx:2", "nginx:2"),
         updated.stream().map(task -> task.getSpec().getContainer().getImage()).toList());
-    assertEquals(List.of(), client.services().scale("web", 0).awaitRunning(PATIENCE));
+    assertEquals(List.of(), client.services().scale("web", 0).awaitRunning(TIMEOUT));
   }
 
   @Test
@@ -72,14 +72,14 @@ class RolloutTest {
             .services()
             .create(
                 container("web", "nginx").replicas(2).restart(RestartCondition.ANY, Duration.ZERO));
-    web.awaitRunning(PATIENCE);
+    web.awaitRunning(TIMEOUT);
     String second = swarm.addWorker("second");
 
     client.nodes().setAvailability("first", NodeSpec.Availability.DRAIN);
 
     assertEquals(
-        List.of(second, second), web.awaitRunning(PATIENCE).stream().map(Task::getNodeId).toList());
-    client.nodes().awaitDrained("first", PATIENCE);
+        List.of(second, second), web.awaitRunning(TIMEOUT).stream().map(Task::getNodeId).toList());
+    client.nodes().awaitDrained("first", TIMEOUT);
     assertTrue(client.tasks().onNode(first).stream().allMatch(TaskReport::hasEnded));
   }
 
@@ -89,7 +89,7 @@ class RolloutTest {
 
     Rollout agent = client.services().create(container("agent", "nginx").global());
 
-    assertEquals(2, agent.awaitRunning(PATIENCE).size());
+    assertEquals(2, agent.awaitRunning(TIMEOUT).size());
   }
 
   @Test
@@ -128,13 +128,13 @@ class RolloutTest {
       String name = TaskReport.lowerCase(action);
       ServiceBuilder service = container(name, "nginx");
       monitor(service, Duration.ofHours(1), action);
-      client.services().create(service).awaitRunning(PATIENCE);
+      client.services().create(service).awaitRunning(TIMEOUT);
 
       Rollout broken = client.services().update(name, s -> s.image("fail"));
 
       String message =
           String.valueOf(
-              assertThrows(RolloutFailedException.class, () -> broken.awaitRunning(PATIENCE))
+              assertThrows(RolloutFailedException.class, () -> broken.awaitRunning(TIMEOUT))
                   .getMessage());
       assertTrue(message.contains("due to failure or early termination of task"), message);
     }
@@ -149,11 +149,11 @@ class RolloutTest {
             .create(
                 container("bad", "fail").job(1, 1).restart(RestartCondition.NONE, Duration.ZERO));
 
-    assertEquals(3, job.awaitCompletion(PATIENCE).size());
-    assertThrows(IllegalStateException.class, () -> job.awaitRunning(PATIENCE));
+    assertEquals(3, job.awaitCompletion(TIMEOUT).size());
+    assertThrows(IllegalStateException.class, () -> job.awaitRunning(TIMEOUT));
     String message =
         String.valueOf(
-            assertThrows(RolloutFailedException.class, () -> broken.awaitCompletion(PATIENCE))
+            assertThrows(RolloutFailedException.class, () -> broken.awaitCompletion(TIMEOUT))
                 .getMessage());
     assertTrue(message.contains("out of cheese"), message);
   }

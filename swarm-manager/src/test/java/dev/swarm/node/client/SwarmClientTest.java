@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.PATIENCE;
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static dev.swarm.node.client.Specs.overlay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -186,7 +186,7 @@ class SwarmClientTest {
     assertEquals(1, client.nodes().list(Map.of("disk", "ssd")).size());
     assertThrows(InvalidRequestException.class, () -> client.nodes().remove(id));
     client.nodes().forceRemove(id);
-    assertNotEquals(id, client.nodes().awaitReady("twin", PATIENCE).getId());
+    assertNotEquals(id, client.nodes().awaitReady("twin", TIMEOUT).getId());
   }
 
   @Test
@@ -209,7 +209,7 @@ class SwarmClientTest {
     Rollout web = client.services().create(container("web", "nginx"));
 
     Thread.currentThread().interrupt();
-    SwarmException e = assertThrows(SwarmException.class, () -> web.awaitRunning(PATIENCE));
+    SwarmException e = assertThrows(SwarmException.class, () -> web.awaitRunning(TIMEOUT));
 
     assertTrue(Thread.interrupted());
     assertInstanceOf(InterruptedException.class, e.getCause());

@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class ForeignTree {
   private static final Path HERE = Path.of(".");
-  private static final String RAISED = ".removed-";
+  private static final String MOVED_PREFIX = ".removed-";
   private static final int PASSES_MAX = 1 << 20;
 
   private static final Set<PosixFilePermission> OWNER =
@@ -32,7 +32,7 @@ public final class ForeignTree {
 
   private final Path directory;
   private final SecureDirectoryStream<Path> top;
-  private long raised;
+  private long movedCount;
 
   private ForeignTree(Path directory, SecureDirectoryStream<Path> top) {
     this.directory = directory;
@@ -60,8 +60,8 @@ public final class ForeignTree {
         above.deleteFile(name);
         return;
       }
-      if (closed(absolute)) {
-        reopen(absolute);
+      if (isInaccessible(absolute)) {
+        restorePermissions(absolute);
       }
       try (SecureDirectoryStream<Path> top = open(above, name)) {
         new ForeignTree(absolute, top).clear();
@@ -72,7 +72,7 @@ public final class ForeignTree {
 
   private void clear() throws IOException {
     for (int pass = 0; pass < PASSES_MAX; pass++) {
-      if (!clearWhatIsThere()) {
+      if (!clearOnePass()) {
         return;
       }
     }
@@ -82,7 +82,7 @@ public final class ForeignTree {
   }
 
   /** Makes one deletion pass over the top level, and returns whether it had any entries. */
-  private boolean clearWhatIsThere() throws IOException {
+  private boolean clearOnePass() throws IOException {
     boolean any = false;
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
       for (Path entry : entries) {
@@ -99,12 +99,12 @@ public final class ForeignTree {
         top.deleteFile(name);
         return;
       }
-      if (closed(directory.resolve(name))) {
-        reopen(directory.resolve(name));
+      if (isInaccessible(directory.resolve(name))) {
+        restorePermissions(directory.resolve(name));
       }
       try (SecureDirectoryStream<Path> below = open(top, name)) {
         for (Path entry : below) {
-          takeOut(below, entry.getFileName(), directory.resolve(name));
+          deleteOrMoveUp(below, entry.getFileName(), directory.resolve(name));
         }
       }
       top.deleteDirectory(name);
@@ -119,7 +119,8 @@ public final class ForeignTree {
    *
    * @param path the path of {@code below}
    */
-  private void takeOut(SecureDirectoryStream<Path> below, Path name, Path path) throws IOException {
+  private void deleteOrMoveUp(SecureDirectoryStream<Path> below, Path name, Path path)
+      throws IOException {
     if (!isDirectory(below, name)) {
       below.deleteFile(name);
       return;
@@ -127,10 +128,10 @@ public final class ForeignTree {
     try {
       below.deleteDirectory(name);
     } catch (DirectoryNotEmptyException e) {
-      if (closed(path.resolve(name))) {
-        reopen(path.resolve(name));
+      if (isInaccessible(path.resolve(name))) {
+        restorePermissions(path.resolve(name));
       }
-      below.move(name, top, free());
+      below.move(name, top, unusedName());
     }
   }
 
@@ -138,7 +139,7 @@ public final class ForeignTree {
    * Returns whether the daemon lacks full access to a directory. A task that runs as the daemon's
    * user can cause this, unless the daemon is root.
    */
-  private static boolean closed(Path directory) {
+  private static boolean isInaccessible(Path directory) {
     return !Files.isWritable(directory)
         || !Files.isReadable(directory)
         || !Files.isExecutable(directory);
@@ -148,15 +149,15 @@ public final class ForeignTree {
    * Restores the owner's permissions, unless the daemon is root. Following a symlink is harmless
    * here, because the tasks then run as the daemon's user.
    */
-  private static void reopen(Path directory) throws IOException {
+  private static void restorePermissions(Path directory) throws IOException {
     if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
       Files.setPosixFilePermissions(directory, OWNER);
     }
   }
 
-  private Path free() throws IOException {
+  private Path unusedName() throws IOException {
     while (true) {
-      Path name = Path.of(RAISED + raised++);
+      Path name = Path.of(MOVED_PREFIX + movedCount++);
       try {
         attributes(top, name);
       } catch (NoSuchFileException e) {

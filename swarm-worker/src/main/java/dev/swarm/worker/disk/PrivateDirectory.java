@@ -37,7 +37,7 @@ public final class PrivateDirectory {
    * @throws IOException if another user owns or can access the directory
    */
   public static void make(Path directory) throws IOException {
-    requireKept(above(directory));
+    requireSafeParent(above(directory));
     try {
       Files.createDirectory(directory, AS_OWNER);
     } catch (FileAlreadyExistsException e) {
@@ -56,7 +56,7 @@ public final class PrivateDirectory {
         || !Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(self())) {
       return false;
     }
-    requireKept(above(directory));
+    requireSafeParent(above(directory));
     Set<PosixFilePermission> open = Files.getPosixFilePermissions(directory);
     if (!OWNER.equals(open)) {
       Files.setPosixFilePermissions(directory, OWNER);
@@ -79,7 +79,7 @@ public final class PrivateDirectory {
   }
 
   /** Rejects a parent directory in which other users can rename the daemon's entries. */
-  private static void requireKept(Path above) throws IOException {
+  private static void requireSafeParent(Path above) throws IOException {
     int mode = Files.getAttribute(above, "unix:mode") instanceof Integer bits ? bits : WRITABLE;
     if ((mode & WRITABLE) != 0 && (mode & STICKY) == 0) {
       throw new IOException(

@@ -26,12 +26,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuardedEngine implements Engine {
   /** The timeout for listing tasks and for opening a log stream. */
-  static final Duration LOOK = Duration.ofSeconds(30);
+  static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
   static final Duration DESCRIBE = Duration.ofSeconds(10);
 
   /** The timeout for a removal, and for a stop in addition to the task's grace period. */
-  static final Duration END = Duration.ofSeconds(30);
+  static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(GuardedEngine.class);
 
@@ -85,25 +85,27 @@ public final class GuardedEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
-    return within(StopGrace.of(task.getSpec()).plus(END), "stop the task", () -> engine.stop(task));
+    return within(
+        StopGrace.of(task.getSpec()).plus(STOP_TIMEOUT), "stop the task", () -> engine.stop(task));
   }
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
-    return limited(END, "remove the task", begin("remove the task", () -> engine.remove(taskId)));
+    return limited(
+        STOP_TIMEOUT, "remove the task", begin("remove the task", () -> engine.remove(taskId)));
   }
 
   @Override
   public CompletionStage<List<String>> list() {
-    return within(LOOK, "list its tasks", engine::list).thenApply(List::copyOf);
+    return within(QUERY_TIMEOUT, "list its tasks", engine::list).thenApply(List::copyOf);
   }
 
   @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
-    OnceSubscriber once = new OnceSubscriber(subscriber);
+    TerminateOnceSubscriber once = new TerminateOnceSubscriber(subscriber);
     once.limit =
         loop.schedule(
-            LOOK,
+            QUERY_TIMEOUT,
             () ->
                 once.onError(
                     new EngineException(
@@ -180,13 +182,13 @@ public final class GuardedEngine implements Engine {
   }
 
   /** Forwards at most one terminal signal, and cancels a subscription that arrives after it. */
-  private static final class OnceSubscriber implements Flow.Subscriber<LogMessage> {
+  private static final class TerminateOnceSubscriber implements Flow.Subscriber<LogMessage> {
     private final Flow.Subscriber<LogMessage> behind;
     private final AtomicBoolean over = new AtomicBoolean();
 
     private volatile Cancellable limit = () -> {};
 
-    private OnceSubscriber(Flow.Subscriber<LogMessage> behind) {
+    private TerminateOnceSubscriber(Flow.Subscriber<LogMessage> behind) {
       this.behind = behind;
     }
 

@@ -30,13 +30,15 @@ public final class ClientConnections extends HttpConnectionFactory {
   @Override
   public Connection newConnection(Connector connector, EndPoint endPoint) {
     return configure(
-        new Tolerant(getHttpConfiguration(), connector, endPoint), connector, endPoint);
+        new LenientHttpConnection(getHttpConfiguration(), connector, endPoint),
+        connector,
+        endPoint);
   }
 
-  private static final class Tolerant extends HttpConnection {
+  private static final class LenientHttpConnection extends HttpConnection {
     private final ReentrantLock reading = new ReentrantLock();
 
-    Tolerant(HttpConfiguration configuration, Connector connector, EndPoint endPoint) {
+    LenientHttpConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint) {
       super(configuration, connector, endPoint);
     }
 

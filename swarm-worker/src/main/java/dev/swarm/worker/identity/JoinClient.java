@@ -24,11 +24,11 @@ public final class JoinClient {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final DispatcherChannels channels;
-  private final Enrollment enrollment;
+  private final CertificateEnrollment certificateEnrollment;
 
   public JoinClient(DispatcherChannels channels, Clock clock, SecureRandom random, Pause pause) {
     this.channels = channels;
-    this.enrollment = new Enrollment(clock, random, pause, PATIENCE);
+    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, PATIENCE);
   }
 
   /**
@@ -44,7 +44,7 @@ public final class JoinClient {
     ManagedChannel channel = channels.openAnonymous(manager, root);
     try {
       NodeIdentity granted =
-          enrollment.enroll(
+          certificateEnrollment.enroll(
               channel,
               root,
               IssueNodeCertificateRequest.newBuilder()
@@ -76,7 +76,7 @@ public final class JoinClient {
     ManagedChannel channel = channels.openAnonymous(manager, root);
     try {
       NodeIdentity granted =
-          enrollment.enroll(
+          certificateEnrollment.enroll(
               channel,
               root,
               IssueNodeCertificateRequest.newBuilder()
@@ -100,15 +100,15 @@ public final class JoinClient {
     try {
       byte[] pem =
           CAGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(Enrollment.CALL_SECONDS_MAX, TimeUnit.SECONDS)
-              .withMaxInboundMessageSize(Enrollment.REPLY_BYTES_MAX)
+              .withDeadlineAfter(CertificateEnrollment.CALL_SECONDS_MAX, TimeUnit.SECONDS)
+              .withMaxInboundMessageSize(CertificateEnrollment.REPLY_BYTES_MAX)
               .getRootCACertificate(GetRootCACertificateRequest.getDefaultInstance())
               .getCertificate()
               .toByteArray();
       RootCertificate root = RootCertificate.parse(pem);
       return token.isPresent() ? proved(root, token.get()) : root;
     } catch (StatusRuntimeException e) {
-      JoinException refusal = Enrollment.refusal(e);
+      JoinException refusal = CertificateEnrollment.refusal(e);
       throw new JoinException(refusal.kind(), manager + ": " + refusal.getMessage(), e);
     } catch (CredentialException e) {
       throw new JoinException(

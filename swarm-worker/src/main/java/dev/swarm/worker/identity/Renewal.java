@@ -14,11 +14,11 @@ public final class Renewal {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private final DispatcherChannels channels;
-  private final Enrollment enrollment;
+  private final CertificateEnrollment certificateEnrollment;
 
   public Renewal(DispatcherChannels channels, Clock clock, SecureRandom random, Pause pause) {
     this.channels = channels;
-    this.enrollment = new Enrollment(clock, random, pause, PATIENCE);
+    this.certificateEnrollment = new CertificateEnrollment(clock, random, pause, PATIENCE);
   }
 
   /**
@@ -31,7 +31,7 @@ public final class Renewal {
     ManagedChannel channel = channels.open(manager, identity);
     try {
       NodeIdentity next =
-          enrollment.enroll(
+          certificateEnrollment.enroll(
               channel, before.root(), IssueNodeCertificateRequest.getDefaultInstance());
       if (!next.nodeId().equals(before.nodeId()) || !next.clusterId().equals(before.clusterId())) {
         throw new JoinException(

@@ -43,8 +43,8 @@ public final class UnlockKeyClient {
       try {
         return parse(
             CAGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(Enrollment.CALL_SECONDS_MAX, TimeUnit.SECONDS)
-                .withMaxInboundMessageSize(Enrollment.REPLY_BYTES_MAX)
+                .withDeadlineAfter(CertificateEnrollment.CALL_SECONDS_MAX, TimeUnit.SECONDS)
+                .withMaxInboundMessageSize(CertificateEnrollment.REPLY_BYTES_MAX)
                 .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
                 .getUnlockKey());
       } catch (StatusRuntimeException e) {

@@ -27,18 +27,18 @@ final class JoinAttempt {
 
   /** Makes one blocking request to the managers for a certificate. */
   @FunctionalInterface
-  interface Ask {
-    TokenExchange.Granted ask() throws JoinException, InterruptedException;
+  interface CertificateRequester {
+    TokenExchange.IssuedIdentity ask() throws JoinException, InterruptedException;
   }
 
   /** Starts this node's membership with the issued certificate. Blocks. */
   @FunctionalInterface
-  interface Enter {
-    void enter(TokenExchange.Granted granted) throws InterruptedException;
+  interface MembershipStarter {
+    void enter(TokenExchange.IssuedIdentity issuedIdentity) throws InterruptedException;
   }
 
-  private final Ask ask;
-  private final Enter enter;
+  private final CertificateRequester certificateRequester;
+  private final MembershipStarter membershipStarter;
   private final Pause pause;
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -46,9 +46,10 @@ final class JoinAttempt {
   private Optional<Thread> thread = Optional.empty(); // guarded by this
   private boolean cancelled; // guarded by this
 
-  JoinAttempt(Ask ask, Enter enter, Pause pause) {
-    this.ask = ask;
-    this.enter = enter;
+  JoinAttempt(
+      CertificateRequester certificateRequester, MembershipStarter membershipStarter, Pause pause) {
+    this.certificateRequester = certificateRequester;
+    this.membershipStarter = membershipStarter;
     this.pause = pause;
   }
 
@@ -66,7 +67,7 @@ final class JoinAttempt {
       thread = Optional.of(Thread.currentThread());
     }
     try {
-      enter.enter(granted());
+      membershipStarter.enter(granted());
       entered.complete(null);
     } catch (JoinException e) {
       failed(TokenExchange.rejection(e));
@@ -90,11 +91,11 @@ final class JoinAttempt {
     entered.completeExceptionally(why);
   }
 
-  private TokenExchange.Granted granted() throws JoinException, InterruptedException {
+  private TokenExchange.IssuedIdentity granted() throws JoinException, InterruptedException {
     Duration wait = PAUSES.first();
     while (true) {
       try {
-        return ask.ask();
+        return certificateRequester.ask();
       } catch (JoinException e) {
         if (!e.kind().mayPass()) {
           throw e;
@@ -142,7 +143,7 @@ final class JoinAttempt {
   }
 
   /** Cancels the attempt and waits until it has ended. */
-  void giveUp() {
+  void cancel() {
     synchronized (this) {
       cancelled = true;
       thread.ifPresent(Thread::interrupt);

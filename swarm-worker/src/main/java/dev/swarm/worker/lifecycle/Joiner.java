@@ -31,7 +31,7 @@ final class Joiner {
   private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
 
   private final NodeStateMachine machine;
-  private final Memberships memberships;
+  private final MembershipController membershipController;
   private final NodeDirectory directory;
   private final Supplier<AddressDefaults> defaults;
   private final Clock clock;
@@ -40,14 +40,14 @@ final class Joiner {
 
   Joiner(
       NodeStateMachine machine,
-      Memberships memberships,
+      MembershipController membershipController,
       NodeDirectory directory,
       Supplier<AddressDefaults> defaults,
       Clock clock,
       SecureRandom random,
       Executor blocking) {
     this.machine = machine;
-    this.memberships = memberships;
+    this.membershipController = membershipController;
     this.directory = directory;
     this.defaults = defaults;
     this.clock = clock;
@@ -107,35 +107,35 @@ final class Joiner {
     JoinAttempt attempt =
         new JoinAttempt(
             () -> TokenExchange.join(request, clock, random, blocking),
-            granted -> enter(request, granted),
+            issuedIdentity -> enter(request, issuedIdentity),
             Thread::sleep);
     machine.changeTo(new NodeState.Joining(attempt));
     attempt.start(blocking);
     return attempt;
   }
 
-  private void enter(JoinRequest request, TokenExchange.Granted granted)
+  private void enter(JoinRequest request, TokenExchange.IssuedIdentity issuedIdentity)
       throws InterruptedException {
     String listenText = defaults.get().listenFor(request.listenAddr());
     InetSocketAddress listen = NodeAddresses.listen(listenText);
     String requested = defaults.get().advertiseFor(request.advertiseAddr());
     String advertise =
         requested.isEmpty()
-            ? LocalAddress.towards(granted.manager(), listen.getPort())
+            ? LocalAddress.towards(issuedIdentity.manager(), listen.getPort())
             : NodeAddresses.advertise(requested, listen);
-    Optional<KeyPassphrase> unlock = TokenExchange.unlockKey(granted, clock, blocking);
+    Optional<KeyPassphrase> unlock = TokenExchange.unlockKey(issuedIdentity, clock, blocking);
     Lock operation = machine.operationLock();
     operation.lockInterruptibly();
     try {
       var _ =
-          memberships.create(
-              granted.identity(),
+          membershipController.create(
+              issuedIdentity.identity(),
               new NodeDirectory.State(
                   listenText,
                   advertise,
                   NodeAddresses.dataPath(request.dataPathAddr(), advertise),
-                  List.of(new LocalNodeStatus.Peer("", granted.manager().toString()))),
-              memberships.startup(Startup.Kind.JOIN, unlock));
+                  List.of(new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))),
+              membershipController.startup(Startup.Kind.JOIN, unlock));
       directory.forgetJoin();
     } catch (IOException e) {
       LOG.warn(
@@ -149,12 +149,12 @@ final class Joiner {
 
   /** Ends an attempt, and discards its files unless it has made the node a member. */
   void cancel(JoinAttempt attempt) {
-    attempt.giveUp();
+    attempt.cancel();
     Lock operation = machine.operationLock();
     operation.lock();
     try {
       if (machine.current().equals(new NodeState.Joining(attempt))) {
-        memberships.discard();
+        membershipController.discard();
       }
     } finally {
       operation.unlock();
@@ -207,22 +207,23 @@ final class Joiner {
                   "Cannot rejoin: this node must be part of a swarm and able to read its own state"
                       + " files.");
         };
-    TokenExchange.Granted granted =
+    TokenExchange.IssuedIdentity issuedIdentity =
         TokenExchange.readmit(before.identity(), addresses, token, clock, random, blocking);
-    Optional<KeyPassphrase> clusterKey = TokenExchange.unlockKey(granted, clock, blocking);
+    Optional<KeyPassphrase> clusterKey = TokenExchange.unlockKey(issuedIdentity, clock, blocking);
     machine.membership().ifPresent(Membership::close);
     Optional<KeyPassphrase> unlock =
         machine.membership().map(Membership::unlockKey).orElse(before.unlock());
     try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
-      files.storeRenewed(granted.identity(), _ -> clusterKey);
+      files.storeRenewed(issuedIdentity.identity(), _ -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
       throw new SwarmException(
           "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
     }
-    memberships
-        .restart(granted.identity(), before.addresses().knowing(granted.manager()), unlock)
-        .orElseThrow(memberships::failure)
+    membershipController
+        .restart(
+            issuedIdentity.identity(), before.addresses().knowing(issuedIdentity.manager()), unlock)
+        .orElseThrow(membershipController::failure)
         .awaitRegistered();
   }
 }

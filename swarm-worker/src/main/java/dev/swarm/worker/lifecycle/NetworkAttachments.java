@@ -71,7 +71,7 @@ public final class NetworkAttachments {
       return Optional.empty();
     }
     try {
-      return AnyManager.ask(
+      return ManagerFailover.ask(
           node.hasManagerCertificate() ? List.of(state.advertise()) : state.managerAddresses(),
           address -> {
             ManagedChannel channel = channels.open(HostPort.manager(address), node.identity());

@@ -48,7 +48,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private final DirectoryLock lock;
   private final NodeRuntime runtime;
   private final NodeDirectory directory;
-  private final Memberships memberships;
+  private final MembershipController membershipController;
   private final Joiner joiner;
   private volatile AddressDefaults defaults;
 
@@ -67,8 +67,10 @@ public final class NodeLifecycle implements AutoCloseable {
     }
     Membership.Host host =
         new Membership.Host(directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname));
-    memberships = new Memberships(machine, host, managers, clock);
-    joiner = new Joiner(machine, memberships, directory, this::defaults, clock, random, blocking);
+    membershipController = new MembershipController(machine, host, managers, clock);
+    joiner =
+        new Joiner(
+            machine, membershipController, directory, this::defaults, clock, random, blocking);
   }
 
   /** Resumes the membership or the unfinished join in the data directory, if there is one. */
@@ -91,7 +93,7 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   private void resume(Optional<KeyPassphrase> unlock) throws IOException {
-    if (!memberships.resumeStored(unlock)) {
+    if (!membershipController.resumeStored(unlock)) {
       directory
           .join()
           .ifPresentOrElse(joiner::startAttempt, () -> machine.changeTo(new NodeState.Inactive()));
@@ -171,7 +173,9 @@ public final class NodeLifecycle implements AutoCloseable {
     machine.changeTo(new NodeState.Initializing());
     Membership created;
     try {
-      created = memberships.create(identity, addresses.withOnlyManager(identity.nodeId()), startup);
+      created =
+          membershipController.create(
+              identity, addresses.withOnlyManager(identity.nodeId()), startup);
     } finally {
       if (phase() == NodePhase.INITIALIZING) {
         machine.changeTo(new NodeState.Inactive());
@@ -199,10 +203,10 @@ public final class NodeLifecycle implements AutoCloseable {
     // The key is read after the close, because a running manager may still change it.
     Optional<KeyPassphrase> unlock = old.unlockKey();
     try {
-      return memberships.start(
+      return membershipController.start(
           identity, after, new Startup(Startup.Kind.BOOTSTRAP, unlock, manager));
     } catch (IOException | RuntimeException e) {
-      var _ = memberships.restart(identity, before, unlock);
+      var _ = membershipController.restart(identity, before, unlock);
       throw e instanceof SwarmException typed
           ? typed
           : new SwarmException("cannot force a new cluster on this manager: " + Reason.of(e), e);
@@ -249,7 +253,9 @@ public final class NodeLifecycle implements AutoCloseable {
             : addresses.withManagers(others);
     now.close();
     Membership moved =
-        memberships.restart(identity, after, now.unlockKey()).orElseThrow(memberships::failure);
+        membershipController
+            .restart(identity, after, now.unlockKey())
+            .orElseThrow(membershipController::failure);
     try {
       if (moved.isManager()) {
         moved.manager().awaitRaftMembership(Membership.REGISTRATION_TIMEOUT);
@@ -288,7 +294,7 @@ public final class NodeLifecycle implements AutoCloseable {
                 requireForce(force, status().error() + " (use --force to leave anyway)");
             case NodeState.Member(Membership now) -> now.leave(force);
           }
-          memberships.discard();
+          membershipController.discard();
         });
   }
 
@@ -344,7 +350,7 @@ public final class NodeLifecycle implements AutoCloseable {
     try (lock;
         runtime) {
       if (last instanceof NodeState.Joining(JoinAttempt attempt)) {
-        attempt.giveUp();
+        attempt.cancel();
       } else if (last instanceof NodeState.Member(Membership membership)) {
         membership.announceRestart();
         membership.close();

@@ -32,7 +32,7 @@ final class TokenExchange {
   private TokenExchange() {}
 
   /** A new identity, and the manager that issued it. */
-  record Granted(NodeIdentity identity, HostPort manager) {}
+  record IssuedIdentity(NodeIdentity identity, HostPort manager) {}
 
   /**
    * Asks the managers that the request names, one after the other, until one accepts. Blocks.
@@ -40,7 +40,8 @@ final class TokenExchange {
    * @param callbacks a thread pool for network replies
    * @throws JoinException the most significant failure: a refusal outranks a timeout
    */
-  static Granted join(JoinRequest request, Clock clock, SecureRandom random, Executor callbacks)
+  static IssuedIdentity join(
+      JoinRequest request, Clock clock, SecureRandom random, Executor callbacks)
       throws JoinException, InterruptedException {
     Optional<JoinToken> token = token(request.joinToken());
     return ask(
@@ -56,7 +57,7 @@ final class TokenExchange {
    *
    * @param token a readmission token for this node
    */
-  static Granted readmit(
+  static IssuedIdentity readmit(
       NodeIdentity before,
       List<String> managers,
       String token,
@@ -86,15 +87,16 @@ final class TokenExchange {
    * @return empty for a worker, or if autolock is off
    * @throws SwarmException if the manager does not answer after several attempts
    */
-  static Optional<KeyPassphrase> unlockKey(Granted granted, Clock clock, Executor callbacks) {
-    if (granted.identity().role() != NodeRole.MANAGER) {
+  static Optional<KeyPassphrase> unlockKey(
+      IssuedIdentity issuedIdentity, Clock clock, Executor callbacks) {
+    if (issuedIdentity.identity().role() != NodeRole.MANAGER) {
       return Optional.empty();
     }
     try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
       UnlockKeyClient client = new UnlockKeyClient(channels, clock);
       for (int attempt = 1; ; attempt++) {
         try {
-          return client.fetch(List.of(granted.manager()), granted.identity());
+          return client.fetch(List.of(issuedIdentity.manager()), issuedIdentity.identity());
         } catch (IOException e) {
           if (attempt == UNLOCK_KEY_ATTEMPTS) {
             throw new UnavailableException(Reason.of(e));
@@ -114,7 +116,7 @@ final class TokenExchange {
         throws JoinException, InterruptedException;
   }
 
-  private static Granted ask(
+  private static IssuedIdentity ask(
       List<String> remotes, Exchange exchange, Clock clock, SecureRandom random, Executor callbacks)
       throws JoinException, InterruptedException {
     Optional<JoinException> failure = Optional.empty();
@@ -123,7 +125,7 @@ final class TokenExchange {
       for (String remote : remotes) {
         try {
           HostPort manager = manager(remote);
-          return new Granted(exchange.ask(client, manager), manager);
+          return new IssuedIdentity(exchange.ask(client, manager), manager);
         } catch (JoinException e) {
           if (failure.isEmpty() || failure.get().kind().mayPass()) {
             failure = Optional.of(e);

@@ -31,7 +31,7 @@ public final class LogPublisher {
   private final Supplier<String> nodeId;
   private final Supplier<Collection<Task>> tasks;
   private final Function<String, TaskState> state;
-  private final TreeMap<String, SubscribedLogs> subscriptions = new TreeMap<>();
+  private final TreeMap<String, LogSubscriptionStream> subscriptions = new TreeMap<>();
   private @Nullable AgentLink link;
 
   /**
@@ -59,14 +59,14 @@ public final class LogPublisher {
   /** Cancels all subscriptions when the session ends. */
   public void close() {
     link = null;
-    List<SubscribedLogs> all = new ArrayList<>(subscriptions.values());
+    List<LogSubscriptionStream> all = new ArrayList<>(subscriptions.values());
     subscriptions.clear();
-    all.forEach(SubscribedLogs::cancel);
+    all.forEach(LogSubscriptionStream::cancel);
   }
 
   public void accept(SubscriptionMessage message) {
     if (message.getClose()) {
-      SubscribedLogs ended = subscriptions.get(message.getId());
+      LogSubscriptionStream ended = subscriptions.get(message.getId());
       if (ended != null) {
         ended.finish();
       }
@@ -76,8 +76,8 @@ public final class LogPublisher {
     if (current == null || subscriptions.containsKey(message.getId())) {
       return;
     }
-    SubscribedLogs subscription =
-        new SubscribedLogs(
+    LogSubscriptionStream subscription =
+        new LogSubscriptionStream(
             message,
             current.publishLogs(),
             engine,
@@ -100,14 +100,14 @@ public final class LogPublisher {
 
   /** Adds the task to matching {@code follow} subscriptions once its status shows it has a log. */
   public void changed(Task task, TaskStatus status) {
-    for (SubscribedLogs subscription : List.copyOf(subscriptions.values())) {
+    for (LogSubscriptionStream subscription : List.copyOf(subscriptions.values())) {
       if (subscription.follows()) {
         offer(subscription, task, status.getState());
       }
     }
   }
 
-  private void offer(SubscribedLogs subscription, Task task, TaskState observed) {
+  private void offer(LogSubscriptionStream subscription, Task task, TaskState observed) {
     boolean hasLog =
         observed.getNumber() >= TaskState.RUNNING_VALUE && observed != TaskState.REJECTED;
     if (hasLog && selects(subscription.selector(), task)) {

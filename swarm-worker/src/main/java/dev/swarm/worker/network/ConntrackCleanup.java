@@ -44,7 +44,7 @@ final class ConntrackCleanup {
       }
       draining = true;
     }
-    CompletableFuture<Boolean> drained = programs.aside(this::drain);
+    CompletableFuture<Boolean> drained = programs.runAsync(this::drain);
     drained.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
@@ -75,18 +75,21 @@ final class ConntrackCleanup {
   private void run(Batch batch) throws KernelException {
     boolean rejected = false;
     if (supportsLoadFile) {
-      Ran ran = programs.run(Inside.of(batch.namespace(), "conntrack", "-R", "-"), batch.text());
-      if (isDone(ran)) {
+      ProcessResult processResult =
+          programs.run(
+              NamespaceCommand.of(batch.namespace(), "conntrack", "-R", "-"), batch.text());
+      if (isDone(processResult)) {
         return;
       }
-      rejected = ran.code() == USAGE_ERROR;
+      rejected = processResult.code() == USAGE_ERROR;
     }
-    List<Ran> failures = new ArrayList<>();
+    List<ProcessResult> failures = new ArrayList<>();
     for (String line : batch.lines()) {
       String[] command = ("conntrack " + line).split(" ", -1);
-      Ran ran = programs.run(Inside.of(batch.namespace(), command), "");
-      if (!isDone(ran)) {
-        failures.add(ran);
+      ProcessResult processResult =
+          programs.run(NamespaceCommand.of(batch.namespace(), command), "");
+      if (!isDone(processResult)) {
+        failures.add(processResult);
       }
     }
     if (!failures.isEmpty()) {
@@ -98,7 +101,8 @@ final class ConntrackCleanup {
   }
 
   /** conntrack exits with code 1 if no entry matched. */
-  private static boolean isDone(Ran ran) {
-    return ran.succeeded() || ran.message().contains(" 0 flow entries have been deleted");
+  private static boolean isDone(ProcessResult processResult) {
+    return processResult.succeeded()
+        || processResult.message().contains(" 0 flow entries have been deleted");
   }
 }

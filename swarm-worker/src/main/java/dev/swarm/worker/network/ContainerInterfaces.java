@@ -20,7 +20,7 @@ public final class ContainerInterfaces {
    */
   public static void rename(String unique, String name) throws KernelException {
     Path namespace = namespaceOf(unique);
-    Ran renamed =
+    ProcessResult renamed =
         ip(
             namespace,
             """
@@ -36,7 +36,7 @@ public final class ContainerInterfaces {
     }
   }
 
-  private static Ran ip(Path namespace, String commands) throws KernelException {
+  private static ProcessResult ip(Path namespace, String commands) throws KernelException {
     // The input is short and there is no standard output, so one thread can serve all pipes.
     return new KernelPrograms(List.of(), Runnable::run)
         .run(List.of("nsenter", "--net=" + namespace, "--", "ip", "-batch", "-"), commands);

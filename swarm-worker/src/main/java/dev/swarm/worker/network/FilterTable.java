@@ -14,12 +14,12 @@ record FilterTable(KernelPrograms programs, String tool) {
   /** The table's chains and rules; empty if the tool is not installed. */
   Optional<List<String>> list() throws KernelException {
     // Through env, a missing tool has an exit code that differs from every other failure.
-    Ran ran = programs.run(List.of("env", tool, "-w", "5", "-S"), "");
-    if (ran.code() == NOT_FOUND) {
+    ProcessResult processResult = programs.run(List.of("env", tool, "-w", "5", "-S"), "");
+    if (processResult.code() == NOT_FOUND) {
       return Optional.empty();
     }
-    check(tool, ran);
-    return Optional.of(ran.out().lines().map(String::strip).toList());
+    check(tool, processResult);
+    return Optional.of(processResult.out().lines().map(String::strip).toList());
   }
 
   /** Applies all commands atomically, and leaves the other rules unchanged. */
@@ -31,9 +31,10 @@ record FilterTable(KernelPrograms programs, String tool) {
     }
   }
 
-  private static void check(String command, Ran ran) throws KernelException {
-    if (!ran.succeeded()) {
-      throw new KernelException(command + " failed with code " + ran.code() + ": " + ran.message());
+  private static void check(String command, ProcessResult processResult) throws KernelException {
+    if (!processResult.succeeded()) {
+      throw new KernelException(
+          command + " failed with code " + processResult.code() + ": " + processResult.message());
     }
   }
 }

@@ -25,7 +25,8 @@ final class FirewalldZone {
   void assign() throws KernelException {
     // firewall-cmd takes too long to run at every audit. With its iptables backend firewalld has no
     // such table, and needs no zone, because ForwardRules precede its rules.
-    Ran rules = programs.run(List.of("nft", "--terse", "list", "table", "inet", "firewalld"), "");
+    ProcessResult rules =
+        programs.run(List.of("nft", "--terse", "list", "table", "inet", "firewalld"), "");
     if (!rules.succeeded() || rules.out().contains('"' + INTERFACE + '"')) {
       return;
     }
@@ -47,12 +48,12 @@ final class FirewalldZone {
   private String command(String... arguments) throws KernelException {
     List<String> words = new ArrayList<>(List.of("firewall-cmd"));
     words.addAll(List.of(arguments));
-    Ran ran = programs.run(words, "");
-    if (!ran.succeeded()) {
+    ProcessResult processResult = programs.run(words, "");
+    if (!processResult.succeeded()) {
       throw new KernelException(
           "'%s' failed with code %d: %s"
-              .formatted(String.join(" ", words), ran.code(), ran.message()));
+              .formatted(String.join(" ", words), processResult.code(), processResult.message()));
     }
-    return ran.out();
+    return processResult.out();
   }
 }

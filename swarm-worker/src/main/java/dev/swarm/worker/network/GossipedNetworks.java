@@ -40,7 +40,7 @@ public final class GossipedNetworks {
   private final EventLoop loop;
   private final Supplier<String> dataPath;
   private final Supplier<Collection<Task>> tasks;
-  private final Map<String, Made> made = new HashMap<>();
+  private final Map<String, CachedNetwork> made = new HashMap<>();
   private Node node = Node.getDefaultInstance();
   private List<String> managers = List.of();
   private final Set<String> awaited = new HashSet<>();
@@ -50,7 +50,7 @@ public final class GossipedNetworks {
   private boolean pending;
 
   /** A cached network state with its inputs, so that an unchanged network is not rebuilt. */
-  private record Made(NetworkState own, List<TableRow> rows, NetworkState whole) {}
+  private record CachedNetwork(NetworkState own, List<TableRow> rows, NetworkState whole) {}
 
   /**
    * Creates an inactive instance.
@@ -160,12 +160,12 @@ public final class GossipedNetworks {
   }
 
   private NetworkState whole(String id, NetworkState own, NodeId self, List<TableRow> others) {
-    Made before = made.get(id);
+    CachedNetwork before = made.get(id);
     if (before != null && before.rows() == others && before.own().saysTheSameAs(own)) {
       return before.whole();
     }
     NetworkState whole = OthersRows.in(own, self, others);
-    made.put(id, new Made(own, others, whole));
+    made.put(id, new CachedNetwork(own, others, whole));
     return whole;
   }
 

@@ -57,23 +57,25 @@ final class IpsecTables {
         namespace, new Installed(table, require(list(namespace, table.family())).out()));
   }
 
-  private Ran run(String namespace, String script) throws KernelException {
-    return programs.run(Inside.of(namespace, "nft", "-f", "-"), script);
+  private ProcessResult run(String namespace, String script) throws KernelException {
+    return programs.run(NamespaceCommand.of(namespace, "nft", "-f", "-"), script);
   }
 
-  private Ran list(String namespace, String family) throws KernelException {
+  private ProcessResult list(String namespace, String family) throws KernelException {
     return programs.run(
-        Inside.of(namespace, "nft", "--stateless", "list", "table", family, IpsecRules.TABLE), "");
+        NamespaceCommand.of(
+            namespace, "nft", "--stateless", "list", "table", family, IpsecRules.TABLE),
+        "");
   }
 
-  private static Ran require(Ran ran) throws KernelException {
-    if (!ran.succeeded()) {
+  private static ProcessResult require(ProcessResult processResult) throws KernelException {
+    if (!processResult.succeeded()) {
       throw new KernelException(
           "cannot install the nftables rules for encrypted networks: nft failed with code "
-              + ran.code()
+              + processResult.code()
               + ": "
-              + ran.message());
+              + processResult.message());
     }
-    return ran;
+    return processResult;
   }
 }

@@ -46,20 +46,21 @@ public final class KernelPrograms {
   }
 
   /** Runs {@code work} asynchronously on the pipe executor. */
-  <T> CompletableFuture<T> aside(Supplier<T> work) {
+  <T> CompletableFuture<T> runAsync(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, pipes);
   }
 
   /** Runs an nftables script in the network namespace at the given path. */
   public void nft(Path namespace, String script) throws KernelException {
-    Ran ran = run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
-    if (!ran.succeeded()) {
-      throw new KernelException("nft " + ran.failure());
+    ProcessResult processResult =
+        run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
+    if (!processResult.succeeded()) {
+      throw new KernelException("nft " + processResult.failure());
     }
   }
 
   /** Runs a command with the given standard input, and waits for it to exit. */
-  Ran run(List<String> command, String input) throws KernelException {
+  ProcessResult run(List<String> command, String input) throws KernelException {
     List<String> words = new ArrayList<>(host);
     words.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(words);
@@ -76,7 +77,8 @@ public final class KernelPrograms {
     }
   }
 
-  private Ran run(Process process, List<String> command, String input) throws IOException {
+  private ProcessResult run(Process process, List<String> command, String input)
+      throws IOException {
     CompletableFuture<Process> end =
         process.onExit().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     // Killing the process on timeout also unblocks the threads that read its pipes.
@@ -97,8 +99,8 @@ public final class KernelPrograms {
     try {
       watch.join();
       written.join();
-      Ran ran =
-          new Ran(
+      ProcessResult processResult =
+          new ProcessResult(
               end.isCompletedExceptionally() ? -1 : process.exitValue(),
               new String(out, StandardCharsets.UTF_8),
               new String(message.join(), StandardCharsets.UTF_8).strip());
@@ -110,7 +112,7 @@ public final class KernelPrograms {
         throw new KernelException(
             command.get(0) + " printed more output than the swarm daemon accepts");
       }
-      return ran;
+      return processResult;
     } catch (CompletionException e) {
       process.destroyForcibly();
       throw new KernelException(command.get(0) + ": " + e.getCause());

@@ -39,7 +39,7 @@ public final class KernelReader {
    */
   public KernelState read(String prefix) throws KernelException {
     SortedMap<String, Namespace.Builder> read = new TreeMap<>();
-    SortedMap<String, Devices> devices = new TreeMap<>();
+    SortedMap<String, NamespaceDevices> devices = new TreeMap<>();
     for (String name : names(prefix)) {
       Namespace.Builder into = new Namespace.Builder();
       if (isEnterable(name)) {
@@ -52,7 +52,7 @@ public final class KernelReader {
     Namespace.Builder host = new Namespace.Builder();
     devices.put(KernelState.HOST, host(host));
     read.put(KernelState.HOST, host);
-    Uplinks.match(devices, read);
+    UplinkMatcher.match(devices, read);
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
     read.forEach((name, builder) -> namespaces.put(name, builder.build()));
     return new KernelState(namespaces);
@@ -72,12 +72,13 @@ public final class KernelReader {
   }
 
   private boolean isEnterable(String name) throws KernelException {
-    return programs.run(Inside.of(name, "true"), "").succeeded();
+    return programs.run(NamespaceCommand.of(name, "true"), "").succeeded();
   }
 
-  private Devices namespace(String name, Namespace.Builder into) throws KernelException {
-    Ran ran = ok(List.of("ip", "-n", name, "-j", "-d", "-batch", "-"), OF_A_NAMESPACE);
-    List<JsonNode> answers = answers(ran);
+  private NamespaceDevices namespace(String name, Namespace.Builder into) throws KernelException {
+    ProcessResult processResult =
+        ok(List.of("ip", "-n", name, "-j", "-d", "-batch", "-"), OF_A_NAMESPACE);
+    List<JsonNode> answers = answers(processResult);
     if (answers.size() != ANSWERS) {
       throw new KernelException(
           "cannot read the state of a network namespace: 'ip -batch' returned "
@@ -85,36 +86,36 @@ public final class KernelReader {
               + " results, expected "
               + ANSWERS);
     }
-    Devices devices = Devices.read(answers.get(0), into);
-    Rows.neighbours(answers.get(1), into);
-    Rows.routes(answers.get(2), into);
-    Rows.rules(answers.get(3), into);
-    Ran bridge = ok(List.of("bridge", "-n", name, "-j", "fdb", "show"), "");
-    answers(bridge).forEach(rows -> Rows.bridge(rows, into));
+    NamespaceDevices namespaceDevices = NamespaceDevices.read(answers.get(0), into);
+    IprouteParser.neighbours(answers.get(1), into);
+    IprouteParser.routes(answers.get(2), into);
+    IprouteParser.rules(answers.get(3), into);
+    ProcessResult bridge = ok(List.of("bridge", "-n", name, "-j", "fdb", "show"), "");
+    answers(bridge).forEach(rows -> IprouteParser.bridge(rows, into));
     settings(name, Settings.read(false), into);
-    tables(ok(Inside.of(name, "nft", "-j", "list", "ruleset"), ""), into);
-    return devices;
+    tables(ok(NamespaceCommand.of(name, "nft", "-j", "list", "ruleset"), ""), into);
+    return namespaceDevices;
   }
 
-  private Devices host(Namespace.Builder into) throws KernelException {
-    Ran ran =
+  private NamespaceDevices host(Namespace.Builder into) throws KernelException {
+    ProcessResult processResult =
         programs.run(
             List.of("ip", "-j", "-d", "address", "show", "dev", KernelNames.HOST_UPLINK), "");
     settings(KernelState.HOST, Settings.read(true), into);
     hostTables(into);
-    if (!ran.succeeded() && ran.message().contains(NO_DEVICE)) {
-      return Devices.NONE;
+    if (!processResult.succeeded() && processResult.message().contains(NO_DEVICE)) {
+      return NamespaceDevices.NONE;
     }
-    List<JsonNode> answers = answers(must(ran, "ip address show"));
-    return answers.isEmpty() ? Devices.NONE : Devices.read(answers.get(0), into);
+    List<JsonNode> answers = answers(must(processResult, "ip address show"));
+    return answers.isEmpty() ? NamespaceDevices.NONE : NamespaceDevices.read(answers.get(0), into);
   }
 
   private void settings(String name, List<String> keys, Namespace.Builder into)
       throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e"));
     words.addAll(keys);
-    Ran ran = ok(Inside.of(name, words.toArray(String[]::new)), "");
-    for (String line : ran.out().split("\n", -1)) {
+    ProcessResult processResult = ok(NamespaceCommand.of(name, words.toArray(String[]::new)), "");
+    for (String line : processResult.out().split("\n", -1)) {
       int equals = line.indexOf(" = ");
       if (equals > 0) {
         into.settings.put(line.substring(0, equals), line.substring(equals + 3).strip());
@@ -130,32 +131,34 @@ public final class KernelReader {
 
   /** Lists only the named table: nft can crash on tables that another version of nft wrote. */
   private void hostTable(String family, Namespace.Builder into) throws KernelException {
-    Ran ran = programs.run(List.of("nft", "-j", "list", "table", family, KernelNames.TABLE), "");
-    if (ran.succeeded() || !ran.message().contains(ABSENT)) {
-      tables(must(ran, "nft list table"), into);
+    ProcessResult processResult =
+        programs.run(List.of("nft", "-j", "list", "table", family, KernelNames.TABLE), "");
+    if (processResult.succeeded() || !processResult.message().contains(ABSENT)) {
+      tables(must(processResult, "nft list table"), into);
     }
   }
 
-  private static void tables(Ran listing, Namespace.Builder into) throws KernelException {
+  private static void tables(ProcessResult listing, Namespace.Builder into) throws KernelException {
     for (JsonNode answer : answers(listing)) {
       into.tables.putAll(NftListing.tables(answer.path("nftables")));
     }
   }
 
-  private Ran ok(List<String> command, String input) throws KernelException {
+  private ProcessResult ok(List<String> command, String input) throws KernelException {
     return must(programs.run(command, input), String.join(" ", command));
   }
 
-  private static Ran must(Ran ran, String what) throws KernelException {
-    if (!ran.succeeded()) {
-      throw new KernelException(what + " " + ran.failure());
+  private static ProcessResult must(ProcessResult processResult, String what)
+      throws KernelException {
+    if (!processResult.succeeded()) {
+      throw new KernelException(what + " " + processResult.failure());
     }
-    return ran;
+    return processResult;
   }
 
-  private static List<JsonNode> answers(Ran ran) throws KernelException {
+  private static List<JsonNode> answers(ProcessResult processResult) throws KernelException {
     List<JsonNode> answers = new ArrayList<>();
-    try (JsonParser parser = JSON.createParser(ran.out())) {
+    try (JsonParser parser = JSON.createParser(processResult.out())) {
       while (parser.nextToken() != null) {
         answers.add(parser.readValueAsTree());
       }

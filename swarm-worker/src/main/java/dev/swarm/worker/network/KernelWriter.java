@@ -32,7 +32,7 @@ public final class KernelWriter {
         complaints.forEach(CompletableFuture::join);
       }
       together = batch.rowsOnly();
-      complaints.add(programs.aside(() -> complaint(batch)));
+      complaints.add(programs.runAsync(() -> runBatch(batch)));
     }
     complaints.forEach(CompletableFuture::join);
     conntrack.delete(cleanups);
@@ -44,15 +44,15 @@ public final class KernelWriter {
   }
 
   /** Runs a batch and returns its error message, or an empty string on success. */
-  private String complaint(Batch batch) {
+  private String runBatch(Batch batch) {
     try {
-      Ran ran = programs.run(command(batch), batch.text());
-      return ran.succeeded()
+      ProcessResult processResult = programs.run(command(batch), batch.text());
+      return processResult.succeeded()
           ? ""
           : batch.tool().name().toLowerCase(Locale.ROOT)
               + (batch.namespace().isEmpty() ? "" : " in " + batch.namespace())
               + " "
-              + ran.failure();
+              + processResult.failure();
     } catch (KernelException e) {
       return String.valueOf(e.getMessage());
     }
@@ -69,8 +69,8 @@ public final class KernelWriter {
           host
               ? List.of("bridge", "-force", "-batch", "-")
               : List.of("bridge", "-n", batch.namespace(), "-force", "-batch", "-");
-      case SYSCTL -> Inside.of(batch.namespace(), "sysctl", "-q", "-p", "-");
-      case NFT -> Inside.of(batch.namespace(), "nft", "-f", "-");
+      case SYSCTL -> NamespaceCommand.of(batch.namespace(), "sysctl", "-q", "-p", "-");
+      case NFT -> NamespaceCommand.of(batch.namespace(), "nft", "-f", "-");
       case CONNTRACK -> throw new IllegalArgumentException("ConntrackCleanup runs these batches");
     };
   }

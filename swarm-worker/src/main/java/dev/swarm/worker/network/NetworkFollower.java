@@ -42,10 +42,10 @@ public final class NetworkFollower {
 
   private final DataPlane plane;
   private final EventLoop loop;
-  private final Optional<Overheard> overheard;
+  private final Optional<GossipMerger> overheard;
   private final Optional<PeerMonitor> peers;
   private final BiConsumer<String, String> explain;
-  private final Map<String, Waiting> waiting = new TreeMap<>();
+  private final Map<String, WaitingTask> waiting = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> stopping = new HashMap<>();
   private final Set<TaskId> ended = new HashSet<>();
   private UpdateReader reader = new UpdateReader();
@@ -56,7 +56,7 @@ public final class NetworkFollower {
   private long done;
   private LongConsumer acknowledge = index -> {};
 
-  private record Waiting(Task task, CompletableFuture<Void> placed) {}
+  private record WaitingTask(Task task, CompletableFuture<Void> placed) {}
 
   /**
    * Creates a follower that starts from the data plane's saved state.
@@ -78,7 +78,7 @@ public final class NetworkFollower {
     peers =
         plane.probe().map(probe -> new PeerMonitor(probe, loop, nodeId, saved, () -> follow(told)));
     applied = NetworkView.EMPTY;
-    overheard = hearsay.map(others -> new Overheard(others, loop, nodeId, () -> follow(told)));
+    overheard = hearsay.map(others -> new GossipMerger(others, loop, nodeId, () -> follow(told)));
     follow(told);
   }
 
@@ -103,12 +103,12 @@ public final class NetworkFollower {
   /** Records that the update stream has ended. */
   public void end() {
     acknowledge = index -> {};
-    overheard.ifPresent(Overheard::silent);
+    overheard.ifPresent(GossipMerger::onManagerLost);
   }
 
   /** Stops the timers and probes when the worker shuts down. */
   public void close() {
-    overheard.ifPresent(Overheard::close);
+    overheard.ifPresent(GossipMerger::close);
     peers.ifPresent(PeerMonitor::close);
   }
 
@@ -130,7 +130,7 @@ public final class NetworkFollower {
   private void accept(ViewChange change) {
     told = fresh ? anew(change) : told.apply(change);
     fresh = false;
-    overheard.ifPresent(gossip -> gossip.told(told));
+    overheard.ifPresent(gossip -> gossip.onManagerUpdate(told));
     ended.removeIf(task -> !isKnown(told, task));
     follow(told);
   }
@@ -180,7 +180,7 @@ public final class NetworkFollower {
 
   private void follow(NetworkView view) {
     NetworkView known =
-        withoutEnded(overheard.map(gossip -> gossip.beside(view, plane.wanted())).orElse(view));
+        withoutEnded(overheard.map(gossip -> gossip.merge(view, plane.wanted())).orElse(view));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var _ =
@@ -211,7 +211,7 @@ public final class NetworkFollower {
     done = which;
     applied = view;
     acknowledge.accept(view.index());
-    for (Waiting each : List.copyOf(waiting.values())) {
+    for (WaitingTask each : List.copyOf(waiting.values())) {
       if (Places.missing(each.task(), applied).isEmpty()) {
         waiting.remove(each.task().getId());
         each.placed().complete(null);
@@ -224,8 +224,8 @@ public final class NetworkFollower {
     if (Places.missing(task, applied).isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    Waiting mine = new Waiting(task, new CompletableFuture<>());
-    Waiting before = waiting.put(task.getId(), mine);
+    WaitingTask mine = new WaitingTask(task, new CompletableFuture<>());
+    WaitingTask before = waiting.put(task.getId(), mine);
     if (before != null) {
       before.placed().cancel(false);
     }
@@ -233,7 +233,7 @@ public final class NetworkFollower {
     return mine.placed();
   }
 
-  private void explain(Waiting mine) {
+  private void explain(WaitingTask mine) {
     if (waiting.get(mine.task().getId()) != mine) {
       return;
     }
@@ -253,7 +253,7 @@ public final class NetworkFollower {
 
   /** Cancels a task's wait for its networks. */
   public void forget(String task) {
-    Waiting mine = waiting.remove(task);
+    WaitingTask mine = waiting.remove(task);
     if (mine != null) {
       mine.placed().cancel(false);
     }

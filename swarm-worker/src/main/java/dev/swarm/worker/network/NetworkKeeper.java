@@ -38,17 +38,18 @@ public final class NetworkKeeper implements AutoCloseable {
 
   private static final Duration WATCH_EVERY = Duration.ofMillis(500);
 
-  private record Wish(NetworkView view, NodeFacts facts, CompletableFuture<NetworkView> inPlace) {}
+  private record DesiredState(
+      NetworkView view, NodeFacts facts, CompletableFuture<NetworkView> inPlace) {}
 
   private final EventLoop loop;
   private final Kernel kernel;
   private final KernelAvailability availability;
   private final DesiredKernel desired = new DesiredKernel();
 
-  private final List<Wish> open = new ArrayList<>();
+  private final List<DesiredState> open = new ArrayList<>();
 
-  private Optional<Wish> wish = Optional.empty();
-  private Optional<Wish> inPlace = Optional.empty();
+  private Optional<DesiredState> latestDesired = Optional.empty();
+  private Optional<DesiredState> inPlace = Optional.empty();
   private boolean known;
   private boolean pending;
   private boolean closed;
@@ -114,11 +115,11 @@ public final class NetworkKeeper implements AutoCloseable {
     CompletableFuture<NetworkView> inPlace = new CompletableFuture<>();
     loop.execute(
         () -> {
-          Wish next = new Wish(view, facts, inPlace);
-          if (wish.isEmpty()) {
+          DesiredState next = new DesiredState(view, facts, inPlace);
+          if (latestDesired.isEmpty()) {
             loop.schedule(WATCH_EVERY, this::watchHostRules);
           }
-          wish = Optional.of(next);
+          latestDesired = Optional.of(next);
           open.add(next);
           if (!pending) {
             pending = true;
@@ -144,13 +145,13 @@ public final class NetworkKeeper implements AutoCloseable {
 
   private void step() {
     pending = false;
-    if (wish.isEmpty() || closed) {
+    if (latestDesired.isEmpty() || closed) {
       return;
     }
-    Wish now = wish.get();
+    DesiredState now = latestDesired.get();
     boolean look = !known;
     try {
-      bring(now, look);
+      reconcile(now, look);
       lastFailure = "";
       availability.succeeded();
       if (look) {
@@ -158,7 +159,7 @@ public final class NetworkKeeper implements AutoCloseable {
       }
     } catch (KernelException e) {
       known = false;
-      complain(e);
+      logFailure(e);
       availability.failed(lastFailure);
       again(RETRY_AFTER);
     }
@@ -188,7 +189,7 @@ public final class NetworkKeeper implements AutoCloseable {
     }
   }
 
-  private void restoreHostRules(Namespace actual, Wish applied) throws KernelException {
+  private void restoreHostRules(Namespace actual, DesiredState applied) throws KernelException {
     List<KernelCommand> repairs =
         new ArrayList<>(DesiredKernel.hostRuleRepairs(actual, applied.view(), applied.facts()));
     if (!repairs.isEmpty()) {
@@ -204,7 +205,7 @@ public final class NetworkKeeper implements AutoCloseable {
     next = loop.schedule(after, this::audit);
   }
 
-  private void bring(Wish now, boolean look) throws KernelException {
+  private void reconcile(DesiredState now, boolean look) throws KernelException {
     ChangedParts parts =
         inPlace
             .map(was -> ChangedParts.of(was.view(), was.facts(), now.view(), now.facts()))
@@ -241,13 +242,13 @@ public final class NetworkKeeper implements AutoCloseable {
     }
     inPlace = Optional.of(now);
     known = true;
-    List<Wish> done = List.copyOf(open);
+    List<DesiredState> done = List.copyOf(open);
     open.clear();
     done.forEach(each -> each.inPlace().complete(now.view()));
   }
 
   /** Logs a failure only if its message changed, because it is retried every second. */
-  private void complain(KernelException failure) {
+  private void logFailure(KernelException failure) {
     String message = String.valueOf(failure.getMessage());
     if (!message.equals(lastFailure)) {
       lastFailure = message;

@@ -21,9 +21,10 @@ public final class NodeNamespaces {
       for (String link : List.of(KernelNames.TUNNEL, KernelNames.INNER_UPLINK)) {
         var _ = programs.run(List.of("ip", "-n", name, "link", "delete", link), "");
       }
-      Ran ran = programs.run(List.of("ip", "netns", "delete", name), "");
-      if (!ran.succeeded() && reader.names(name).contains(name)) {
-        throw new KernelException("cannot delete network namespace " + name + ": " + ran.message());
+      ProcessResult processResult = programs.run(List.of("ip", "netns", "delete", name), "");
+      if (!processResult.succeeded() && reader.names(name).contains(name)) {
+        throw new KernelException(
+            "cannot delete network namespace " + name + ": " + processResult.message());
       }
     }
   }

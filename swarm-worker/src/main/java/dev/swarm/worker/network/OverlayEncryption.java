@@ -106,9 +106,10 @@ public final class OverlayEncryption {
     try {
       DesiredIpsec.Change change = desired.from(audit || applied == null ? read() : installed);
       if (!change.commands().isEmpty()) {
-        Ran ran = programs.run(List.of("ip", "-batch", "-"), change.commands());
-        if (!ran.succeeded()) {
-          throw new KernelException(XfrmCommands.redact(ran.message()).replace('\n', ' '));
+        ProcessResult processResult = programs.run(List.of("ip", "-batch", "-"), change.commands());
+        if (!processResult.succeeded()) {
+          throw new KernelException(
+              XfrmCommands.redact(processResult.message()).replace('\n', ' '));
         }
       }
       installed = change.result();
@@ -127,12 +128,12 @@ public final class OverlayEncryption {
   private XfrmState read() throws KernelException {
     StringBuilder listing = new StringBuilder();
     for (List<String> command : XfrmListing.COMMANDS) {
-      Ran ran = programs.run(command, "");
-      if (!ran.succeeded() && unsupported().isEmpty()) {
+      ProcessResult processResult = programs.run(command, "");
+      if (!processResult.succeeded() && unsupported().isEmpty()) {
         throw new KernelException(
-            "'ip xfrm' failed with code " + ran.code() + ": " + ran.message());
+            "'ip xfrm' failed with code " + processResult.code() + ": " + processResult.message());
       }
-      listing.append(ran.out());
+      listing.append(processResult.out());
     }
     return XfrmListing.parse(listing.toString());
   }

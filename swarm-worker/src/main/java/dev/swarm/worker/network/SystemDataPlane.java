@@ -48,18 +48,18 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private final NetworkKeeper keeper;
   private final OverlayEncryption encryption;
-  private final NetworksFile file;
+  private final NetworkStateFile file;
   private final Set<String> settings;
   private final SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
   private final Watcher watcher;
-  private final PortHolder holder = new PortHolder();
+  private final PortReserver holder = new PortReserver();
   private final SortedMap<Ipv4, List<PublishedPort>> locals = new TreeMap<>();
   private final EventLoop loop;
 
   private Set<PublishedPort> taken = Set.of();
   private boolean toldStock;
   private Optional<Underlay> appliedUnderlay = Optional.empty();
-  private NetworksFile.Remembered now;
+  private NetworkStateFile.SavedState now;
   private boolean writing;
   private @Nullable NetworkView told;
 
@@ -84,7 +84,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    */
   public SystemDataPlane(EventLoop loop, SystemKernel kernel, Path file, Watcher watcher)
       throws KernelException {
-    this.file = new NetworksFile(file);
+    this.file = new NetworkStateFile(file);
     this.watcher = watcher;
     this.loop = loop;
     settings = kernel.settings();
@@ -157,14 +157,14 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   /** Sets this node's ID, and discards the network state of any previous ID. */
   public synchronized void join(NodeId node) {
     if (!now.node().equals(node)) {
-      now = new NetworksFile.Remembered(node, VXLAN_PORT, NetworkView.EMPTY);
+      now = new NetworkStateFile.SavedState(node, VXLAN_PORT, NetworkView.EMPTY);
     }
   }
 
   /** Sets the cluster's UDP port for VXLAN. */
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
-      now = new NetworksFile.Remembered(now.node(), port, now.view());
+      now = new NetworkStateFile.SavedState(now.node(), port, now.view());
       var _ = follow();
     }
   }
@@ -187,7 +187,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    * is clean.
    */
   public synchronized CompletionStage<Void> leave() {
-    now = new NetworksFile.Remembered(now.node(), now.vxlanPort(), NetworkView.EMPTY);
+    now = new NetworkStateFile.SavedState(now.node(), now.vxlanPort(), NetworkView.EMPTY);
     cables.clear();
     locals.clear();
     encryption.keys(List.of());
@@ -201,7 +201,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public synchronized CompletionStage<Void> want(NetworkView view) {
-    now = new NetworksFile.Remembered(now.node(), now.vxlanPort(), view);
+    now = new NetworkStateFile.SavedState(now.node(), now.vxlanPort(), view);
     return follow();
   }
 
@@ -239,7 +239,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   private CompletionStage<Void> follow() {
-    NetworksFile.Remembered wanted = now;
+    NetworkStateFile.SavedState wanted = now;
     taken = hold();
     toldStock = watcher.tellsStock();
     watcher.coming(wanted.view());
@@ -248,10 +248,11 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     return keeper
         .want(wanted.view(), facts)
         .thenAccept(
-            view -> followed(new NetworksFile.Remembered(wanted.node(), wanted.vxlanPort(), view)));
+            view ->
+                followed(new NetworkStateFile.SavedState(wanted.node(), wanted.vxlanPort(), view)));
   }
 
-  private void followed(NetworksFile.Remembered present) {
+  private void followed(NetworkStateFile.SavedState present) {
     if (present.view() != told) {
       told = present.view();
       watcher.inPlace(told);

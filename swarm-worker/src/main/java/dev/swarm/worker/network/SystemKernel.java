@@ -26,7 +26,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private final KernelPrograms programs;
   private final KernelReader reader;
   private final KernelWriter writer;
-  private final Forwarding forwarding;
+  private final FirewallForwarding firewallForwarding;
   private OptionalInt nftGeneration = OptionalInt.empty();
   private final OverlayEncryption encryption;
   private boolean looked;
@@ -36,7 +36,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     this.programs = programs;
     this.reader = new KernelReader(programs);
     this.writer = new KernelWriter(programs);
-    this.forwarding = new Forwarding(programs);
+    this.firewallForwarding = new FirewallForwarding(programs);
     this.encryption = new OverlayEncryption(programs);
   }
 
@@ -78,9 +78,9 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public String probe() {
     try {
-      Ran ran = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
-      if (!ran.succeeded()) {
-        return "nft " + ran.failure();
+      ProcessResult processResult = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
+      if (!processResult.succeeded()) {
+        return "nft " + processResult.failure();
       }
       reader.hostTables(new Namespace.Builder());
       return "";
@@ -91,7 +91,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public void apply(List<Batch> batches) throws KernelException {
-    forwarding.beforeApply(batches);
+    firewallForwarding.beforeApply(batches);
     writer.apply(batches);
   }
 
@@ -102,9 +102,9 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public void settled(boolean publishes) {
     if (publishes && (looked || !forwards)) {
-      forwarding.allow();
+      firewallForwarding.allow();
     } else if (!publishes && forwards) {
-      forwarding.forbid();
+      firewallForwarding.forbid();
     }
     forwards = publishes;
     looked = false;
@@ -114,8 +114,8 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   public Set<String> settings() throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e", "-N"));
     words.addAll(Settings.asked());
-    Ran ran = programs.run(words, "");
-    Set<String> known = new HashSet<>(List.of(ran.out().strip().split("\\s+", -1)));
+    ProcessResult processResult = programs.run(words, "");
+    Set<String> known = new HashSet<>(List.of(processResult.out().strip().split("\\s+", -1)));
     known.retainAll(Settings.asked());
     return known;
   }

@@ -49,7 +49,7 @@ final class UdpRelay implements Closeable {
     } catch (IOException | ClosedSelectorException e) {
       LOG.debug("stopped relaying datagrams to port {}: {}", target.getPort(), e.toString());
     } finally {
-      clients.values().forEach(PortHolder::release);
+      clients.values().forEach(PortReserver::release);
     }
   }
 
@@ -73,7 +73,7 @@ final class UdpRelay implements Closeable {
     DatagramChannel socket = clients.get(client);
     if (socket == null) {
       if (clients.size() >= maxClients) {
-        PortHolder.release(clients.pollFirstEntry().getValue());
+        PortReserver.release(clients.pollFirstEntry().getValue());
       }
       socket = DatagramChannel.open(StandardProtocolFamily.INET);
       try {

@@ -52,7 +52,7 @@ final class PluginServer {
   }
 
   private static PluginServer start(Server server, NetworkPlugin plugin) throws IOException {
-    server.setHandler(new PluginCalls(plugin));
+    server.setHandler(new PluginRequestHandler(plugin));
     PluginServer running = new PluginServer(server);
     try {
       server.start();

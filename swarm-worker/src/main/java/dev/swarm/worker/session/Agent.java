@@ -95,14 +95,14 @@ public final class Agent {
   private final Supplier<CompletionStage<NodeDescription>> describe;
   private final Work work;
   private final AgentListener listener;
-  private final SessionPauses pauses = new SessionPauses();
+  private final ReconnectBackoff pauses = new ReconnectBackoff();
   private final Map<String, Long> silentSince = new HashMap<>();
-  private final Repeats repeats = new Repeats();
+  private final FailureLogThrottle failureLogThrottle = new FailureLogThrottle();
   private final Session.Listener sessionListener = new SessionEvents();
 
   private @Nullable Session session;
   private String address = "";
-  private Optional<String> back = Optional.empty();
+  private Optional<String> reconnectAddress = Optional.empty();
   private String lastSessionId = "";
   private long triedAt;
   private long registeredAt;
@@ -126,7 +126,7 @@ public final class Agent {
       Supplier<CompletionStage<NodeDescription>> describe,
       Work work,
       AgentListener listener) {
-    this.loop = new CarefulLoop(loop, this::fault);
+    this.loop = new ExceptionCatchingLoop(loop, this::fault);
     this.clock = clock;
     this.random = random;
     this.links = links;
@@ -161,7 +161,7 @@ public final class Agent {
     }
     LOG.info("looking for a manager at {}", String.join(", ", addresses));
     managers.replace(Managers.at(addresses));
-    back = Optional.empty();
+    reconnectAddress = Optional.empty();
     if (session != null) {
       end(session);
     }
@@ -198,7 +198,7 @@ public final class Agent {
           }
           ended.run();
         };
-    loop.schedule(Timing.BREAK_HEARD, over);
+    loop.schedule(SessionTimeouts.SHUTDOWN_NOTICE_TIMEOUT, over);
     current
         .link()
         .takeBreak(TakeBreakRequest.newBuilder().setSessionId(current.id()).build())
@@ -233,7 +233,7 @@ public final class Agent {
     timer.cancel();
     timer =
         loop.schedule(
-            Timing.DESCRIBE,
+            SessionTimeouts.DESCRIBE,
             () -> {
               if (mine == attempt) {
                 retry("timed out getting the node description from the engine");
@@ -262,9 +262,12 @@ public final class Agent {
     attempt++;
     timer.cancel();
     triedAt = clock.nanoTime();
-    silentSince.values().removeIf(since -> triedAt - since > Timing.SILENT_AVOIDED.toNanos());
-    Optional<String> chosen = back.or(() -> managers.choose(random, silentSince.keySet()));
-    back = Optional.empty();
+    silentSince
+        .values()
+        .removeIf(since -> triedAt - since > SessionTimeouts.SILENT_AVOIDED.toNanos());
+    Optional<String> chosen =
+        reconnectAddress.or(() -> managers.choose(random, silentSince.keySet()));
+    reconnectAddress = Optional.empty();
     if (chosen.isEmpty()) {
       retry("this node does not know the address of any manager");
       return;
@@ -283,7 +286,8 @@ public final class Agent {
     boolean hurried =
         !lastSessionId.isEmpty() && silentSince.isEmpty() && managers.hasOtherThan(Set.of(address));
     next.register(
-        lastSessionId, hurried ? Timing.FIRST_MESSAGE_AMONG_OTHERS : Timing.FIRST_MESSAGE);
+        lastSessionId,
+        hurried ? SessionTimeouts.FIRST_MESSAGE_AMONG_OTHERS : SessionTimeouts.FIRST_MESSAGE);
   }
 
   private void retry(String cause) {
@@ -293,7 +297,7 @@ public final class Agent {
       return;
     }
     Duration wait = pauses.next(random);
-    repeats
+    failureLogThrottle
         .count(cause, clock.nanoTime())
         .ifPresent(
             tries ->
@@ -350,7 +354,8 @@ public final class Agent {
                       }
                       // An error keeps the session, because the engine may just be restarting.
                       timer.cancel();
-                      timer = loop.schedule(Timing.DESCRIPTION_CHECK, () -> recheck(current));
+                      timer =
+                          loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
                     }));
   }
 
@@ -399,9 +404,9 @@ public final class Agent {
       managers.observe(address, true);
       silentSince.clear();
       LOG.info("registered with the manager at {}", address);
-      repeats.over();
+      failureLogThrottle.reset();
       work.opened(current.link(), current.id(), current::fail);
-      timer = loop.schedule(Timing.DESCRIPTION_CHECK, () -> recheck(current));
+      timer = loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
       listener.registered(current.id());
     }
 
@@ -452,10 +457,11 @@ public final class Agent {
         return;
       }
       boolean proven =
-          !current.id().isEmpty() && clock.nanoTime() - registeredAt >= Timing.PROVEN.toNanos();
+          !current.id().isEmpty()
+              && clock.nanoTime() - registeredAt >= SessionTimeouts.STABLE_SESSION.toNanos();
       boolean silent =
           current.id().isEmpty()
-              ? clock.nanoTime() - triedAt >= Timing.SILENT_TRY.toNanos()
+              ? clock.nanoTime() - triedAt >= SessionTimeouts.SILENT_TRY.toNanos()
               : cause.equals(HeartbeatSender.NO_ANSWER);
       if (silent) {
         silentSince.put(address, clock.nanoTime());
@@ -467,7 +473,7 @@ public final class Agent {
       if (proven && !silent) {
         // Reconnect to the same manager: it is alive and can forward to a new leader, whereas
         // another address may be the failed leader's.
-        back = Optional.of(address);
+        reconnectAddress = Optional.of(address);
       } else {
         managers.observe(address, false);
       }

@@ -26,9 +26,9 @@ final class HeartbeatSender {
   private final Clock clock;
   private final AgentLink link;
   private final String sessionId;
-  private final Answered answeredBeat;
+  private final AckListener answeredBeat;
   private final Consumer<String> lost;
-  private Duration period = Timing.FEW_NODES_PERIOD_MAX;
+  private Duration period = SessionTimeouts.FEW_NODES_PERIOD_MAX;
   private long standingAnsweredAt;
 
   /** The round-trip time of the last reply on the persistent connection. */
@@ -47,7 +47,7 @@ final class HeartbeatSender {
 
   /** A callback for each acknowledged heartbeat. */
   @FunctionalInterface
-  interface Answered {
+  interface AckListener {
     /**
      * Receives the time at which the heartbeat was first sent, by the monotonic and wall clocks.
      */
@@ -62,7 +62,7 @@ final class HeartbeatSender {
       Clock clock,
       AgentLink link,
       String sessionId,
-      Answered answeredBeat,
+      AckListener answeredBeat,
       Consumer<String> lost) {
     this.loop = loop;
     this.clock = clock;
@@ -91,7 +91,7 @@ final class HeartbeatSender {
     sentAt = clock.nanoTime();
     firstSentNanos = sentAt;
     firstSentAt = clock.now();
-    timer = loop.schedule(Timing.beatTimeout(period), this::unanswered);
+    timer = loop.schedule(SessionTimeouts.beatTimeout(period), this::unanswered);
     send(true);
     awaitHedge();
   }
@@ -101,21 +101,24 @@ final class HeartbeatSender {
    * unread, so the heartbeat is resent with a new timeout.
    */
   private void unanswered() {
-    Duration late = Duration.ofNanos(clock.nanoTime() - sentAt).minus(Timing.beatTimeout(period));
-    if (late.compareTo(Timing.LATE) <= 0) {
+    Duration late =
+        Duration.ofNanos(clock.nanoTime() - sentAt).minus(SessionTimeouts.beatTimeout(period));
+    if (late.compareTo(SessionTimeouts.LATE) <= 0) {
       lose(NO_ANSWER);
       return;
     }
     sentAt = clock.nanoTime();
     standingAnsweredAt = sentAt;
-    timer = loop.schedule(Timing.beatTimeout(period), this::unanswered);
+    timer = loop.schedule(SessionTimeouts.beatTimeout(period), this::unanswered);
     send(false);
   }
 
   private void awaitHedge() {
-    if (hedges < Timing.hedges(period)) {
+    if (hedges < SessionTimeouts.hedges(period)) {
       Duration wait =
-          hedges == 0 ? Timing.hedgeAfter(period, roundTrip) : Timing.hedgeAgainAfter(period);
+          hedges == 0
+              ? SessionTimeouts.hedgeAfter(period, roundTrip)
+              : SessionTimeouts.hedgeAgainAfter(period);
       hedgeTimer = loop.schedule(wait, this::hedge);
     }
   }
@@ -175,10 +178,10 @@ final class HeartbeatSender {
     answeredBeat.answered(firstSentNanos, firstSentAt);
     hedgeTimer.cancel();
     timer.cancel();
-    period = Timing.period(response.getPeriod());
+    period = SessionTimeouts.period(response.getPeriod());
     long now = clock.nanoTime();
     Duration silence = Duration.ofNanos(now - standingAnsweredAt);
-    if (silence.compareTo(Timing.STANDING_SILENCE_MAX.plus(period)) > 0) {
+    if (silence.compareTo(SessionTimeouts.STANDING_SILENCE_MAX.plus(period)) > 0) {
       lose(
           "this node's connection to the manager is stalled: heartbeats succeed only on new"
               + " connections");

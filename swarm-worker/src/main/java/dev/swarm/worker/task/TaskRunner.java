@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskRunner {
   /** Receives a task runner's events. Called on the event loop. */
-  interface Sink {
+  interface RunnerListener {
     /** Called when the task's record has changed. */
     void changed(TaskRunner runner);
 
@@ -57,11 +57,11 @@ final class TaskRunner {
   private final EventLoop loop;
   private final Clock clock;
   private final Supplier<Dependencies> dependencies;
-  private final Silence silence;
-  private final Sink sink;
+  private final ManagerContactTracker managerContactTracker;
+  private final RunnerListener runnerListener;
   private final List<Instant> restarts;
   private final WrittenVolumes volumes;
-  private Optional<Runnable> unsaid = Optional.empty();
+  private Optional<Runnable> withheldReport = Optional.empty();
   private Task task;
   private TaskState desired;
   private TaskStatus status;
@@ -82,7 +82,7 @@ final class TaskRunner {
 
   /**
    * @param held whether to wait for {@link #release} before preparing or starting the task
-   * @param silence tracks whether this node is in contact with the managers
+   * @param managerContactTracker tracks whether this node is in contact with the managers
    */
   TaskRunner(
       TaskRecord record,
@@ -91,8 +91,8 @@ final class TaskRunner {
       EventLoop loop,
       Clock clock,
       Supplier<Dependencies> dependencies,
-      Silence silence,
-      Sink sink) {
+      ManagerContactTracker managerContactTracker,
+      RunnerListener runnerListener) {
     this.task = record.getTask();
     this.status = record.getStatus();
     this.removed = record.getRemoved();
@@ -103,10 +103,10 @@ final class TaskRunner {
     this.loop = loop;
     this.clock = clock;
     this.dependencies = dependencies;
-    this.silence = silence;
-    this.sink = sink;
+    this.managerContactTracker = managerContactTracker;
+    this.runnerListener = runnerListener;
     this.restarts =
-        new ArrayList<>(record.getRestartsList().stream().map(OwnRestarts::at).toList());
+        new ArrayList<>(record.getRestartsList().stream().map(LocalRestartPolicy::at).toList());
   }
 
   Task task() {
@@ -130,7 +130,7 @@ final class TaskRunner {
         .setTask(task)
         .setStatus(status)
         .setRemoved(removed)
-        .addAllRestarts(restarts.stream().map(OwnRestarts::stored).toList())
+        .addAllRestarts(restarts.stream().map(LocalRestartPolicy::stored).toList())
         .build();
   }
 
@@ -147,14 +147,14 @@ final class TaskRunner {
     }
     desired = wish;
     task = next.toBuilder().setDesiredState(wish).build();
-    sink.changed(this);
+    runnerListener.changed(this);
     advance();
   }
 
   void remove() {
     if (!removed) {
       removed = true;
-      sink.changed(this);
+      runnerListener.changed(this);
       advance();
     }
   }
@@ -186,9 +186,9 @@ final class TaskRunner {
   }
 
   /** Reports an exit that was withheld for a local restart, now that a manager is reachable. */
-  void heard() {
-    Optional<Runnable> kept = unsaid;
-    unsaid = Optional.empty();
+  void onReconnected() {
+    Optional<Runnable> kept = withheldReport;
+    withheldReport = Optional.empty();
     if (kept.isPresent() && busy == Step.AWAIT && !closed) {
       turn++;
       busy = Step.HOLD;
@@ -197,9 +197,9 @@ final class TaskRunner {
   }
 
   /** Stops and fails the task, because no manager was reachable for its disconnect limit. */
-  void cutOff(Duration limit) {
+  void stopAfterDisconnect(Duration limit) {
     if (!closed && !failing && !isEnding()) {
-      unsaid = Optional.empty();
+      withheldReport = Optional.empty();
       fail(
           new EngineException(
               "no manager answered this node for %d s, so the task was stopped, as the label %s requires"
@@ -261,12 +261,12 @@ final class TaskRunner {
     run(
         Step.PREPARE,
         () -> engine.prepare(task, dependencies.get()),
-        unit -> report(Outcomes.reached(status, TaskState.READY, "prepared", unit)),
+        unit -> report(TaskStatusMapper.reached(status, TaskState.READY, "prepared", unit)),
         error -> fail(Step.PREPARE, error));
   }
 
   private void start() {
-    Optional<String> obstacle = sink.obstacleToStart(this);
+    Optional<String> obstacle = runnerListener.obstacleToStart(this);
     if (obstacle.isPresent()) {
       busy = Step.HOLD;
       if (!obstacle.get().equals(status.getErr())) {
@@ -278,7 +278,7 @@ final class TaskRunner {
     run(
         Step.START,
         () -> engine.start(task),
-        unit -> report(Outcomes.reached(status, TaskState.RUNNING, "started", unit)),
+        unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, "started", unit)),
         error -> fail(Step.START, error));
   }
 
@@ -287,7 +287,7 @@ final class TaskRunner {
     run(
         Step.STOP,
         () -> engine.stop(task),
-        unit -> report(Outcomes.reached(status, TaskState.SHUTDOWN, "shutdown", unit)),
+        unit -> report(TaskStatusMapper.reached(status, TaskState.SHUTDOWN, "shutdown", unit)),
         error -> retry(Step.STOP, error));
   }
 
@@ -300,7 +300,7 @@ final class TaskRunner {
         () -> mayRun ? stopped().thenCompose(unit -> engine.remove(id())) : engine.remove(id()),
         done -> {
           close(); // otherwise the removal would start again
-          sink.gone(this);
+          runnerListener.gone(this);
         },
         error -> retry(Step.DELETE, error));
   }
@@ -314,39 +314,39 @@ final class TaskRunner {
                 loop.execute(
                     () -> {
                       stoppedForRemoval = true;
-                      sink.stopped();
+                      runnerListener.stopped();
                     }));
     return retries < STOPS_BEFORE_REMOVAL ? stopped : stopped.exceptionally(error -> Unit.NONE);
   }
 
   private void exited(Exit exit) {
-    over(exit.failure().isEmpty(), () -> report(Outcomes.exited(status, exit)));
+    handleExit(exit.failure().isEmpty(), () -> report(TaskStatusMapper.exited(status, exit)));
   }
 
   /**
    * Handles a task's exit by running {@code say} to report it. If no manager is reachable and the
    * restart policy allows, withholds the report and schedules a local restart instead.
    */
-  private void over(boolean completed, Runnable say) {
+  private void handleExit(boolean completed, Runnable say) {
     Optional<Duration> wait =
-        desired == TaskState.RUNNING && silence.isSilent()
-            ? OwnRestarts.wait(task, completed, restarts, clock.now(), dependencies.get())
+        desired == TaskState.RUNNING && managerContactTracker.isSilent()
+            ? LocalRestartPolicy.wait(task, completed, restarts, clock.now(), dependencies.get())
             : Optional.empty();
     if (wait.isEmpty()) {
       say.run();
       return;
     }
-    unsaid = Optional.of(say);
-    Duration left = silence.untilAlone();
-    later(Step.AWAIT, left.compareTo(wait.get()) > 0 ? left : wait.get(), this::beginAgain);
+    withheldReport = Optional.of(say);
+    Duration left = managerContactTracker.untilLocalRestart();
+    later(Step.AWAIT, left.compareTo(wait.get()) > 0 ? left : wait.get(), this::restartLocally);
   }
 
-  private void beginAgain() {
+  private void restartLocally() {
     LOG.info(
         "task {} exited; restarting the task on this node because no manager is reachable", id());
-    unsaid = Optional.empty();
+    withheldReport = Optional.empty();
     restarts.add(clock.now());
-    sink.changed(this);
+    runnerListener.changed(this);
     run(
         Step.AWAIT,
         () ->
@@ -354,21 +354,21 @@ final class TaskRunner {
                 .remove(id())
                 .thenCompose(gone -> engine.prepare(task, dependencies.get()))
                 .thenCompose(made -> engine.start(task)),
-        unit -> report(Outcomes.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
-        error -> over(false, () -> fail(error)));
+        unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
+        error -> handleExit(false, () -> fail(error)));
   }
 
   /** Handles a failed step. If the engine was unreachable, keeps the task's state and retries. */
   private void fail(Step step, Throwable error) {
-    if (!Outcomes.isAway(error)) {
+    if (!TaskStatusMapper.isAway(error)) {
       if (step == Step.AWAIT) {
-        over(false, () -> fail(error));
+        handleExit(false, () -> fail(error));
       } else {
         fail(error);
       }
       return;
     }
-    TaskStatus.Builder waiting = Outcomes.waiting(status, error);
+    TaskStatus.Builder waiting = TaskStatusMapper.waiting(status, error);
     if (step != Step.AWAIT && !waiting.getErr().equals(status.getErr())) {
       report(waiting);
     }
@@ -411,7 +411,7 @@ final class TaskRunner {
                                     sweep(attempt + 1);
                                   } else {
                                     stopUnconfirmed = false;
-                                    sink.stopped();
+                                    runnerListener.stopped();
                                   }
                                 }));
               }
@@ -420,7 +420,7 @@ final class TaskRunner {
 
   private void reportFailure(Throwable error) {
     failing = false;
-    report(Outcomes.failed(status, error));
+    report(TaskStatusMapper.failed(status, error));
   }
 
   private static Duration wait(int attempt) {
@@ -429,10 +429,10 @@ final class TaskRunner {
 
   private void retry(Step step, Throwable error) {
     Duration grown = wait(retries);
-    boolean soon = Outcomes.isAway(error) && grown.compareTo(AWAY_RETRY_MAX) > 0;
+    boolean soon = TaskStatusMapper.isAway(error) && grown.compareTo(AWAY_RETRY_MAX) > 0;
     Duration wait = soon ? AWAY_RETRY_MAX : grown;
     if (retries++ == 0) {
-      LOG.warn("task {}: step {} failed, retrying: {}", id(), step, Outcomes.text(error));
+      LOG.warn("task {}: step {} failed, retrying: {}", id(), step, TaskStatusMapper.text(error));
     }
     later(step, wait, () -> take(step));
   }
@@ -495,7 +495,7 @@ final class TaskRunner {
 
   private void report(TaskState state, String message) {
     if (state.getNumber() > status.getState().getNumber()) {
-      report(Outcomes.reached(status, state, message, Unit.NONE));
+      report(TaskStatusMapper.reached(status, state, message, Unit.NONE));
     }
   }
 
@@ -514,7 +514,7 @@ final class TaskRunner {
         next.setTimestamp(
                 Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()))
             .build();
-    sink.changed(this);
+    runnerListener.changed(this);
   }
 
   private String id() {

@@ -51,9 +51,9 @@ public final class TaskSet {
   private final Clock clock;
   private final Supplier<Dependencies> dependencies;
   private final Listener listener;
-  private final Records records;
-  private final Silence silence;
-  private final Strays strays;
+  private final TaskRecordStore taskRecordStore;
+  private final ManagerContactTracker managerContactTracker;
+  private final OrphanContainerCleaner orphanContainerCleaner;
   private final TreeMap<String, TaskRunner> runners = new TreeMap<>();
 
   /** Tasks marked for shutdown while this node was disconnected. New tasks wait for them to end. */
@@ -83,9 +83,10 @@ public final class TaskSet {
     this.clock = clock;
     this.dependencies = dependencies;
     this.listener = listener;
-    this.records = new Records(disk, loop);
-    this.silence = new Silence(clock);
-    this.strays = new Strays(engine, loop, runners::containsKey, this::retryWaiting);
+    this.taskRecordStore = new TaskRecordStore(disk, loop);
+    this.managerContactTracker = new ManagerContactTracker(clock);
+    this.orphanContainerCleaner =
+        new OrphanContainerCleaner(engine, loop, runners::containsKey, this::retryWaiting);
   }
 
   /**
@@ -96,7 +97,7 @@ public final class TaskSet {
    */
   public List<Task> restore() throws IOException {
     List<Task> known = new ArrayList<>();
-    for (TaskRecord record : records.readAll()) {
+    for (TaskRecord record : taskRecordStore.readAll()) {
       TaskRunner runner = runner(record, true);
       runners.put(record.getTask().getId(), runner);
       if (!record.getRemoved()) {
@@ -107,7 +108,7 @@ public final class TaskSet {
     wasAway = true;
     List.copyOf(runners.values()).forEach(TaskRunner::resume);
     watchLimits();
-    strays.removeAll();
+    orphanContainerCleaner.removeAll();
     return known;
   }
 
@@ -181,7 +182,7 @@ public final class TaskSet {
         }
       }
     }
-    return strays.mayRun()
+    return orphanContainerCleaner.mayRun()
         ? Optional.of(
             "waiting for the removal of leftover containers that may use this task's volumes")
         : Optional.empty();
@@ -208,9 +209,9 @@ public final class TaskSet {
 
   /** Records that this node has registered with a manager. */
   public void heard() {
-    wasAway |= silence.isAway();
-    silence.end();
-    List.copyOf(runners.values()).forEach(TaskRunner::heard);
+    wasAway |= managerContactTracker.isAway();
+    managerContactTracker.end();
+    List.copyOf(runners.values()).forEach(TaskRunner::onReconnected);
   }
 
   /**
@@ -220,13 +221,13 @@ public final class TaskSet {
    * @param sentAt the same moment by the wall clock
    */
   public void answered(long sentNanos, Instant sentAt) {
-    silence.answered(sentNanos, sentAt);
+    managerContactTracker.answered(sentNanos, sentAt);
   }
 
   private void watchLimits() {
     if (!watchesLimits && runners.values().stream().anyMatch(runner -> limit(runner).isPresent())) {
       watchesLimits = true;
-      loop.schedule(LIMITS_LOOKED_AT_EVERY, this::keepLimits);
+      loop.schedule(LIMITS_LOOKED_AT_EVERY, this::enforceDisconnectLimits);
     }
   }
 
@@ -237,22 +238,22 @@ public final class TaskSet {
   }
 
   /** Stops the tasks whose {@code --on-disconnect} limit has passed without manager contact. */
-  private void keepLimits() {
+  private void enforceDisconnectLimits() {
     watchesLimits = false;
     if (closed) {
       return;
     }
     for (TaskRunner runner : List.copyOf(runners.values())) {
       limit(runner)
-          .filter(limit -> silence.isLongerThan(limit.stopAfter()))
-          .ifPresent(limit -> runner.cutOff(limit.stopAfter()));
+          .filter(limit -> managerContactTracker.isLongerThan(limit.stopAfter()))
+          .ifPresent(limit -> runner.stopAfterDisconnect(limit.stopAfter()));
     }
     watchLimits();
   }
 
   /** Records that this node has lost its session with the managers. */
   public void unheard() {
-    silence.begin();
+    managerContactTracker.begin();
   }
 
   private void assign(Task task) {
@@ -333,8 +334,8 @@ public final class TaskSet {
   public void close() {
     closed = true;
     runners.values().forEach(TaskRunner::close);
-    strays.close();
-    records.close();
+    orphanContainerCleaner.close();
+    taskRecordStore.close();
   }
 
   private TaskRunner runner(TaskRecord record, boolean held) {
@@ -345,8 +346,8 @@ public final class TaskSet {
         loop,
         clock,
         dependencies,
-        silence,
-        new TaskRunner.Sink() {
+        managerContactTracker,
+        new TaskRunner.RunnerListener() {
           @Override
           public void changed(TaskRunner runner) {
             TaskSet.this.changed(runner);
@@ -378,7 +379,7 @@ public final class TaskSet {
     if (Step.ended(runner.status().getState())) {
       ended(runner.task().getId());
     }
-    records.save(
+    taskRecordStore.save(
         runner.task().getId(),
         () -> Optional.of(runner.record()),
         () -> {
@@ -393,7 +394,7 @@ public final class TaskSet {
     if (closed || !runners.remove(id, runner)) {
       return;
     }
-    records.save(id, Optional::empty, () -> {});
+    taskRecordStore.save(id, Optional::empty, () -> {});
     listener.gone(id);
     ended(id);
     if (runners.isEmpty()) {

@@ -34,9 +34,9 @@ public final class TemplatingEngine extends ForwardingEngine {
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     return rendered(
         task,
-        Payloads.isTemplated(task, dependencies),
+        RenderedDependencies.isTemplated(task, dependencies),
         (context, expanded) ->
-            super.prepare(expanded, new Payloads(expanded, context, dependencies)));
+            super.prepare(expanded, new RenderedDependencies(expanded, context, dependencies)));
   }
 
   @Override

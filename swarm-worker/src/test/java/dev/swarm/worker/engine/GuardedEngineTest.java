@@ -70,12 +70,12 @@ class GuardedEngineTest {
                   asked.add(subscriber(arguments[2]));
                   return null;
                 });
-    Heard heard = new Heard();
+    RecordingSubscriber recordingSubscriber = new RecordingSubscriber();
     new GuardedEngine(late, loop)
         .logs(
             Task.getDefaultInstance(),
             new LogOptions(true, true, true, -1, Optional.empty()),
-            heard);
+            recordingSubscriber);
     loop.passMillis(30_000);
     boolean[] cancelled = {false};
     asked
@@ -91,7 +91,7 @@ class GuardedEngineTest {
               }
             });
     assertTrue(cancelled[0]);
-    assertEquals(List.of("error"), heard.events);
+    assertEquals(List.of("error"), recordingSubscriber.events);
   }
 
   @SuppressWarnings("unchecked")
@@ -99,7 +99,7 @@ class GuardedEngineTest {
     return (Flow.Subscriber<LogMessage>) argument;
   }
 
-  private static final class Heard implements Flow.Subscriber<LogMessage> {
+  private static final class RecordingSubscriber implements Flow.Subscriber<LogMessage> {
     private final List<String> events = new ArrayList<>();
 
     @Override

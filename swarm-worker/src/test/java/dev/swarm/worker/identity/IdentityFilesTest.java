@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IdentityFilesTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
-  private final Identities identities = new Identities(NOW);
+  private final TestIdentityIssuer testIdentityIssuer = new TestIdentityIssuer(NOW);
   @TempDir private Path parent = Path.of("");
   private Path directory = parent;
   private IdentityFiles files = new IdentityFiles(parent, new SecureRandom());
@@ -37,7 +37,7 @@ class IdentityFilesTest {
   }
 
   private NodeIdentity identity() {
-    return identities.issue(Validity.DEFAULT, NOW);
+    return testIdentityIssuer.issue(Validity.DEFAULT, NOW);
   }
 
   private static void assertSame(NodeIdentity expected, NodeIdentity actual) {
@@ -109,7 +109,7 @@ class IdentityFilesTest {
     Files.delete(key);
     assertTrue(failure().contains("swarm-node.key is missing"));
     Files.write(key, goodKey);
-    Files.write(root, new Identities(NOW).issue(Validity.DEFAULT, NOW).root().pem());
+    Files.write(root, new TestIdentityIssuer(NOW).issue(Validity.DEFAULT, NOW).root().pem());
     assertTrue(failure().contains("not signed by this cluster's root"));
     Files.writeString(root, "garbage");
     assertTrue(failure().contains("root certificate"));

@@ -21,7 +21,7 @@ class RenewalScheduleTest {
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
 
   private final VirtualTime world = new VirtualTime(START);
-  private final Identities identities = new Identities(START);
+  private final TestIdentityIssuer testIdentityIssuer = new TestIdentityIssuer(START);
   private final List<Instant> attempts = new ArrayList<>();
   private final List<NodeIdentity> stored = new ArrayList<>();
   private Validity validity = Validity.DEFAULT;
@@ -31,7 +31,7 @@ class RenewalScheduleTest {
   private boolean diskFull;
 
   private final IdentityHolder holder =
-      new IdentityHolder(identities.issue(validity, START), world);
+      new IdentityHolder(testIdentityIssuer.issue(validity, START), world);
 
   private RenewalSchedule started() {
     var schedule =
@@ -57,7 +57,7 @@ class RenewalScheduleTest {
     Runnable meanwhile = duringAttempt;
     duringAttempt = () -> {};
     meanwhile.run();
-    return identities.issue(validity, world.now(), role);
+    return testIdentityIssuer.issue(validity, world.now(), role);
   }
 
   private void store(NodeIdentity identity) throws IOException {

@@ -27,7 +27,7 @@ class JoinAttemptTest {
         () -> {
           throw new JoinException(kind, "because");
         },
-        granted -> {},
+        issuedIdentity -> {},
         pause -> {
           pauses.add(pause);
           if (pauses.size() == TRIES) {
@@ -66,7 +66,7 @@ class JoinAttemptTest {
             () -> {
               throw new JoinException(Kind.UNREACHABLE, "nobody there");
             },
-            granted -> {},
+            issuedIdentity -> {},
             pause -> {
               waiting.countDown();
               new CountDownLatch(1).await();
@@ -75,8 +75,8 @@ class JoinAttemptTest {
     waiting.await();
     assertEquals("nobody there", attempt.lastError());
     assertFalse(attempt.await(Duration.ZERO));
-    attempt.giveUp();
+    attempt.cancel();
     assertTrue(attempt.isRefused());
-    attempt.giveUp();
+    attempt.cancel();
   }
 }

@@ -25,10 +25,10 @@ class KernelProgramsTest {
   void inputLargerThanThePipeBufferDoesNotDeadlock() throws KernelException {
     String input = "0123456789abcde\n".repeat(1 << 16);
 
-    Ran ran = programs.run(List.of("cat"), input);
+    ProcessResult processResult = programs.run(List.of("cat"), input);
 
-    assertTrue(ran.succeeded());
-    assertEquals(input, ran.out());
+    assertTrue(processResult.succeeded());
+    assertEquals(input, processResult.out());
   }
 
   @Test
@@ -38,11 +38,12 @@ class KernelProgramsTest {
 
   @Test
   void longErrorOutputIsTruncated() throws KernelException {
-    Ran ran = programs.run(List.of("sh", "-c", "yes no | head -c 100000 >&2; exit 3"), "");
+    ProcessResult processResult =
+        programs.run(List.of("sh", "-c", "yes no | head -c 100000 >&2; exit 3"), "");
 
-    assertFalse(ran.succeeded());
-    assertEquals(3, ran.code());
-    assertTrue(ran.message().length() <= 4096);
+    assertFalse(processResult.succeeded());
+    assertEquals(3, processResult.code());
+    assertTrue(processResult.message().length() <= 4096);
   }
 
   @Test

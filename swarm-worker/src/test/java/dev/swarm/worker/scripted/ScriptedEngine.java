@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 /** A fake engine with in-memory containers, whose operations take virtual time. */
 public final class ScriptedEngine implements Engine {
   /** The state of one fake container. */
-  public static final class Box {
+  public static final class FakeContainer {
     public boolean running;
     public int exitCode;
     public final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -39,7 +39,7 @@ public final class ScriptedEngine implements Engine {
   private final VirtualTime loop;
   // Counts stops per task, so that a stop cancels an earlier prepare or start.
   private final TreeMap<String, Integer> stops = new TreeMap<>();
-  public final TreeMap<String, Box> boxes = new TreeMap<>();
+  public final TreeMap<String, FakeContainer> boxes = new TreeMap<>();
   public String version = "1";
   public final List<PluginDescription> plugins = new ArrayList<>();
   public String prepareFails = "";
@@ -109,9 +109,9 @@ public final class ScriptedEngine implements Engine {
               if (!prepareFails.isEmpty()) {
                 throw new EngineException(prepareFails);
               }
-              return boxes.computeIfAbsent(task.getId(), id -> new Box());
+              return boxes.computeIfAbsent(task.getId(), id -> new FakeContainer());
             })
-        .thenApply(box -> Unit.NONE);
+        .thenApply(fakeContainer -> Unit.NONE);
   }
 
   @Override
@@ -125,24 +125,24 @@ public final class ScriptedEngine implements Engine {
           if (!startFails.isEmpty()) {
             throw new EngineException(startFails);
           }
-          Box box = box(task);
-          if (!box.running && !box.ended.isDone()) {
-            box.running = true;
+          FakeContainer fakeContainer = box(task);
+          if (!fakeContainer.running && !fakeContainer.ended.isDone()) {
+            fakeContainer.running = true;
             starts++;
             mostAtOnce =
                 Math.max(mostAtOnce, boxes.values().stream().filter(one -> one.running).count());
           }
-          return unit(task, box);
+          return unit(task, fakeContainer);
         });
   }
 
   @Override
   public CompletionStage<Exit> await(Task task) {
     calls++;
-    Box box = boxes.get(task.getId());
-    return box == null
+    FakeContainer fakeContainer = boxes.get(task.getId());
+    return fakeContainer == null
         ? CompletableFuture.failedFuture(new EngineException("the container is gone"))
-        : box.ended.thenApply(done -> Exit.of(unit(task, box), ""));
+        : fakeContainer.ended.thenApply(done -> Exit.of(unit(task, fakeContainer), ""));
   }
 
   @Override
@@ -155,12 +155,12 @@ public final class ScriptedEngine implements Engine {
           if (stopFails) {
             throw new EngineException("the engine is away");
           }
-          Box box = boxes.get(task.getId());
-          if (box == null) {
+          FakeContainer fakeContainer = boxes.get(task.getId());
+          if (fakeContainer == null) {
             return Unit.NONE;
           }
           exit(task.getId(), 137);
-          return unit(task, box);
+          return unit(task, fakeContainer);
         });
   }
 
@@ -214,17 +214,17 @@ public final class ScriptedEngine implements Engine {
   public void close() {}
 
   public boolean isRunning(String taskId) {
-    Box box = boxes.get(taskId);
-    return box != null && box.running;
+    FakeContainer fakeContainer = boxes.get(taskId);
+    return fakeContainer != null && fakeContainer.running;
   }
 
   /** Simulates the container exiting with {@code code}. */
   public void exit(String taskId, int code) {
-    Box box = boxes.get(taskId);
-    if (box != null && box.running) {
-      box.running = false;
-      box.exitCode = code;
-      box.ended.complete(null);
+    FakeContainer fakeContainer = boxes.get(taskId);
+    if (fakeContainer != null && fakeContainer.running) {
+      fakeContainer.running = false;
+      fakeContainer.exitCode = code;
+      fakeContainer.ended.complete(null);
     }
   }
 
@@ -238,19 +238,19 @@ public final class ScriptedEngine implements Engine {
     }
   }
 
-  private Box box(Task task) {
-    Box box = boxes.get(task.getId());
-    if (box == null) {
+  private FakeContainer box(Task task) {
+    FakeContainer fakeContainer = boxes.get(task.getId());
+    if (fakeContainer == null) {
       throw new EngineException("the container is gone");
     }
-    return box;
+    return fakeContainer;
   }
 
-  private static Unit unit(Task task, Box box) {
+  private static Unit unit(Task task, FakeContainer fakeContainer) {
     return new Unit(
         ContainerStatus.newBuilder()
             .setContainerId("box-" + task.getId())
-            .setExitCode(box.exitCode)
+            .setExitCode(fakeContainer.exitCode)
             .build(),
         List.of());
   }

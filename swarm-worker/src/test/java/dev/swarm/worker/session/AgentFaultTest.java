@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the agent recovers from an internal error. */
 class AgentFaultTest {
-  private final Steps loop = new Steps();
+  private final ManualEventLoop loop = new ManualEventLoop();
   private final List<String> refused = new ArrayList<>();
   private int described;
 
@@ -32,14 +32,14 @@ class AgentFaultTest {
     Agent agent =
         new Agent(
             loop,
-            new Still(),
+            new FrozenClock(),
             new SplittableRandom(1),
             address -> {
               throw new AssertionError("nobody gets that far");
             },
             new Managers(List.of("192.0.2.1:2377")),
             this::describe,
-            new Work(),
+            new RecordingWork(),
             new AgentListener() {});
     loop.execute(agent::start);
     loop.runAll();
@@ -59,7 +59,7 @@ class AgentFaultTest {
     return new CompletableFuture<>();
   }
 
-  private final class Work implements Agent.Work {
+  private final class RecordingWork implements Agent.Work {
     @Override
     public void opened(AgentLink link, String sessionId, Consumer<String> failed) {}
 
@@ -80,7 +80,7 @@ class AgentFaultTest {
     public void closed() {}
   }
 
-  private static final class Still implements Clock {
+  private static final class FrozenClock implements Clock {
     @Override
     public Instant now() {
       return Instant.EPOCH;
@@ -93,7 +93,7 @@ class AgentFaultTest {
   }
 
   /** An event loop that runs tasks in submission order and ignores delays. */
-  private static final class Steps implements EventLoop {
+  private static final class ManualEventLoop implements EventLoop {
     private static final int STEPS_MAX = 20;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
 

@@ -25,7 +25,7 @@ import net.jqwik.api.Tuple.Tuple3;
 
 /** Tests that under random events and faults, statuses never regress and tasks converge. */
 final class TaskSetProperties {
-  enum Act {
+  enum SimulatedEvent {
     READY,
     RUN,
     SHUTDOWN,
@@ -42,33 +42,33 @@ final class TaskSetProperties {
   }
 
   @Provide
-  Arbitrary<List<Tuple3<Act, Integer, Integer>>> stories() {
+  Arbitrary<List<Tuple3<SimulatedEvent, Integer, Integer>>> stories() {
     return Combinators.combine(
-            Arbitraries.of(Act.values()),
+            Arbitraries.of(SimulatedEvent.values()),
             Arbitraries.integers().between(1, 3),
             Arbitraries.integers().between(0, 200))
-        .as((act, task, millis) -> Tuple.of(act, task, millis))
+        .as((simulatedEvent, task, millis) -> Tuple.of(simulatedEvent, task, millis))
         .list()
         .ofMaxSize(25);
   }
 
   @Property(tries = 400)
   void statusesNeverRegressAndTasksReachDesiredState(
-      @ForAll("stories") List<Tuple3<Act, Integer, Integer>> story) throws IOException {
-    World world = new World();
-    for (Tuple3<Act, Integer, Integer> step : story) {
-      world.act(step.get1(), "t" + step.get2());
-      world.loop.passMillis(step.get3());
+      @ForAll("stories") List<Tuple3<SimulatedEvent, Integer, Integer>> story) throws IOException {
+    Simulation simulation = new Simulation();
+    for (Tuple3<SimulatedEvent, Integer, Integer> step : story) {
+      simulation.act(step.get1(), "t" + step.get2());
+      simulation.loop.passMillis(step.get3());
     }
-    world.heal();
-    world.loop.passMillis(120_000);
-    world.check();
-    int calls = world.engine.calls;
-    world.loop.passMillis(60_000);
-    assertEquals(calls, world.engine.calls, "a node at rest leaves its engine alone");
+    simulation.heal();
+    simulation.loop.passMillis(120_000);
+    simulation.check();
+    int calls = simulation.engine.calls;
+    simulation.loop.passMillis(60_000);
+    assertEquals(calls, simulation.engine.calls, "a node at rest leaves its engine alone");
   }
 
-  private static final class World implements TaskSet.Listener {
+  private static final class Simulation implements TaskSet.Listener {
     private final VirtualTime loop = new VirtualTime();
     private final ScriptedEngine engine = new ScriptedEngine(loop);
     private final FaultyDisk disk = new FaultyDisk();
@@ -93,8 +93,8 @@ final class TaskSetProperties {
     @Override
     public void gone(String taskId) {}
 
-    void act(Act act, String id) throws IOException {
-      switch (act) {
+    void act(SimulatedEvent simulatedEvent, String id) throws IOException {
+      switch (simulatedEvent) {
         case READY -> wish(id, TaskState.READY);
         case RUN -> wish(id, TaskState.RUNNING);
         case SHUTDOWN -> wish(id, TaskState.SHUTDOWN);

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.system.Version;
+import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -45,8 +45,8 @@ public final class Manual {
   /** Returns every command of the client and the daemon, sorted by name. */
   static List<Command> commands() {
     return Stream.concat(
-            Catalog.PATHS.stream().map(Catalog::get),
-            OF_NODES.stream().map(path -> NodeCommands.find(path).orElseThrow()))
+            CommandCatalog.PATHS.stream().map(CommandCatalog::get),
+            OF_NODES.stream().map(path -> DaemonCommandDescriptions.find(path).orElseThrow()))
         .sorted(Comparator.comparing(Command::path))
         .toList();
   }
@@ -56,7 +56,8 @@ public final class Manual {
   }
 
   private static String program(List<Command> commands) {
-    Roff page = new Roff("swarm", "a cluster orchestrator for containers and processes");
+    RoffBuilder page =
+        new RoffBuilder("swarm", "a cluster orchestrator for containers and processes");
     page.section("SYNOPSIS").text("swarm [--host HOST] COMMAND");
     page.section("COMMANDS");
     for (Command command : commands) {
@@ -70,7 +71,7 @@ public final class Manual {
   }
 
   private static String page(Command command) {
-    Roff page = new Roff(name(command), command.summary());
+    RoffBuilder page = new RoffBuilder(name(command), command.summary());
     page.section("SYNOPSIS").text(command.usage());
     List<Flag> flags = new ArrayList<>(command.flags());
     flags.sort(Comparator.comparing(Flag::name));
@@ -88,7 +89,7 @@ public final class Manual {
     return page.toString();
   }
 
-  private static void sources(Roff page) {
+  private static void sources(RoffBuilder page) {
     page.section("FILES");
     page.item("/etc/swarm/daemon.yaml", "Daemon options, named like their flags");
     page.item("/etc/swarm/daemon.d/*.yaml", "Overrides, applied in name order");
@@ -101,16 +102,16 @@ public final class Manual {
   }
 
   /** Builds a page in the roff format of man(7). */
-  private static final class Roff {
+  private static final class RoffBuilder {
     private final StringBuilder page = new StringBuilder();
 
-    Roff(String name, String summary) {
+    RoffBuilder(String name, String summary) {
       page.append(
-          ".TH \"%s\" 1 \"\" \"%s\" \"Swarm\"\n".formatted(name, "swarm " + Version.CLIENT));
+          ".TH \"%s\" 1 \"\" \"%s\" \"Swarm\"\n".formatted(name, "swarm " + VersionCommand.CLIENT));
       section("NAME").page.append(plain(name)).append(" \\- ").append(plain(summary)).append('\n');
     }
 
-    Roff section(String title) {
+    RoffBuilder section(String title) {
       page.append(".SH \"").append(title).append("\"\n");
       return this;
     }

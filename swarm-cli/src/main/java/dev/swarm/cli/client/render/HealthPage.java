@@ -16,23 +16,26 @@ public final class HealthPage {
   private HealthPage() {}
 
   public static String render(JsonNode report) {
-    Page page = new Page();
-    page.line(verdict(report));
-    report.path("Problems").forEach(problem -> page.line("- " + problem.asText()));
-    table(page, report.path("Managers"), "MANAGER\tADDRESS\tSTATUS\tREAD\tCHANGE\tDISK FREE\tLOG");
-    report.path("Managers").forEach(manager -> page.line(manager(manager)));
-    table(page, report.path("Nodes"), "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
-    report.path("Nodes").forEach(node -> page.line(node(node)));
-    table(page, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
+    TextBuilder textBuilder = new TextBuilder();
+    textBuilder.line(verdict(report));
+    report.path("Problems").forEach(problem -> textBuilder.line("- " + problem.asText()));
+    table(
+        textBuilder,
+        report.path("Managers"),
+        "MANAGER\tADDRESS\tSTATUS\tREAD\tCHANGE\tDISK FREE\tLOG");
+    report.path("Managers").forEach(manager -> textBuilder.line(manager(manager)));
+    table(textBuilder, report.path("Nodes"), "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
+    report.path("Nodes").forEach(node -> textBuilder.line(node(node)));
+    table(textBuilder, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
     report
         .path("Pending")
         .forEach(
             tasks ->
-                page.line(
+                textBuilder.line(
                     cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
-    table(page, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
-    report.path("Networks").forEach(network -> page.line(network(network)));
-    return Table.align(page.toString());
+    table(textBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
+    report.path("Networks").forEach(network -> textBuilder.line(network(network)));
+    return ColumnAligner.align(textBuilder.toString());
   }
 
   private static String verdict(JsonNode report) {
@@ -59,9 +62,9 @@ public final class HealthPage {
   }
 
   /** Adds a blank line and the header row, unless there are no rows. */
-  private static void table(Page page, JsonNode rows, String heads) {
+  private static void table(TextBuilder textBuilder, JsonNode rows, String heads) {
     if (!rows.isEmpty()) {
-      page.line("").line(heads);
+      textBuilder.line("").line(heads);
     }
   }
 
@@ -90,7 +93,7 @@ public final class HealthPage {
     JsonNode days = node.path("CertificateDaysLeft");
     return cells(
         text(node, "Name"),
-        Phrases.capital(text(node, "State")),
+        ValueFormatter.capitalize(text(node, "State")),
         node.has("LastBeatMillis")
             ? seconds(node.path("LastBeatMillis").asLong()) + " ago"
             : NOTHING,
@@ -110,17 +113,17 @@ public final class HealthPage {
   private static String seconds(long millis) {
     return millis < Duration.ofMinutes(1).toMillis()
         ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
-        : Units.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
+        : UnitFormatter.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
   }
 
   private static String millis(JsonNode millis) {
     return millis.isMissingNode()
         ? NOTHING
-        : Units.number(millis.decimalValue().setScale(1, RoundingMode.HALF_UP)) + " ms";
+        : UnitFormatter.number(millis.decimalValue().setScale(1, RoundingMode.HALF_UP)) + " ms";
   }
 
   private static String bytes(JsonNode bytes) {
-    return bytes.isMissingNode() ? NOTHING : Units.bytes(bytes.asLong());
+    return bytes.isMissingNode() ? NOTHING : UnitFormatter.bytes(bytes.asLong());
   }
 
   private static String network(JsonNode network) {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.OwnWords;
+import dev.swarm.cli.http.DockerCommandRewriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,12 +9,12 @@ import java.util.List;
 /** Formats the output of {@code swarm info}. */
 public final class InfoPage {
   private static final int VALUES_AT = 22;
-  private static final long SIZE_USUAL = 24;
+  private static final long DEFAULT_SUBNET_SIZE = 24;
 
   /** The heartbeat period that clients send by default. It selects the adaptive period. */
-  private static final long ADAPTING_NANOS = 5_000_000_000L;
+  private static final long ADAPTIVE_HEARTBEAT_NANOS = 5_000_000_000L;
 
-  private final Page page = new Page();
+  private final TextBuilder textBuilder = new TextBuilder();
 
   private InfoPage() {}
 
@@ -28,11 +28,11 @@ public final class InfoPage {
       page.cluster(swarm, cluster);
     }
     page.warnings(info.path("Warnings"));
-    return page.page.toString();
+    return page.textBuilder.toString();
   }
 
   private void node(JsonNode info, JsonNode swarm) {
-    page.line("Node:");
+    textBuilder.line("Node:");
     String state = swarm.path("LocalNodeState").asText();
     line("State", state + meaning(state));
     line("Name", info.path("Name").asText());
@@ -44,7 +44,7 @@ public final class InfoPage {
     List<String> managers = new ArrayList<>();
     swarm.path("RemoteManagers").forEach(manager -> managers.add(manager.path("Addr").asText()));
     line("Manager addresses", String.join(", ", managers));
-    line("Error", OwnWords.of(swarm.path("Error").asText()));
+    line("Error", DockerCommandRewriter.of(swarm.path("Error").asText()));
   }
 
   private static String meaning(String state) {
@@ -58,9 +58,9 @@ public final class InfoPage {
 
   private void cluster(JsonNode swarm, JsonNode cluster) {
     JsonNode spec = cluster.path("Spec");
-    page.line("Swarm:");
+    textBuilder.line("Swarm:");
     line("ID", cluster.path("ID").asText());
-    line("Created", Phrases.moment(cluster.path("CreatedAt").asText()));
+    line("Created", ValueFormatter.timestamp(cluster.path("CreatedAt").asText()));
     line(
         "Nodes",
         swarm.path("Nodes").asText()
@@ -75,7 +75,7 @@ public final class InfoPage {
             ? ""
             : String.join(", ", pools)
                 + ", subnet size /"
-                + cluster.path("SubnetSize").asLong(SIZE_USUAL));
+                + cluster.path("SubnetSize").asLong(DEFAULT_SUBNET_SIZE));
     line("Data path port", cluster.path("DataPathPort").asText());
     long history = spec.path("Orchestration").path("TaskHistoryRetentionLimit").asLong();
     line("Task history", history < 0 ? "all" : String.valueOf(history));
@@ -90,7 +90,7 @@ public final class InfoPage {
     long beat = spec.path("Dispatcher").path("HeartbeatPeriod").asLong();
     line(
         "Heartbeat",
-        beat == ADAPTING_NANOS
+        beat == ADAPTIVE_HEARTBEAT_NANOS
             ? "depends on the swarm's size"
             : duration(spec.path("Dispatcher").path("HeartbeatPeriod")));
     line("Certificate validity", duration(spec.path("CAConfig").path("NodeCertExpiry")));
@@ -112,21 +112,23 @@ public final class InfoPage {
   }
 
   private static String duration(JsonNode nanos) {
-    return nanos.isNumber() ? Units.human(Duration.ofNanos(nanos.asLong())) : "";
+    return nanos.isNumber() ? UnitFormatter.human(Duration.ofNanos(nanos.asLong())) : "";
   }
 
   private void warnings(JsonNode warnings) {
     if (!warnings.isEmpty()) {
-      page.line("Warnings:");
+      textBuilder.line("Warnings:");
       for (JsonNode warning : warnings) {
-        OwnWords.of(warning.asText()).lines().forEach(text -> page.line(" " + text.strip()));
+        DockerCommandRewriter.of(warning.asText())
+            .lines()
+            .forEach(text -> textBuilder.line(" " + text.strip()));
       }
     }
   }
 
   private void line(String label, String value) {
     if (!value.isEmpty()) {
-      page.line(" " + label + ":" + " ".repeat(VALUES_AT - label.length()) + value);
+      textBuilder.line(" " + label + ":" + " ".repeat(VALUES_AT - label.length()) + value);
     }
   }
 }

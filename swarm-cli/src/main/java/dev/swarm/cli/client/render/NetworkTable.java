@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Formats the output of {@code swarm network ls}. */
 public final class NetworkTable {
-  private static final String USUAL = "table {{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}";
+  private static final String DEFAULT_FORMAT = "table {{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}";
 
   private NetworkTable() {}
 
@@ -34,7 +34,7 @@ public final class NetworkTable {
     sorted.sort((a, b) -> NaturalOrder.NATURAL.compare(name(a), name(b)));
     List<JsonNode> rows = new ArrayList<>(sorted.size());
     sorted.forEach(network -> rows.add(row(network, full)));
-    return new Listing(USUAL, heads).render(format, rows);
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
   private static String name(JsonNode network) {
@@ -43,16 +43,16 @@ public final class NetworkTable {
 
   private static JsonNode row(JsonNode network, boolean full) {
     String id = network.path("Id").asText();
-    return Listing.row(
+    return ListFormatter.row(
         Map.of(
-            "ID", full ? id : Phrases.shortId(id),
+            "ID", full ? id : ValueFormatter.shortId(id),
             "Name", name(network),
             "Driver", network.path("Driver").asText(),
             "Scope", network.path("Scope").asText(),
             "IPv4", network.path("EnableIPv4").asText("true"),
             "IPv6", network.path("EnableIPv6").asText("false"),
             "Internal", network.path("Internal").asText("false"),
-            "Labels", Phrases.labels(network.path("Labels")),
-            "CreatedAt", Phrases.moment(network.path("Created").asText())));
+            "Labels", ValueFormatter.labels(network.path("Labels")),
+            "CreatedAt", ValueFormatter.timestamp(network.path("Created").asText())));
   }
 }

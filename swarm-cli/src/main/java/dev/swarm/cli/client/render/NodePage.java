@@ -13,69 +13,81 @@ public final class NodePage {
   private NodePage() {}
 
   public static String render(JsonNode node) {
-    Page page = new Page();
+    TextBuilder textBuilder = new TextBuilder();
     JsonNode spec = node.path("Spec");
     JsonNode description = node.path("Description");
-    page.line("ID:\t\t\t" + node.path("ID").asText())
+    textBuilder
+        .line("ID:\t\t\t" + node.path("ID").asText())
         .lineIf("Name:\t\t\t", spec.path("Name"))
         .map("Labels:", spec.path("Labels"), " - ", "=")
         .line("Hostname:              \t" + description.path("Hostname").asText())
-        .line("Joined at:             \t" + Phrases.moment(node.path("CreatedAt").asText()));
-    status(page, node);
-    manager(page, node.path("ManagerStatus"));
+        .line(
+            "Joined at:             \t"
+                + ValueFormatter.timestamp(node.path("CreatedAt").asText()));
+    status(textBuilder, node);
+    manager(textBuilder, node.path("ManagerStatus"));
     JsonNode resources = description.path("Resources");
     long memory = resources.path("MemoryBytes").asLong();
-    page.line("Platform:")
+    textBuilder
+        .line("Platform:")
         .line(" Operating System:\t" + description.path("Platform").path("OS").asText())
         .line(" Architecture:\t\t" + description.path("Platform").path("Architecture").asText())
         .line("Resources:")
         .line(" CPUs:\t\t\t" + resources.path("NanoCPUs").asLong() / NANOS_PER_CPU)
-        .line(" Memory:\t\t" + (memory == 0 ? "" : Units.bytes(memory)));
-    page.lineIf("Program:\t\t", description.path("Program"))
+        .line(" Memory:\t\t" + (memory == 0 ? "" : UnitFormatter.bytes(memory)));
+    textBuilder
+        .lineIf("Program:\t\t", description.path("Program"))
         .lineIf("Feature Level:\t\t", description.path("FeatureLevel"));
-    engine(page, description.path("Engine"));
-    tls(page, description.path("TLSInfo"));
-    return page.toString();
+    engine(textBuilder, description.path("Engine"));
+    tls(textBuilder, description.path("TLSInfo"));
+    return textBuilder.toString();
   }
 
-  private static void status(Page page, JsonNode node) {
+  private static void status(TextBuilder textBuilder, JsonNode node) {
     JsonNode status = node.path("Status");
-    page.line("Status:")
-        .line(" State:\t\t\t" + Phrases.capital(status.path("State").asText()))
+    textBuilder
+        .line("Status:")
+        .line(" State:\t\t\t" + ValueFormatter.capitalize(status.path("State").asText()))
         .lineIf(" Message:              \t", status.path("Message"))
         .line(
             " Availability:         \t"
-                + Phrases.capital(node.path("Spec").path("Availability").asText()))
+                + ValueFormatter.capitalize(node.path("Spec").path("Availability").asText()))
         .lineIf(" Address:\t\t", status.path("Addr"));
   }
 
-  private static void manager(Page page, JsonNode manager) {
+  private static void manager(TextBuilder textBuilder, JsonNode manager) {
     if (manager.isObject()) {
-      page.line("Manager Status:")
+      textBuilder
+          .line("Manager Status:")
           .line(" Address:\t\t" + manager.path("Addr").asText())
-          .line(" Raft Status:\t\t" + Phrases.capital(manager.path("Reachability").asText()))
+          .line(
+              " Raft Status:\t\t"
+                  + ValueFormatter.capitalize(manager.path("Reachability").asText()))
           .line(" Leader:\t\t" + (manager.path("Leader").asBoolean() ? "Yes" : "No"));
     }
   }
 
-  private static void engine(Page page, JsonNode engine) {
+  private static void engine(TextBuilder textBuilder, JsonNode engine) {
     Map<String, List<String>> plugins = new TreeMap<>();
     for (JsonNode plugin : engine.path("Plugins")) {
       plugins
           .computeIfAbsent(plugin.path("Type").asText(), type -> new ArrayList<>())
           .add(plugin.path("Name").asText());
     }
-    page.lineIf(!plugins.isEmpty(), "Plugins:");
-    plugins.forEach((type, names) -> page.line(" " + type + ":\t\t" + String.join(", ", names)));
-    page.line("Engine Version:\t\t" + engine.path("EngineVersion").asText())
+    textBuilder.lineIf(!plugins.isEmpty(), "Plugins:");
+    plugins.forEach(
+        (type, names) -> textBuilder.line(" " + type + ":\t\t" + String.join(", ", names)));
+    textBuilder
+        .line("Engine Version:\t\t" + engine.path("EngineVersion").asText())
         .map("Engine Labels:", engine.path("Labels"), " - ", "=");
   }
 
-  private static void tls(Page page, JsonNode tls) {
+  private static void tls(TextBuilder textBuilder, JsonNode tls) {
     if (tls.path("TrustRoot").asText().isEmpty()) {
       return;
     }
-    page.line("TLS Info:")
+    textBuilder
+        .line("TLS Info:")
         .line(" TrustRoot:")
         .raw(tls.path("TrustRoot").asText())
         .line(" Issuer Subject:\t" + tls.path("CertIssuerSubject").asText())

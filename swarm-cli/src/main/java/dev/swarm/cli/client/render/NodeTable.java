@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Formats the output of {@code swarm node ls}. */
 public final class NodeTable {
-  private static final String USUAL =
+  private static final String DEFAULT_FORMAT =
       "table {{.ID}} {{if .Self}}*{{else}} {{end}}\t{{.Hostname}}\t{{.Status}}\t{{.Availability}}"
           + "\t{{.ManagerStatus}}\t{{.EngineVersion}}";
 
@@ -35,19 +35,20 @@ public final class NodeTable {
     sorted.sort((a, b) -> NaturalOrder.NATURAL.compare(hostname(a), hostname(b)));
     List<JsonNode> rows = new ArrayList<>(sorted.size());
     sorted.forEach(node -> rows.add(row(node, info)));
-    return new Listing(USUAL, heads).render(format, rows);
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
   private static JsonNode row(JsonNode node, JsonNode info) {
     String id = node.path("ID").asText();
     JsonNode description = node.path("Description");
-    return Listing.row(
+    return ListFormatter.row(
         Map.of(
             "ID", id,
             "Self", !id.isEmpty() && id.equals(info.path("NodeID").asText()),
             "Hostname", hostname(node),
-            "Status", Phrases.capital(node.path("Status").path("State").asText()),
-            "Availability", Phrases.capital(node.path("Spec").path("Availability").asText()),
+            "Status", ValueFormatter.capitalize(node.path("Status").path("State").asText()),
+            "Availability",
+                ValueFormatter.capitalize(node.path("Spec").path("Availability").asText()),
             "ManagerStatus", managerStatus(node.path("ManagerStatus")),
             "EngineVersion", description.path("Engine").path("EngineVersion").asText(),
             "TLSStatus", tlsStatus(description.path("TLSInfo"), info)));
@@ -60,7 +61,7 @@ public final class NodeTable {
   private static String managerStatus(JsonNode status) {
     return status.path("Leader").asBoolean()
         ? "Leader"
-        : Phrases.capital(status.path("Reachability").asText());
+        : ValueFormatter.capitalize(status.path("Reachability").asText());
   }
 
   private static String tlsStatus(JsonNode node, JsonNode info) {

@@ -13,7 +13,7 @@ public final class ServicePage {
   private final JsonNode spec;
   private final JsonNode template;
   private final JsonNode container;
-  private final Page page = new Page();
+  private final TextBuilder textBuilder = new TextBuilder();
 
   private ServicePage(JsonNode service) {
     this.service = service;
@@ -39,16 +39,18 @@ public final class ServicePage {
     page.resources();
     page.endpoint(networkName);
     page.health();
-    return page.page.toString();
+    return page.textBuilder.toString();
   }
 
   private void head(Instant now) {
-    page.line("")
+    textBuilder
+        .line("")
         .line("ID:\t\t" + service.path("ID").asText())
         .line("Name:\t\t" + spec.path("Name").asText())
         .map("Labels:", spec.path("Labels"), " ", "=");
     String mode = ServiceTable.mode(spec.path("Mode"));
-    page.line("Service Mode:\t" + Phrases.capital(mode))
+    textBuilder
+        .line("Service Mode:\t" + ValueFormatter.capitalize(mode))
         .lineIf(" Replicas:\t", spec.path("Mode").path("Replicated").path("Replicas"))
         .lineIf(
             " Total Completions:\t",
@@ -58,14 +60,17 @@ public final class ServicePage {
     JsonNode update = service.path("UpdateStatus");
     String state = update.path("State").asText();
     if (!state.isEmpty()) {
-      page.line("UpdateStatus:").line(" State:\t\t" + state);
+      textBuilder.line("UpdateStatus:").line(" State:\t\t" + state);
       if (update.has("StartedAt")) {
-        page.line(" Started:\t" + Phrases.ago(Phrases.time(update.path("StartedAt")), now));
+        textBuilder.line(
+            " Started:\t" + ValueFormatter.ago(ValueFormatter.time(update.path("StartedAt")), now));
       }
       if (state.equals("completed") && update.has("CompletedAt")) {
-        page.line(" Completed:\t" + Phrases.ago(Phrases.time(update.path("CompletedAt")), now));
+        textBuilder.line(
+            " Completed:\t"
+                + ValueFormatter.ago(ValueFormatter.time(update.path("CompletedAt")), now));
       }
-      page.line(" Message:\t" + update.path("Message").asText());
+      textBuilder.line(" Message:\t" + update.path("Message").asText());
     }
   }
 
@@ -76,7 +81,8 @@ public final class ServicePage {
       preferences.add("spread=" + preference.path("Spread").path("SpreadDescriptor").asText());
     }
     long perNode = placement.path("MaxReplicas").asLong();
-    page.line("Placement:")
+    textBuilder
+        .line("Placement:")
         .lineIf(
             !placement.path("Constraints").isEmpty(),
             " Constraints:\t" + list(placement.path("Constraints")))
@@ -97,11 +103,12 @@ public final class ServicePage {
     }
     long delay = config.path("Delay").asLong();
     long monitor = config.path("Monitor").asLong();
-    page.line(field + ":")
+    textBuilder
+        .line(field + ":")
         .line(" Parallelism:\t" + config.path("Parallelism").asLong())
-        .lineIf(delay > 0, " Delay:\t\t" + Units.goDuration(delay))
+        .lineIf(delay > 0, " Delay:\t\t" + UnitFormatter.goDuration(delay))
         .line(" On failure:\t" + config.path("FailureAction").asText())
-        .lineIf(monitor > 0, " Monitoring Period: " + Units.goDuration(monitor))
+        .lineIf(monitor > 0, " Monitoring Period: " + UnitFormatter.goDuration(monitor))
         .line(" Max failure ratio: " + config.path("MaxFailureRatio").asText("0"))
         .line((" " + word + " order:" + "      ").substring(0, 20) + config.path("Order").asText());
   }
@@ -109,13 +116,15 @@ public final class ServicePage {
   private void program() {
     JsonNode process = template.path("ProcessSpec");
     if (process.isObject()) {
-      page.line("ProcessSpec:")
+      textBuilder
+          .line("ProcessSpec:")
           .line(" Command:\t" + joined(process.path("Command")))
           .lineIf(!process.path("Env").isEmpty(), " Env:\t\t" + joined(process.path("Env")))
           .lineIf(" Dir:\t\t", process.path("Dir"));
       return;
     }
-    page.line("ContainerSpec:")
+    textBuilder
+        .line("ContainerSpec:")
         .line(" Image:\t\t" + container.path("Image").asText())
         .lineIf(!container.path("Args").isEmpty(), " Args:\t\t" + joined(container.path("Args")))
         .lineIf(!container.path("Env").isEmpty(), " Env:\t\t" + joined(container.path("Env")))
@@ -124,13 +133,14 @@ public final class ServicePage {
         .lineIf(" User: ", container.path("User"));
     JsonNode added = container.path("CapabilityAdd");
     JsonNode dropped = container.path("CapabilityDrop");
-    page.lineIf(!added.isEmpty() || !dropped.isEmpty(), "Capabilities:")
+    textBuilder
+        .lineIf(!added.isEmpty() || !dropped.isEmpty(), "Capabilities:")
         .lineIf(!added.isEmpty(), " Add: " + joined(added, ", "))
         .lineIf(!dropped.isEmpty(), " Drop: " + joined(dropped, ", "))
         .map("SysCtls:", container.path("Sysctls"), " ", ": ");
-    page.lineIf(!container.path("Ulimits").isEmpty(), "Ulimits:");
+    textBuilder.lineIf(!container.path("Ulimits").isEmpty(), "Ulimits:");
     for (JsonNode limit : container.path("Ulimits")) {
-      page.line(
+      textBuilder.line(
           " %s: %d:%d"
               .formatted(
                   limit.path("Name").asText(),
@@ -140,9 +150,10 @@ public final class ServicePage {
   }
 
   private void files() {
-    page.lineIf(!container.path("Mounts").isEmpty(), "Mounts:");
+    textBuilder.lineIf(!container.path("Mounts").isEmpty(), "Mounts:");
     for (JsonNode mount : container.path("Mounts")) {
-      page.line(" Target:\t" + mount.path("Target").asText())
+      textBuilder
+          .line(" Target:\t" + mount.path("Target").asText())
           .line("  Source:\t" + mount.path("Source").asText())
           .line("  ReadOnly:\t" + mount.path("ReadOnly").asBoolean())
           .line("  Type:\t\t" + mount.path("Type").asText());
@@ -152,9 +163,10 @@ public final class ServicePage {
   }
 
   private void references(String field, String name) {
-    page.lineIf(!container.path(field).isEmpty(), field + ":");
+    textBuilder.lineIf(!container.path(field).isEmpty(), field + ":");
     for (JsonNode reference : container.path(field)) {
-      page.line(" Target:\t" + reference.path("File").path("Name").asText())
+      textBuilder
+          .line(" Target:\t" + reference.path("File").path("Name").asText())
           .line("  Source:\t" + reference.path(name).asText());
     }
   }
@@ -162,7 +174,8 @@ public final class ServicePage {
   private void logging() {
     JsonNode driver = template.path("LogDriver");
     if (driver.isObject()) {
-      page.line("Log Driver:")
+      textBuilder
+          .line("Log Driver:")
           .lineIf(" Name:\t\t", driver.path("Name"))
           .map(" LogOpts:", driver.path("Options"), "  ", ":       ")
           .line("");
@@ -174,21 +187,22 @@ public final class ServicePage {
     if (!resources.isObject()) {
       return;
     }
-    page.line("Resources:");
+    textBuilder.line("Resources:");
     amounts(" Reservations:", resources.path("Reservations"));
     JsonNode limits = resources.path("Limits");
     amounts(" Limits:", limits);
     long pids = limits.path("Pids").asLong();
-    page.lineIf(pids > 0, "  PIDs:\t\t" + pids);
+    textBuilder.lineIf(pids > 0, "  PIDs:\t\t" + pids);
   }
 
   private void amounts(String head, JsonNode amounts) {
     long cpus = amounts.path("NanoCPUs").asLong();
     long memory = amounts.path("MemoryBytes").asLong();
     boolean pids = amounts.path("Pids").asLong() > 0;
-    page.lineIf(cpus > 0 || memory > 0 || pids, head)
-        .lineIf(cpus > 0, "  CPU:\t\t" + Units.number(BigDecimal.valueOf(cpus, 9)))
-        .lineIf(memory > 0, "  Memory:\t" + (memory > 0 ? Units.bytes(memory) : ""));
+    textBuilder
+        .lineIf(cpus > 0 || memory > 0 || pids, head)
+        .lineIf(cpus > 0, "  CPU:\t\t" + UnitFormatter.number(BigDecimal.valueOf(cpus, 9)))
+        .lineIf(memory > 0, "  Memory:\t" + (memory > 0 ? UnitFormatter.bytes(memory) : ""));
   }
 
   private void endpoint(UnaryOperator<String> networkName) {
@@ -196,16 +210,18 @@ public final class ServicePage {
     for (JsonNode network : template.path("Networks")) {
       networks.add(networkName.apply(network.path("Target").asText()));
     }
-    page.lineIf(!networks.isEmpty(), "Networks: " + String.join(" ", networks) + " ")
+    textBuilder
+        .lineIf(!networks.isEmpty(), "Networks: " + String.join(" ", networks) + " ")
         .line("Endpoint Mode:\t" + spec.path("EndpointSpec").path("Mode").asText());
     JsonNode ports = service.path("Endpoint").path("Ports");
-    page.lineIf(!ports.isEmpty(), "Ports:");
+    textBuilder.lineIf(!ports.isEmpty(), "Ports:");
     for (JsonNode port : ports) {
-      page.line(" PublishedPort = " + port.path("PublishedPort").asLong())
+      textBuilder
+          .line(" PublishedPort = " + port.path("PublishedPort").asLong())
           .line("  Protocol = " + port.path("Protocol").asText())
           .line("  TargetPort = " + port.path("TargetPort").asLong())
           .line("  PublishMode = " + port.path("PublishMode").asText());
-      page.lineIf(port.has("HostIP"), "  HostIP = " + port.path("HostIP").asText());
+      textBuilder.lineIf(port.has("HostIP"), "  HostIP = " + port.path("HostIP").asText());
     }
   }
 
@@ -214,14 +230,15 @@ public final class ServicePage {
     if (!health.isObject()) {
       return;
     }
-    page.line(" Healthcheck:")
-        .line("  Interval = " + Units.goDuration(health.path("Interval").asLong()))
+    textBuilder
+        .line(" Healthcheck:")
+        .line("  Interval = " + UnitFormatter.goDuration(health.path("Interval").asLong()))
         .line("  Retries = " + health.path("Retries").asLong())
-        .line("  StartPeriod =\t" + Units.goDuration(health.path("StartPeriod").asLong()))
-        .line("  Timeout =\t" + Units.goDuration(health.path("Timeout").asLong()))
+        .line("  StartPeriod =\t" + UnitFormatter.goDuration(health.path("StartPeriod").asLong()))
+        .line("  Timeout =\t" + UnitFormatter.goDuration(health.path("Timeout").asLong()))
         .lineIf(!health.path("Test").isEmpty(), "  Tests:");
     for (JsonNode test : health.path("Test")) {
-      page.line("\t Test = " + test.asText());
+      textBuilder.line("\t Test = " + test.asText());
     }
   }
 

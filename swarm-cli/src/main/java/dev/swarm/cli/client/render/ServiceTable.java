@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Formats the output of {@code swarm service ls}. */
 public final class ServiceTable {
-  private static final String USUAL =
+  private static final String DEFAULT_FORMAT =
       "table {{.ID}}\t{{.Name}}\t{{.Mode}}\t{{.Replicas}}\t{{.Image}}\t{{.Ports}}";
 
   private ServiceTable() {}
@@ -29,7 +29,7 @@ public final class ServiceTable {
     sorted.sort((a, b) -> NaturalOrder.NATURAL.compare(name(a), name(b)));
     List<JsonNode> rows = new ArrayList<>(sorted.size());
     sorted.forEach(service -> rows.add(row(service)));
-    return new Listing(USUAL, heads).render(format, rows);
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
   private static String name(JsonNode service) {
@@ -38,14 +38,14 @@ public final class ServiceTable {
 
   private static JsonNode row(JsonNode service) {
     JsonNode spec = service.path("Spec");
-    return Listing.row(
+    return ListFormatter.row(
         Map.of(
-            "ID", Phrases.shortId(service.path("ID").asText()),
+            "ID", ValueFormatter.shortId(service.path("ID").asText()),
             "Name", name(service),
             "Mode", mode(spec.path("Mode")),
             "Replicas", replicas(spec, service.path("ServiceStatus")),
-            "Image", Phrases.image(spec.path("TaskTemplate"), true),
-            "Ports", Ports.ofService(service.path("Endpoint").path("Ports"))));
+            "Image", ValueFormatter.image(spec.path("TaskTemplate"), true),
+            "Ports", PortFormatter.ofService(service.path("Endpoint").path("Ports"))));
   }
 
   static String mode(JsonNode mode) {

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Formats the output of {@code swarm stack ls}. */
 public final class StackTable {
-  private static final String USUAL = "table {{.Name}}\t{{.Services}}";
+  private static final String DEFAULT_FORMAT = "table {{.Name}}\t{{.Services}}";
 
   private StackTable() {}
 
@@ -27,7 +27,8 @@ public final class StackTable {
     List<JsonNode> rows = new ArrayList<>(names.size());
     names.forEach(
         name ->
-            rows.add(Listing.row(Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
-    return new Listing(USUAL, heads).render(format, rows);
+            rows.add(
+                ListFormatter.row(Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 }

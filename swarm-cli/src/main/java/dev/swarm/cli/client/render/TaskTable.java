@@ -14,13 +14,13 @@ import java.util.function.Function;
  * Formats the output of {@code service ps}, {@code node ps}, {@code stack ps} and {@code task ls}.
  */
 public final class TaskTable {
-  private static final String USUAL =
+  private static final String DEFAULT_FORMAT =
       "table {{.ID}}\t{{.Name}}\t{{.Image}}\t{{.Node}}\t{{.DesiredState}}\t{{.CurrentState}}"
           + "\t{{.Error}}\t{{.Ports}}";
 
   private static final int ERROR_WIDTH_MAX = 30;
   private static final String HISTORY = " \\_ ";
-  private static final Set<String> CALLED_OFF = Set.of("shutdown", "remove");
+  private static final Set<String> SHUTDOWN_STATES = Set.of("shutdown", "remove");
 
   /**
    * Display options for a task list.
@@ -37,7 +37,7 @@ public final class TaskTable {
       Function<String, String> nodeName,
       Instant now) {}
 
-  private record Named(JsonNode task, String name, Instant created) {}
+  private record NamedTask(JsonNode task, String name, Instant created) {}
 
   private final Options options;
 
@@ -56,18 +56,20 @@ public final class TaskTable {
     heads.put("DesiredState", "DESIRED STATE");
     heads.put("CurrentState", "CURRENT STATE");
     List<JsonNode> rows = new TaskTable(options).rows(tasks);
-    return new Listing(USUAL, heads).render(options.format(), rows);
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(options.format(), rows);
   }
 
   private List<JsonNode> rows(Iterable<JsonNode> tasks) {
-    List<Named> named = new ArrayList<>();
+    List<NamedTask> named = new ArrayList<>();
     tasks.forEach(
-        task -> named.add(new Named(task, name(task), Phrases.time(task.path("CreatedAt")))));
+        task ->
+            named.add(
+                new NamedTask(task, name(task), ValueFormatter.time(task.path("CreatedAt")))));
     named.sort(TaskTable::byNameThenNewest);
-    boolean table = options.format().isEmpty() || options.format().startsWith(Listing.TABLE);
+    boolean table = options.format().isEmpty() || options.format().startsWith(ListFormatter.TABLE);
     List<JsonNode> rows = new ArrayList<>(named.size());
     String previous = "";
-    for (Named entry : named) {
+    for (NamedTask entry : named) {
       boolean history = table && entry.name().equals(previous);
       rows.add(row(entry.task(), (history ? HISTORY : "") + entry.name()));
       previous = entry.name();
@@ -75,7 +77,7 @@ public final class TaskTable {
     return rows;
   }
 
-  private static int byNameThenNewest(Named a, Named b) {
+  private static int byNameThenNewest(NamedTask a, NamedTask b) {
     int names = NaturalOrder.NATURAL.compare(a.name(), b.name());
     return names != 0 ? names : b.created().compareTo(a.created());
   }
@@ -90,17 +92,18 @@ public final class TaskTable {
     JsonNode status = task.path("Status");
     String id = task.path("ID").asText();
     String since =
-        Phrases.ago(Phrases.time(status.path("Timestamp")), options.now()).toLowerCase(Locale.ROOT);
-    return Listing.row(
+        ValueFormatter.ago(ValueFormatter.time(status.path("Timestamp")), options.now())
+            .toLowerCase(Locale.ROOT);
+    return ListFormatter.row(
         Map.of(
-            "ID", options.full() ? id : Phrases.shortId(id),
+            "ID", options.full() ? id : ValueFormatter.shortId(id),
             "Name", name,
-            "Image", Phrases.image(task.path("Spec"), !options.full()),
+            "Image", ValueFormatter.image(task.path("Spec"), !options.full()),
             "Node", options.nodeName().apply(task.path("NodeID").asText()),
-            "DesiredState", Phrases.capital(task.path("DesiredState").asText()),
-            "CurrentState", Phrases.capital(status.path("State").asText()) + " " + since,
+            "DesiredState", ValueFormatter.capitalize(task.path("DesiredState").asText()),
+            "CurrentState", ValueFormatter.capitalize(status.path("State").asText()) + " " + since,
             "Error", error(errorOf(task)),
-            "Ports", Ports.ofTask(status.path("PortStatus").path("Ports"))));
+            "Ports", PortFormatter.ofTask(status.path("PortStatus").path("Ports"))));
   }
 
   /**
@@ -111,7 +114,7 @@ public final class TaskTable {
     String error = task.path("Status").path("Err").asText();
     String reason = task.path("Reason").asText();
     boolean notable =
-        CALLED_OFF.contains(task.path("DesiredState").asText())
+        SHUTDOWN_STATES.contains(task.path("DesiredState").asText())
             || reason.contains(" stayed behind ");
     return error.isEmpty() && options.full() && options.format().isEmpty() && notable
         ? reason
@@ -122,6 +125,6 @@ public final class TaskTable {
     if (error.isEmpty()) {
       return "";
     }
-    return "\"" + (options.full() ? error : Width.cut(error, ERROR_WIDTH_MAX)) + "\"";
+    return "\"" + (options.full() ? error : TerminalWidth.truncate(error, ERROR_WIDTH_MAX)) + "\"";
   }
 }

@@ -13,14 +13,16 @@ import java.util.Optional;
  * leader.
  */
 public final class UpgradeOrderPage {
-  private static final Comparator<One> BY_PROGRAM =
-      Comparator.comparingLong(One::level).thenComparing(One::program, NaturalOrder.NATURAL);
-  private static final Comparator<One> BY_TURN =
-      Comparator.comparingInt(One::turn).thenComparing(One::name, NaturalOrder.NATURAL);
+  private static final Comparator<NodeVersion> BY_PROGRAM =
+      Comparator.comparingLong(NodeVersion::level)
+          .thenComparing(NodeVersion::program, NaturalOrder.NATURAL);
+  private static final Comparator<NodeVersion> BY_TURN =
+      Comparator.comparingInt(NodeVersion::turn)
+          .thenComparing(NodeVersion::name, NaturalOrder.NATURAL);
 
-  private final List<One> nodes;
+  private final List<NodeVersion> nodes;
 
-  private UpgradeOrderPage(List<One> nodes) {
+  private UpgradeOrderPage(List<NodeVersion> nodes) {
     this.nodes = nodes;
   }
 
@@ -33,14 +35,14 @@ public final class UpgradeOrderPage {
   /**
    * A node's role and software version.
    *
-   * @param answers whether the node is ready and, if it is a manager, not unreachable
+   * @param online whether the node is ready and, if it is a manager, not unreachable
    */
-  private record One(String name, Role role, String program, long level, boolean answers) {
-    static One of(JsonNode node) {
+  private record NodeVersion(String name, Role role, String program, long level, boolean online) {
+    static NodeVersion of(JsonNode node) {
       JsonNode description = node.path("Description");
       JsonNode manager = node.path("ManagerStatus");
       String hostname = description.path("Hostname").asText();
-      return new One(
+      return new NodeVersion(
           cell(hostname.isEmpty() ? node.path("ID").asText() : hostname),
           manager.isMissingNode()
               ? Role.WORKER
@@ -61,12 +63,12 @@ public final class UpgradeOrderPage {
   }
 
   public static String render(Iterable<JsonNode> nodes) {
-    List<One> ours = new ArrayList<>();
+    List<NodeVersion> ours = new ArrayList<>();
     int others = 0;
     for (JsonNode node : nodes) {
-      One one = One.of(node);
-      if (one.level > 0) {
-        ours.add(one);
+      NodeVersion nodeVersion = NodeVersion.of(node);
+      if (nodeVersion.level > 0) {
+        ours.add(nodeVersion);
       } else {
         others++;
       }
@@ -76,39 +78,39 @@ public final class UpgradeOrderPage {
   }
 
   private String page(int others) {
-    Page page = new Page();
-    Optional<One> next = next();
-    page.line("NODE\tROLE\tVERSION\tFEATURE LEVEL\tUPGRADE");
-    for (One one : nodes) {
-      page.line(
+    TextBuilder textBuilder = new TextBuilder();
+    Optional<NodeVersion> next = next();
+    textBuilder.line("NODE\tROLE\tVERSION\tFEATURE LEVEL\tUPGRADE");
+    for (NodeVersion nodeVersion : nodes) {
+      textBuilder.line(
           String.join(
               "\t",
-              one.name,
-              Phrases.capital(one.role.name().toLowerCase(Locale.ROOT)),
-              one.program.isEmpty() ? "-" : one.program,
-              Long.toString(one.level),
-              turn(one, next)));
+              nodeVersion.name,
+              ValueFormatter.capitalize(nodeVersion.role.name().toLowerCase(Locale.ROOT)),
+              nodeVersion.program.isEmpty() ? "-" : nodeVersion.program,
+              Long.toString(nodeVersion.level),
+              turn(nodeVersion, next)));
     }
-    return Table.align(page.toString()) + advice(next) + remark(others);
+    return ColumnAligner.align(textBuilder.toString()) + advice(next) + remark(others);
   }
 
-  private String turn(One one, Optional<One> next) {
-    if (isDone(one)) {
+  private String turn(NodeVersion nodeVersion, Optional<NodeVersion> next) {
+    if (isDone(nodeVersion)) {
       return "Done";
     }
-    if (isUnderWay() && next.equals(Optional.of(one))) {
+    if (isUnderWay() && next.equals(Optional.of(nodeVersion))) {
       return "Next";
     }
-    return one.answers ? "Later" : "Offline";
+    return nodeVersion.online ? "Later" : "Offline";
   }
 
   /**
    * Returns whether the node is upgraded: newer than some node and older than none. If all nodes
    * run the same version, the upgrade may not have started.
    */
-  private boolean isDone(One one) {
-    return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, one) > 0)
-        && nodes.stream().anyMatch(other -> BY_PROGRAM.compare(other, one) < 0);
+  private boolean isDone(NodeVersion nodeVersion) {
+    return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, nodeVersion) > 0)
+        && nodes.stream().anyMatch(other -> BY_PROGRAM.compare(other, nodeVersion) < 0);
   }
 
   /** Returns whether the nodes run different versions. */
@@ -116,18 +118,22 @@ public final class UpgradeOrderPage {
     return nodes.stream().anyMatch(this::isDone);
   }
 
-  private Optional<One> next() {
+  private Optional<NodeVersion> next() {
     return missingManager().isPresent()
         ? Optional.empty()
-        : nodes.stream().filter(one -> one.answers && !isDone(one)).findFirst();
+        : nodes.stream()
+            .filter(nodeVersion -> nodeVersion.online && !isDone(nodeVersion))
+            .findFirst();
   }
 
   /** Returns an offline manager, if any. No other node may be stopped until it returns. */
-  private Optional<One> missingManager() {
-    return nodes.stream().filter(one -> one.role != Role.WORKER && !one.answers).findFirst();
+  private Optional<NodeVersion> missingManager() {
+    return nodes.stream()
+        .filter(nodeVersion -> nodeVersion.role != Role.WORKER && !nodeVersion.online)
+        .findFirst();
   }
 
-  private String advice(Optional<One> next) {
+  private String advice(Optional<NodeVersion> next) {
     if (missingManager().isPresent()) {
       return "Wait: manager %s is unreachable. Bring it back online before you stop another node.\n"
           .formatted(missingManager().get().name);
@@ -136,7 +142,7 @@ public final class UpgradeOrderPage {
         isUnderWay()
             ? "Upgrade %s next, then wait until 'swarm health' reports no problems.\n"
             : "All listed nodes run the same version. To upgrade, begin with %s.\n";
-    return next.map(one -> sentence.formatted(one.name)).orElse("");
+    return next.map(nodeVersion -> sentence.formatted(nodeVersion.name)).orElse("");
   }
 
   private static String remark(int others) {

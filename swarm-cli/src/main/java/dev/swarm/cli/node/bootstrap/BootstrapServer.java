@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Answers the requests of bootstrap peers: election messages, swarm discovery and promotions. */
 final class BootstrapServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapServer.class);
-  private static final int PATIENCE_MILLIS = 5000;
+  private static final int TIMEOUT_MILLIS = 5000;
 
   private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
@@ -30,16 +30,16 @@ final class BootstrapServer implements Closeable {
   private static final int CALLS_MAX = 64;
 
   private final BootstrapOptions options;
-  private final MemoryFile memory;
-  private final LocalSwarm node;
+  private final ElectionStateFile memory;
+  private final BootstrapTarget node;
   private final RandomGenerator random;
   private final ServerSocket socket;
   private final Semaphore calls = new Semaphore(CALLS_MAX);
 
   private BootstrapServer(
       BootstrapOptions options,
-      MemoryFile memory,
-      LocalSwarm node,
+      ElectionStateFile memory,
+      BootstrapTarget node,
       RandomGenerator random,
       ServerSocket socket) {
     this.options = options;
@@ -55,8 +55,8 @@ final class BootstrapServer implements Closeable {
    */
   static BootstrapServer start(
       BootstrapOptions options,
-      MemoryFile memory,
-      LocalSwarm node,
+      ElectionStateFile memory,
+      BootstrapTarget node,
       Executor blocking,
       Pause pause,
       RandomGenerator random)
@@ -102,29 +102,29 @@ final class BootstrapServer implements Closeable {
 
   private void serve(Socket call) {
     try (call) {
-      call.setSoTimeout(PATIENCE_MILLIS);
+      call.setSoTimeout(TIMEOUT_MILLIS);
       DataInputStream in = new DataInputStream(call.getInputStream());
       DataOutputStream out = new DataOutputStream(call.getOutputStream());
       byte[] challenge = new byte[SharedSecret.CHALLENGE_BYTES];
       random.nextBytes(challenge);
       out.write(challenge);
       out.flush();
-      byte[] question = options.secret().read(in, BootstrapCall.asking(challenge));
+      byte[] question = options.secret().read(in, BootstrapClient.requestContext(challenge));
       BootstrapQuestion asked = BootstrapQuestion.parseFrom(question);
       if (asked.hasPromote()) {
         node.promote(asked.getPromote(), options.peers().size());
       }
-      if (node.standing() == LocalSwarm.Standing.INSIDE) {
+      if (node.membershipState() == BootstrapTarget.MembershipState.INSIDE) {
         memory.settle(); // a manual init or join may have just completed
       }
       Answer answer =
-          asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapWire.of(asked));
+          asked.hasPromote() ? new Answer.Settled() : memory.answer(BootstrapCodec.of(asked));
       options
           .secret()
           .write(
               out,
-              BootstrapWire.of(memory.machine(), answer, node.invitation()).toByteArray(),
-              BootstrapCall.answering(challenge, question));
+              BootstrapCodec.of(memory.machine(), answer, node.joinInfo()).toByteArray(),
+              BootstrapClient.responseContext(challenge, question));
     } catch (IOException e) {
       LOG.debug(
           "cannot answer the bootstrap request from {}: {}",

@@ -27,10 +27,10 @@ public final class SharedSecret {
   private static final String PURPOSE = "swarm bootstrap 1";
 
   /** Thrown if the secret is too short. */
-  public static final class TooShort extends IllegalArgumentException {
+  public static final class TooShortException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
-    TooShort(String message) {
+    TooShortException(String message) {
       super(message);
     }
   }
@@ -38,11 +38,11 @@ public final class SharedSecret {
   private final SecretKeySpec key;
 
   /**
-   * @throws TooShort if the text has fewer than 32 characters
+   * @throws TooShortException if the text has fewer than 32 characters
    */
   public SharedSecret(String text) {
     if (text.length() < CHARACTERS_MIN) {
-      throw new TooShort(
+      throw new TooShortException(
           "has fewer than "
               + CHARACTERS_MIN
               + " characters: generate a secret with 'openssl rand -hex 32'");

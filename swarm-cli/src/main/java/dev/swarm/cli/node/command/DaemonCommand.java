@@ -1,18 +1,18 @@
 package dev.swarm.cli.node.command;
 
+import dev.swarm.cli.config.ArgumentAndEnvDecoder;
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
-import dev.swarm.cli.config.DaemonOption.CommandLineOnly;
-import dev.swarm.cli.config.ProcessInput;
-import dev.swarm.cli.config.Setting;
-import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.config.DaemonOption.CommandLineOnlyFlags;
+import dev.swarm.cli.config.DaemonSettings;
+import dev.swarm.cli.config.OptionValue;
+import dev.swarm.cli.node.daemon.ConfigReloader;
 import dev.swarm.cli.node.daemon.Daemon;
-import dev.swarm.cli.node.daemon.Reload;
-import dev.swarm.cli.node.log.LibraryLogs;
+import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
-import dev.swarm.cli.node.options.OptionReader;
+import dev.swarm.cli.node.options.DaemonOptionsParser;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;
@@ -42,23 +42,23 @@ public final class DaemonCommand {
           DaemonOption.flags(),
           this::call);
   private final Map<String, String> environment;
-  private final Optional<EnginePlugin> handedIn;
+  private final Optional<EnginePlugin> inheritedPlugin;
 
   /**
-   * @param handedIn the network plugin on a socket inherited from systemd, if any
+   * @param inheritedPlugin the network plugin on a socket inherited from systemd, if any
    */
-  private DaemonCommand(Map<String, String> environment, Optional<EnginePlugin> handedIn) {
+  private DaemonCommand(Map<String, String> environment, Optional<EnginePlugin> inheritedPlugin) {
     this.environment = environment;
-    this.handedIn = handedIn;
+    this.inheritedPlugin = inheritedPlugin;
   }
 
   /** Called by the launcher's main class. */
   public static int run(String[] arguments) {
-    Optional<EnginePlugin> handedIn = HeldSocket.serve();
-    Map<String, String> environment = ProcessInput.SELF.environment(System.getenv());
+    Optional<EnginePlugin> handedIn = InheritedPluginSocket.serve();
+    Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
     int code = NodeCommand.run(new DaemonCommand(environment, handedIn).spec, arguments);
     if (code != 0) {
-      handedIn.ifPresent(HeldSocket::standIn);
+      handedIn.ifPresent(InheritedPluginSocket::serveAfterFailedStart);
     }
     return code;
   }
@@ -74,51 +74,52 @@ public final class DaemonCommand {
   private int call() throws Exception {
     ParseResult line = spec.commandLine().getParseResult();
     ConfigSources sources = sources(line);
-    Settings settings;
+    DaemonSettings daemonSettings;
     DaemonOptions options;
     try {
-      settings = sources.read();
-      if (isOn(line, CommandLineOnly.SHOW)) {
-        System.out.print(settings.page());
+      daemonSettings = sources.read();
+      if (isOn(line, CommandLineOnlyFlags.SHOW)) {
+        System.out.print(daemonSettings.toYaml());
         return 0;
       }
-      options = options(settings);
+      options = options(daemonSettings);
     } catch (ConfigError e) {
       e.problems().forEach(problem -> System.err.println("swarm: " + problem));
       return ExitCode.FLAGS;
     }
-    Settings.misspelt(environment.keySet()).forEach(DaemonCommand::say);
-    if (isOn(line, CommandLineOnly.CHECK)) {
+    DaemonSettings.misspelt(environment.keySet()).forEach(DaemonCommand::printMessage);
+    if (isOn(line, CommandLineOnlyFlags.CHECK)) {
       System.out.println("The configuration is valid.");
       return 0;
     }
-    return start(options, new Reload(sources, settings));
+    return start(options, new ConfigReloader(sources, daemonSettings));
   }
 
-  private int start(DaemonOptions options, Reload reload) throws InterruptedException {
-    ProgramLog.setLevel(reload.logLevel());
-    LibraryLogs.bridge();
+  private int start(DaemonOptions options, ConfigReloader configReloader)
+      throws InterruptedException {
+    ProgramLog.setLevel(configReloader.logLevel());
+    JavaLoggingBridge.bridge();
     Daemon daemon;
     try {
-      daemon = Daemon.start(options, handedIn);
+      daemon = Daemon.start(options, inheritedPlugin);
     } catch (IOException | RuntimeException e) {
-      say(Reason.of(e));
+      printMessage(Reason.of(e));
       LOG.debug("the daemon did not start", e);
       return 1;
     }
-    reload.onHangup(daemon::reload);
-    return daemon.run(DaemonCommand::say);
+    configReloader.onHangup(daemon::reload);
+    return daemon.run(DaemonCommand::printMessage);
   }
 
   /**
    * Validates the settings. An error shows the usage if it comes from a flag, or else its source.
    */
-  private DaemonOptions options(Settings settings) throws ConfigError {
+  private DaemonOptions options(DaemonSettings daemonSettings) throws ConfigError {
     try {
-      return OptionReader.read(settings);
+      return DaemonOptionsParser.read(daemonSettings);
     } catch (IllegalArgumentException e) {
       String sentence = String.valueOf(e.getMessage());
-      String located = settings.located(sentence);
+      String located = daemonSettings.withOrigin(sentence);
       if (located.equals(sentence)) {
         throw new ParameterException(spec.commandLine(), sentence, e);
       }
@@ -127,13 +128,13 @@ public final class DaemonCommand {
   }
 
   private ConfigSources sources(ParseResult line) {
-    Map<DaemonOption, Setting> flags = new EnumMap<>(DaemonOption.class);
+    Map<DaemonOption, OptionValue> flags = new EnumMap<>(DaemonOption.class);
     for (DaemonOption option : DaemonOption.values()) {
       if (line.hasMatchedOption(option.flag().display())) {
-        flags.put(option, new Setting(values(line, option), Setting.COMMAND_LINE));
+        flags.put(option, new OptionValue(values(line, option), OptionValue.COMMAND_LINE));
       }
     }
-    String file = line.matchedOptionValue(CommandLineOnly.CONFIG_FILE.display(), "");
+    String file = line.matchedOptionValue(CommandLineOnlyFlags.CONFIG_FILE.display(), "");
     return ConfigSources.of(file, environment, flags);
   }
 
@@ -153,7 +154,7 @@ public final class DaemonCommand {
     return line.matchedOptionValue(flag.display(), false);
   }
 
-  static void say(String what) {
+  static void printMessage(String what) {
     System.err.println("swarm daemon: " + what);
   }
 }

@@ -2,10 +2,10 @@ package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.OneTimeLinks;
-import dev.swarm.cli.node.log.LibraryLogs;
+import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
@@ -64,7 +64,7 @@ public final class DashboardCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    LibraryLogs.bridge();
+    JavaLoggingBridge.bridge();
     Endpoint daemon = daemon();
     IdSource ids = new RandomIds(new SecureRandom());
     OneTimeLinks links = new OneTimeLinks(ids);
@@ -78,7 +78,7 @@ public final class DashboardCommand implements Callable<Integer> {
             new SystemClock())) {
       requireDaemon(daemon);
       print(links, server);
-      offerMore(links, server);
+      printLinkOnEachEnter(links, server);
       return 0;
     } catch (IOException e) {
       System.err.println("swarm: " + Reason.of(e));
@@ -102,7 +102,7 @@ public final class DashboardCommand implements Callable<Integer> {
   /** Throws if the daemon is unreachable, so that no useless link is printed. */
   private static void requireDaemon(Endpoint daemon) throws IOException {
     try (ApiClient client = new ApiClient(daemon)) {
-      var _ = client.get(Target.of("version"));
+      var _ = client.get(RequestTarget.of("version"));
     }
   }
 
@@ -111,7 +111,7 @@ public final class DashboardCommand implements Callable<Integer> {
     System.out.flush();
   }
 
-  private static void offerMore(OneTimeLinks links, DashboardServer server)
+  private static void printLinkOnEachEnter(OneTimeLinks links, DashboardServer server)
       throws InterruptedException {
     try {
       BufferedReader keys =

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.node.demo.Demo;
-import dev.swarm.cli.node.demo.Narrator;
-import dev.swarm.cli.node.log.LibraryLogs;
+import dev.swarm.cli.node.demo.DemoPrinter;
+import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.Console;
 import java.io.FileDescriptor;
@@ -63,13 +63,13 @@ public final class DemoCommand implements Callable<Integer> {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "--port cannot be used with --engine, which always uses port 8080");
     }
-    LibraryLogs.bridge();
+    JavaLoggingBridge.bridge();
     // Always UTF-8, to match the output of the client commands that the demo runs.
     PrintStream out =
         new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
     @SuppressWarnings("SystemConsoleNull") // JDK 25 returns null if there is no terminal
     Console console = System.console();
     boolean terminal = console != null && console.isTerminal() && System.getenv("NO_COLOR") == null;
-    return new Demo(new Narrator(out, terminal), Sleeper.real(), port, keep, engine).run();
+    return new Demo(new DemoPrinter(out, terminal), Sleeper.real(), port, keep, engine).run();
   }
 }

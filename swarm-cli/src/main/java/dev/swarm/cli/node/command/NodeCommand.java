@@ -56,14 +56,14 @@ final class NodeCommand {
     CommandLine line = new CommandLine(command);
     CommandSpec spec = line.getCommandSpec();
     if (Arrays.stream(arguments).anyMatch(word -> word.equals("--help") || word.equals("-h"))) {
-      System.out.print(page(spec));
+      System.out.print(helpPage(spec));
       return 0;
     }
     line.setParameterExceptionHandler(
         (wrong, words) -> {
           System.err.print(
               "swarm: "
-                  + sentence(wrong, spec)
+                  + errorMessage(wrong, spec)
                   + "\n\nUsage:  "
                   + usage(spec)
                   + "\n\nRun '"
@@ -90,7 +90,7 @@ final class NodeCommand {
   }
 
   /** Returns the error message in the wording that the client commands use. */
-  static String sentence(ParameterException wrong, CommandSpec spec) {
+  static String errorMessage(ParameterException wrong, CommandSpec spec) {
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String word = unmatched.getUnmatched().getFirst();
       return isOperand(wrong)
@@ -118,7 +118,7 @@ final class NodeCommand {
     return spec.name() + " [OPTIONS]";
   }
 
-  static String page(CommandSpec spec) {
+  static String helpPage(CommandSpec spec) {
     List<Flag> flags = new ArrayList<>();
     for (OptionSpec option : spec.options()) {
       if (!option.usageHelp() && !option.versionHelp()) {
@@ -134,6 +134,6 @@ final class NodeCommand {
     String label = option.arity().max() == 0 ? "" : option.paramLabel();
     Flag flag = label.isEmpty() ? Flag.toggle(name, help) : Flag.value(name, label, help);
     String shortest = option.shortestName();
-    return shortest.startsWith("--") ? flag : flag.or(shortest.charAt(1));
+    return shortest.startsWith("--") ? flag : flag.withLetter(shortest.charAt(1));
   }
 }

@@ -2,10 +2,10 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
-import dev.swarm.cli.node.engineapi.proxy.SocketEngine;
+import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
-import dev.swarm.cli.node.tasksocket.SocketMounts;
+import dev.swarm.cli.node.tasksocket.SocketRemounter;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;
@@ -25,7 +25,7 @@ final class ApiServers implements AutoCloseable {
 
   private final EngineApiServer api;
   private final Optional<TaskSocket> taskSocket;
-  private final Optional<SocketMounts> mounts;
+  private final Optional<SocketRemounter> mounts;
   private final ScheduledExecutorService checks =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofVirtual().name("socket-mounts").factory());
@@ -49,8 +49,8 @@ final class ApiServers implements AutoCloseable {
         });
   }
 
-  private static SocketMounts mounts(DaemonOptions options, Path engine) {
-    return new SocketMounts(
+  private static SocketRemounter mounts(DaemonOptions options, Path engine) {
+    return new SocketRemounter(
         TaskSocket.of(options.dataDir(), engine),
         options.servesTasks(),
         options.listen().sockets(),
@@ -75,8 +75,8 @@ final class ApiServers implements AutoCloseable {
             adapter::leader,
             ids,
             new SystemClock(),
-            options.engine().map(socket -> new SocketEngine(socket, new SystemClock())));
-    options.metrics().ifPresent(served -> api.logTo(served.figures().requests()));
+            options.engine().map(socket -> new UnixSocketEngineClient(socket, new SystemClock())));
+    options.metrics().ifPresent(served -> api.logTo(served.nodeMetrics().requests()));
     if (options.dashboard().isEmpty()) {
       return new ApiServers(options, api, Optional.empty());
     }
@@ -104,7 +104,7 @@ final class ApiServers implements AutoCloseable {
   @Override
   public void close() throws IOException {
     checks.shutdownNow();
-    mounts.ifPresent(SocketMounts::close);
+    mounts.ifPresent(SocketRemounter::close);
     try {
       if (dashboard.isPresent()) {
         dashboard.get().close();

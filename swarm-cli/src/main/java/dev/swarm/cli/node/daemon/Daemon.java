@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.doctor.HostDoctor;
-import dev.swarm.cli.node.bootstrap.Bootstrap;
-import dev.swarm.cli.node.bootstrap.BootstrappedNode;
+import dev.swarm.cli.node.bootstrap.AutoBootstrap;
+import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapTarget;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.options.DaemonOptions;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  private final DaemonShutdown end = new DaemonShutdown();
+  private final DaemonShutdown shutdown = new DaemonShutdown();
   private final ThreadEventLoop timers =
       new ThreadEventLoop(
           "swarm-daemon-timers", fault -> LOG.error("internal error in a timer", fault));
@@ -35,13 +35,13 @@ public final class Daemon implements AutoCloseable {
   private final ApiServers servers;
 
   private final Optional<MetricsServer> metrics;
-  private final Optional<Bootstrap> bootstrap;
+  private final Optional<AutoBootstrap> bootstrap;
 
   private Daemon(
       SwarmNode node,
       ApiServers servers,
       Optional<MetricsServer> metrics,
-      Optional<Bootstrap> bootstrap) {
+      Optional<AutoBootstrap> bootstrap) {
 
     this.node = node;
     this.servers = servers;
@@ -60,7 +60,7 @@ public final class Daemon implements AutoCloseable {
     SwarmNode node = NodeSetup.builder(options, handedIn).open();
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
-    Optional<Bootstrap> bootstrap = Optional.empty();
+    Optional<AutoBootstrap> bootstrap = Optional.empty();
     try {
 
       metrics = serveMetrics(options, node);
@@ -71,17 +71,17 @@ public final class Daemon implements AutoCloseable {
     } finally {
       if (servers == null) {
         metrics.ifPresent(MetricsServer::close);
-        bootstrap.ifPresent(Bootstrap::close);
+        bootstrap.ifPresent(AutoBootstrap::close);
         options.taskSocket().ifPresent(Daemon::discard);
         node.close();
       }
     }
     options.engine().ifPresent(Daemon::warnOfMissing);
     Daemon daemon = new Daemon(node, servers, metrics, bootstrap);
-    TestSwitches.rotateCertificates(node, daemon.timers);
+    CertificateTestHooks.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("serving on {}", options.listen());
-    ServiceManager.ready();
+    SystemdNotifier.ready();
     if (handedIn.isPresent() || options.enginePlugins().isPresent()) {
       options.engine().ifPresent(Daemon::checkHost);
     }
@@ -117,18 +117,18 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private static Optional<Bootstrap> bootstrap(DaemonOptions options, SwarmNode node)
+  private static Optional<AutoBootstrap> bootstrap(DaemonOptions options, SwarmNode node)
       throws IOException {
     if (options.bootstrap().isEmpty()) {
       return Optional.empty();
     }
     SecureRandom random = new SecureRandom();
     return Optional.of(
-        Bootstrap.start(
+        AutoBootstrap.start(
             options.bootstrap().get(),
             options.dataDir().resolve("bootstrap"),
             new RandomIds(random).next(),
-            new BootstrappedNode(node, options.defaultAdvertiseAddr()),
+            new SwarmNodeBootstrapTarget(node, options.defaultAdvertiseAddr()),
             Executors.newVirtualThreadPerTaskExecutor(),
             Thread::sleep,
             random));
@@ -139,14 +139,14 @@ public final class Daemon implements AutoCloseable {
     if (options.metrics().isEmpty()) {
       return Optional.empty();
     }
-    DaemonOptions.ServedMetrics served = options.metrics().get();
+    DaemonOptions.MetricsEndpoint served = options.metrics().get();
     served
-        .figures()
+        .nodeMetrics()
         .watch(
             () ->
-                new NodeMetrics.Place(
+                new NodeMetrics.NodeMembership(
                     node.clusterId().orElse(""), node.status().nodeId(), node.manager()));
-    return Optional.of(MetricsServer.start(served.address(), served.figures()));
+    return Optional.of(MetricsServer.start(served.address(), served.nodeMetrics()));
   }
 
   /** Logs the host settings that would break overlay networks, without delaying the start. */
@@ -169,7 +169,7 @@ public final class Daemon implements AutoCloseable {
    * @param say receives error messages
    */
   public int run(Consumer<String> say) throws InterruptedException {
-    return end.awaitAndClose(this, say);
+    return shutdown.awaitAndClose(this, say);
   }
 
   /**
@@ -184,13 +184,13 @@ public final class Daemon implements AutoCloseable {
 
   private void shutDown() {
     // Without the halt, the JVM could exit with 143 after a graceful stop.
-    Runtime.getRuntime().halt(end.ask());
+    Runtime.getRuntime().halt(shutdown.requestAndAwait());
   }
 
   @Override
   public void close() throws IOException {
     metrics.ifPresent(MetricsServer::close);
-    bootstrap.ifPresent(Bootstrap::close);
+    bootstrap.ifPresent(AutoBootstrap::close);
     timers.close();
     try (node) {
       servers.close();

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 final class DaemonShutdown {
   private static final int FAILED = 1;
 
-  private final CountDownLatch asked = new CountDownLatch(1);
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch requested = new CountDownLatch(1);
+  private final CountDownLatch finished = new CountDownLatch(1);
   private volatile int code = FAILED;
 
   /** Requests the shutdown, waits for it and returns the exit code. */
-  int ask() {
-    asked.countDown();
+  int requestAndAwait() {
+    requested.countDown();
     try {
-      over.await();
+      finished.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -33,7 +33,7 @@ final class DaemonShutdown {
    */
   int awaitAndClose(AutoCloseable daemon, Consumer<String> say) throws InterruptedException {
     try {
-      asked.await();
+      requested.await();
       daemon.close();
       code = 0;
     } catch (InterruptedException e) {
@@ -41,7 +41,7 @@ final class DaemonShutdown {
     } catch (Exception e) {
       say.accept("error during shutdown: " + Reason.of(e));
     } finally {
-      over.countDown();
+      finished.countDown();
     }
     return code;
   }

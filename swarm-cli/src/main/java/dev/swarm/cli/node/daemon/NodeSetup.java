@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.options.DaemonOptions;
-import dev.swarm.cli.node.options.ProcessSetup;
+import dev.swarm.cli.node.options.ProcessRuntimeOptions;
 import dev.swarm.cli.node.tasksocket.TaskSocketEngine;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.SwarmNode;
@@ -29,8 +29,8 @@ final class NodeSetup {
             .advertise(options.defaultAdvertiseAddr())
             .docker(docker(options, inherited));
     options.processes().map(NodeSetup::processEngine).ifPresent(node::engineFactory);
-    options.metrics().ifPresent(served -> node.measures(served.figures().manager()));
-    TestSwitches.certificateValidity().ifPresent(node::certificateValidity);
+    options.metrics().ifPresent(served -> node.measures(served.nodeMetrics().manager()));
+    CertificateTestHooks.certificateValidity().ifPresent(node::certificateValidity);
     return node;
   }
 
@@ -46,14 +46,14 @@ final class NodeSetup {
     inherited.ifPresent(docker::inheritedPlugin);
     options.enginePlugins().ifPresent(docker::overlayNetworks);
     options.registryConfig().ifPresent(docker::registryConfig);
-    options.metrics().ifPresent(served -> docker.imagePulls(served.figures().pulls()));
+    options.metrics().ifPresent(served -> docker.imagePulls(served.nodeMetrics().pulls()));
     options
         .taskSocket()
         .ifPresent(socket -> docker.decorator(engine -> new TaskSocketEngine(engine, socket)));
     return docker.build();
   }
 
-  private static EngineFactory processEngine(ProcessSetup setup) {
+  private static EngineFactory processEngine(ProcessRuntimeOptions setup) {
     return (_, stateDirectory) ->
         new ProcessEngine(
             new ProcessSettings(

@@ -2,7 +2,7 @@ package dev.swarm.cli.node.dashboard;
 
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.engineapi.http.ErrorReply;
-import dev.swarm.cli.node.engineapi.http.HeadTimeout;
+import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -48,7 +48,7 @@ public final class DashboardServer implements AutoCloseable {
   public static DashboardServer start(
       InetSocketAddress address,
       Optional<TlsFiles> tls,
-      Entrance entrance,
+      AuthMethod authMethod,
       Endpoint daemon,
       IdSource ids,
       Clock clock)
@@ -70,15 +70,17 @@ public final class DashboardServer implements AutoCloseable {
     connector.setHost(address.getAddress().getHostAddress());
     connector.setPort(address.getPort());
     connector.setIdleTimeout(HEAD_MILLIS_MAX);
-    tls.ifPresent(files -> files.keepFor(connector));
+    tls.ifPresent(files -> files.registerWith(connector));
     server.addConnector(connector);
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
-    PageFiles files = new PageFiles();
+    StaticFiles files = new StaticFiles();
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
     // Only signed-in users may keep an idle connection open.
-    Handler inside = new HeadTimeout(new Inside(files, new ApiRelay(daemon)));
-    Door door = new Door(entrance, new Sessions(ids, clock), files, inside);
-    server.setHandler(new Gate(ownNames, door));
+    Handler inside =
+        new IdleTimeoutDisabler(new AuthenticatedHandler(files, new DashboardApiProxy(daemon)));
+    LoginHandler loginHandler =
+        new LoginHandler(authMethod, new LoginSessions(ids, clock), files, inside);
+    server.setHandler(new SecurityFilter(ownNames, loginHandler));
     server.setErrorHandler(new ErrorReply());
     try {
       server.start();

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Issues single-use sign-in links for the dashboard. Only the newest link is valid. Thread-safe.
  */
-public final class OneTimeLinks implements Entrance {
+public final class OneTimeLinks implements AuthMethod {
   static final String PATH = "/enter";
 
   private final IdSource ids;

@@ -19,14 +19,14 @@ public final class Demo {
   private static final String OTHER_USER = "nobody";
   private static final double NANOS_A_SECOND = 1e9;
 
-  private final Narrator narrator;
+  private final DemoPrinter demoPrinter;
   private final Sleeper sleeper;
   private final Optional<Integer> port;
   private final boolean keep;
   private final boolean engines;
   private final List<DemoNode> nodes = new ArrayList<>();
   private final CountDownLatch signalled = new CountDownLatch(1);
-  private Optional<Rack> rack = Optional.empty();
+  private Optional<SimulatedMachines> rack = Optional.empty();
   private boolean ending;
 
   /**
@@ -34,8 +34,12 @@ public final class Demo {
    * @param engines whether to run containers on machines that are simulated with namespaces
    */
   public Demo(
-      Narrator narrator, Sleeper sleeper, Optional<Integer> port, boolean keep, boolean engines) {
-    this.narrator = narrator;
+      DemoPrinter demoPrinter,
+      Sleeper sleeper,
+      Optional<Integer> port,
+      boolean keep,
+      boolean engines) {
+    this.demoPrinter = demoPrinter;
     this.sleeper = sleeper;
     this.port = port;
     this.keep = keep;
@@ -51,16 +55,16 @@ public final class Demo {
     try {
       directory = DemoDirectory.create(root);
     } catch (IOException e) {
-      narrator.lastWord("The demo needs a temporary directory: " + e.getMessage() + "\n");
+      demoPrinter.printAndMute("The demo needs a temporary directory: " + e.getMessage() + "\n");
       return 1;
     }
-    ThisProgram program = ThisProgram.current();
-    Commands commands = new Commands(program, narrator);
-    Thread hook = new Thread(() -> signalled(commands, directory), "swarm-demo-signal");
+    SwarmCommandLines program = SwarmCommandLines.current();
+    ClientCommandRunner clientCommandRunner = new ClientCommandRunner(program, demoPrinter);
+    Thread hook = new Thread(() -> signalled(clientCommandRunner, directory), "swarm-demo-signal");
     Runtime.getRuntime().addShutdownHook(hook);
     Optional<String> failure;
     try {
-      play(program, commands, directory, root);
+      play(program, clientCommandRunner, directory, root);
       failure = Optional.empty();
     } catch (DemoFailure | IOException e) {
       failure = Optional.of(String.valueOf(e.getMessage()));
@@ -71,7 +75,7 @@ public final class Demo {
       // Returning would halt the JVM while the shutdown hook is still running.
       new CountDownLatch(1).await();
     }
-    return end(commands, directory, failure);
+    return end(clientCommandRunner, directory, failure);
   }
 
   private static boolean isRoot() {
@@ -82,16 +86,20 @@ public final class Demo {
     }
   }
 
-  private void play(ThisProgram program, Commands commands, DemoDirectory directory, boolean root)
+  private void play(
+      SwarmCommandLines program,
+      ClientCommandRunner clientCommandRunner,
+      DemoDirectory directory,
+      boolean root)
       throws DemoFailure, IOException, InterruptedException {
     long start = sleeper.nanoTime();
     if (engines) {
-      playWithContainers(program, commands, directory, root);
+      playWithContainers(program, clientCommandRunner, directory, root);
     } else {
-      playWithProcesses(program, commands, directory, root);
+      playWithProcesses(program, clientCommandRunner, directory, root);
     }
     double seconds = (sleeper.nanoTime() - start) / NANOS_A_SECOND;
-    narrator.line(
+    demoPrinter.line(
         String.format(
             Locale.ROOT,
             "%nStopping the daemons and deleting %s. The demo took %.0f s.",
@@ -100,55 +108,71 @@ public final class Demo {
   }
 
   private void playWithProcesses(
-      ThisProgram program, Commands commands, DemoDirectory directory, boolean root)
+      SwarmCommandLines program,
+      ClientCommandRunner clientCommandRunner,
+      DemoDirectory directory,
+      boolean root)
       throws DemoFailure, IOException, InterruptedException {
-    Page page = Page.at(port);
+    DemoPageClient demoPageClient = DemoPageClient.at(port);
     List<String> engine = new ArrayList<>(List.of("--engine", "none", "--runtime", "process"));
     if (root) {
       engine.addAll(List.of("--process-user", OTHER_USER));
     }
-    String address = "127.0.0.1:" + Page.freePort();
+    String address = "127.0.0.1:" + DemoPageClient.freePort();
     DemoNode manager =
         new DemoNode(NAMES.getFirst(), directory.path(), address, engine, words -> words, program);
     List<DemoNode> workers = new ArrayList<>();
     for (String name : NAMES.subList(1, NAMES.size())) {
-      String unused = "127.0.0.1:" + Page.freePort();
+      String unused = "127.0.0.1:" + DemoPageClient.freePort();
       workers.add(new DemoNode(name, directory.path(), unused, engine, words -> words, program));
     }
     keep(manager, workers);
-    narrator.tell(
+    demoPrinter.explain(
         "Starting a swarm of three nodes on this machine: manager0, worker0 and worker1, each a"
             + " daemon",
         "in its own process. Their files and logs are in " + directory.path() + ".");
-    introduce(manager);
-    Path server = directory.webServer(page.port());
-    try (Observer observer = new Observer(manager, sleeper)) {
-      Cluster cluster =
-          new Cluster(manager, workers, address, commands, observer, narrator, sleeper);
-      Story story =
-          new Story(manager, workers, cluster, server, page, commands, observer, narrator, sleeper);
-      story.tell();
+    printSwarmHost(manager);
+    Path server = directory.webServer(demoPageClient.port());
+    try (ClusterPoller clusterPoller = new ClusterPoller(manager, sleeper)) {
+      DemoCluster demoCluster =
+          new DemoCluster(
+              manager, workers, address, clientCommandRunner, clusterPoller, demoPrinter, sleeper);
+      ProcessScenario processScenario =
+          new ProcessScenario(
+              manager,
+              workers,
+              demoCluster,
+              server,
+              demoPageClient,
+              clientCommandRunner,
+              clusterPoller,
+              demoPrinter,
+              sleeper);
+      processScenario.run();
       if (keep) {
-        stay(page.url(), manager);
+        waitForSignal(demoPageClient.url(), manager);
       }
-      story.removeService();
+      processScenario.removeService();
     }
   }
 
   private void playWithContainers(
-      ThisProgram program, Commands commands, DemoDirectory directory, boolean root)
+      SwarmCommandLines program,
+      ClientCommandRunner clientCommandRunner,
+      DemoDirectory directory,
+      boolean root)
       throws DemoFailure, IOException, InterruptedException {
-    List<String> missing = Rack.missing();
+    List<String> missing = SimulatedMachines.missing();
     if (!root || !missing.isEmpty()) {
       throw new DemoFailure(
           "--engine requires root and the Debian packages docker.io, iproute2, nftables, conntrack"
               + " and busybox-static"
               + (missing.isEmpty() ? "" : ": this machine lacks " + String.join(", ", missing)));
     }
-    narrator.tell(
+    demoPrinter.explain(
         "Simulating three machines with network namespaces: manager0, worker0 and worker1,",
         "each with its own Docker Engine. Their files and logs are in " + directory.path() + ".");
-    Rack machines = new Rack(directory.path());
+    SimulatedMachines machines = new SimulatedMachines(directory.path());
     synchronized (nodes) {
       rack = Optional.of(machines);
     }
@@ -170,17 +194,30 @@ public final class Demo {
       machines.startEngine(name);
     }
     DemoNode manager = all.getFirst();
-    introduce(manager);
-    try (Observer observer = new Observer(manager, sleeper)) {
+    printSwarmHost(manager);
+    try (ClusterPoller clusterPoller = new ClusterPoller(manager, sleeper)) {
       String address = machines.address(manager.name()) + ":2377";
-      Cluster cluster =
-          new Cluster(
-              manager, all.subList(1, all.size()), address, commands, observer, narrator, sleeper);
-      new EngineStory(
-              all, cluster, machines, directory.path(), commands, observer, narrator, sleeper)
-          .tell();
+      DemoCluster demoCluster =
+          new DemoCluster(
+              manager,
+              all.subList(1, all.size()),
+              address,
+              clientCommandRunner,
+              clusterPoller,
+              demoPrinter,
+              sleeper);
+      new ContainerScenario(
+              all,
+              demoCluster,
+              machines,
+              directory.path(),
+              clientCommandRunner,
+              clusterPoller,
+              demoPrinter,
+              sleeper)
+          .run();
       if (keep) {
-        stay(
+        waitForSignal(
             "http://" + machines.address(manager.name()) + ":8080 (reachable from the nodes)",
             manager);
       }
@@ -198,13 +235,13 @@ public final class Demo {
     }
   }
 
-  private void introduce(DemoNode manager) {
-    narrator.tell("To query the manager during the demo, run this in another terminal:");
-    narrator.line("\nexport SWARM_HOST=" + manager.host());
+  private void printSwarmHost(DemoNode manager) {
+    demoPrinter.explain("To query the manager during the demo, run this in another terminal:");
+    demoPrinter.line("\nexport SWARM_HOST=" + manager.host());
   }
 
-  private void stay(String page, DemoNode manager) throws InterruptedException {
-    narrator.tell(
+  private void waitForSignal(String page, DemoNode manager) throws InterruptedException {
+    demoPrinter.explain(
         "The swarm keeps running: the page is at " + page + ", the manager at",
         manager.host() + ".",
         "To stop it and remove everything, press Ctrl-C or run: kill "
@@ -213,10 +250,10 @@ public final class Demo {
     new CountDownLatch(1).await();
   }
 
-  private void signalled(Commands commands, DemoDirectory directory) {
+  private void signalled(ClientCommandRunner clientCommandRunner, DemoDirectory directory) {
     signalled.countDown();
-    narrator.lastWord("\nStopping the daemons and their web servers.\n");
-    commands.close();
+    demoPrinter.printAndMute("\nStopping the daemons and their web servers.\n");
+    clientCommandRunner.close();
     try {
       stopNodes();
       directory.delete();
@@ -230,23 +267,24 @@ public final class Demo {
   /**
    * @param failure the reason why the demo failed, in which case the logs are kept
    */
-  private int end(Commands commands, DemoDirectory directory, Optional<String> failure)
+  private int end(
+      ClientCommandRunner clientCommandRunner, DemoDirectory directory, Optional<String> failure)
       throws InterruptedException {
-    commands.close();
+    clientCommandRunner.close();
     List<String> deaths =
-        nodesSoFar().stream().flatMap(node -> node.death().stream()).distinct().toList();
+        nodesSoFar().stream().flatMap(node -> node.exitMessage().stream()).distinct().toList();
     try {
       boolean logs = stopNodes();
       if (failure.isEmpty() || !logs) {
         directory.delete();
       }
-      failure.ifPresent(why -> narrator.trouble("The demo failed: " + why + "."));
+      failure.ifPresent(why -> demoPrinter.error("The demo failed: " + why + "."));
       if (failure.isPresent() && logs) {
-        deaths.stream().filter(death -> !failure.get().equals(death)).forEach(narrator::line);
-        narrator.line("The daemons are stopped; their logs are " + directory.path() + "/*.log.");
+        deaths.stream().filter(death -> !failure.get().equals(death)).forEach(demoPrinter::line);
+        demoPrinter.line("The daemons are stopped; their logs are " + directory.path() + "/*.log.");
       }
     } catch (DemoFailure | IOException e) {
-      narrator.trouble("Cleanup is incomplete: " + e.getMessage());
+      demoPrinter.error("Cleanup is incomplete: " + e.getMessage());
       return 1;
     }
     return failure.isEmpty() ? 0 : 1;
@@ -260,7 +298,7 @@ public final class Demo {
 
   /** Stops all nodes, and returns whether any daemon had been started. */
   private boolean stopNodes() throws DemoFailure, IOException, InterruptedException {
-    Optional<Rack> machines;
+    Optional<SimulatedMachines> machines;
     synchronized (nodes) {
       ending = true;
       machines = rack;
@@ -269,10 +307,10 @@ public final class Demo {
       machines.get().takeDown();
     }
     List<DemoNode> all = nodesSoFar();
-    all.forEach(DemoNode::beginEnd);
+    all.forEach(DemoNode::requestStop);
     boolean any = false;
     for (DemoNode node : all) {
-      any |= node.end();
+      any |= node.awaitStop();
     }
     return any;
   }

@@ -36,7 +36,7 @@ final class DemoNode {
       String listen,
       List<String> engine,
       UnaryOperator<List<String>> place,
-      ThisProgram program) {
+      SwarmCommandLines program) {
     this.name = name;
     this.directory = directory;
     List<String> arguments = new ArrayList<>();
@@ -115,20 +115,20 @@ final class DemoNode {
    * @throws DemoFailure if the daemon has exited; the message includes its last log line
    */
   void requireAlive() throws DemoFailure {
-    Optional<String> death = death();
+    Optional<String> death = exitMessage();
     if (death.isPresent()) {
       throw new DemoFailure(death.get());
     }
   }
 
   /** Returns a message with the daemon's exit code and last log line, if the daemon has exited. */
-  synchronized Optional<String> death() {
+  synchronized Optional<String> exitMessage() {
     return daemon == null || daemon.isAlive()
         ? Optional.empty()
-        : Optional.of(name + "'s daemon exited with code " + daemon.exitValue() + lastWords());
+        : Optional.of(name + "'s daemon exited with code " + daemon.exitValue() + lastLogLine());
   }
 
-  private String lastWords() {
+  private String lastLogLine() {
     try {
       List<String> lines = Files.readAllLines(log());
       return lines.isEmpty() ? "" : ": " + lines.getLast();
@@ -166,7 +166,7 @@ final class DemoNode {
   }
 
   /** Sends SIGTERM to the daemon, if any, and prevents further starts. */
-  synchronized void beginEnd() {
+  synchronized void requestStop() {
     closed = true;
     if (daemon != null) {
       daemon.destroy();
@@ -178,7 +178,7 @@ final class DemoNode {
    *
    * @return whether a daemon was ever started
    */
-  boolean end() throws DemoFailure, InterruptedException {
+  boolean awaitStop() throws DemoFailure, InterruptedException {
     Process process;
     synchronized (this) {
       process = daemon;

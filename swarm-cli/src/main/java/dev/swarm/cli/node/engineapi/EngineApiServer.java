@@ -2,17 +2,17 @@ package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiHandler;
 import dev.swarm.cli.node.engineapi.http.ErrorReply;
-import dev.swarm.cli.node.engineapi.http.HeadTimeout;
+import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
-import dev.swarm.cli.node.engineapi.proxy.Versions;
-import dev.swarm.cli.node.engineapi.proxy.WithoutEngine;
+import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.node.engineapi.proxy.NoEngineHandler;
 import dev.swarm.cli.node.engineapi.routes.LocalMembership;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
-import dev.swarm.cli.node.engineapi.routes.SwarmEventReader;
-import dev.swarm.cli.node.engineapi.routes.SwarmEvents;
+import dev.swarm.cli.node.engineapi.routes.SwarmEventConverter;
+import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -82,28 +82,33 @@ public final class EngineApiServer implements AutoCloseable {
    * @param sockets unix sockets, mode 0660
    * @param taskSocket a unix socket that serves only Docker's routes; the caller sets its mode
    */
-  public record Listen(List<Path> sockets, List<Tcp> tcp, Optional<Path> taskSocket) {
-    public Listen {
+  public record ListenAddresses(
+      List<Path> sockets, List<TcpListenAddress> tcp, Optional<Path> taskSocket) {
+    public ListenAddresses {
       sockets = List.copyOf(sockets);
       tcp = List.copyOf(tcp);
     }
 
-    public Listen(List<Path> sockets, List<Tcp> tcp) {
+    public ListenAddresses(List<Path> sockets, List<TcpListenAddress> tcp) {
       this(sockets, tcp, Optional.empty());
     }
 
-    public Listen withTaskSocket(Path socket) {
-      return new Listen(sockets, tcp, Optional.of(socket));
+    public ListenAddresses withTaskSocket(Path socket) {
+      return new ListenAddresses(sockets, tcp, Optional.of(socket));
     }
 
-    private List<String> open() {
-      return tcp.stream().filter(Tcp::isOpenToStrangers).map(Tcp::hostAndPort).toList();
+    private List<String> exposedAddresses() {
+      return tcp.stream()
+          .filter(TcpListenAddress::isExposedWithoutTls)
+          .map(TcpListenAddress::hostAndPort)
+          .toList();
     }
 
     @Override
     public String toString() {
       return Stream.concat(
-              sockets.stream().map(path -> "unix://" + path), tcp.stream().map(Tcp::toString))
+              sockets.stream().map(path -> "unix://" + path),
+              tcp.stream().map(TcpListenAddress::toString))
           .collect(Collectors.joining(", "));
     }
   }
@@ -114,8 +119,8 @@ public final class EngineApiServer implements AutoCloseable {
    * @param address must be resolved; port 0 selects a free port
    * @param tls if empty, clients are not authenticated
    */
-  public record Tcp(InetSocketAddress address, Optional<TlsFiles> tls) {
-    private boolean isOpenToStrangers() {
+  public record TcpListenAddress(InetSocketAddress address, Optional<TlsFiles> tls) {
+    private boolean isExposedWithoutTls() {
       return tls.isEmpty() && !address.getAddress().isLoopbackAddress();
     }
 
@@ -137,39 +142,50 @@ public final class EngineApiServer implements AutoCloseable {
    * @throws IOException with a message for the operator
    */
   public static EngineApiServer start(
-      Listen listen,
+      ListenAddresses listenAddresses,
       ServerIdentity identity,
       LocalMembership node,
       Supplier<Channel> leader,
       IdSource ids,
       Clock clock,
-      Optional<InnerEngine> engine)
+      Optional<LocalEngineClient> engine)
       throws IOException {
     Server server = new Server(new VirtualThreadPool());
     Context.CancellableContext serving = Context.ROOT.withCancellation();
     List<SocketFile> files =
-        listen.sockets().stream().map(path -> new SocketFile(path, "--host")).toList();
+        listenAddresses.sockets().stream().map(path -> new SocketFile(path, "--host")).toList();
     for (SocketFile file : files) {
       file.makeWay();
       server.addConnector(unixConnector(server, file.path()));
     }
-    for (Tcp tcp : listen.tcp()) {
-      server.addConnector(tcpConnector(server, tcp));
+    for (TcpListenAddress tcpListenAddress : listenAddresses.tcp()) {
+      server.addConnector(tcpConnector(server, tcpListenAddress));
     }
-    Optional<Connector> tasks = listen.taskSocket().map(path -> unixConnector(server, path));
+    Optional<Connector> tasks =
+        listenAddresses.taskSocket().map(path -> unixConnector(server, path));
     tasks.ifPresent(server::addConnector);
-    Handler elsewhere = engine.map(InnerEngine::passThrough).orElseGet(WithoutEngine::new);
-    Versions versions = new Versions(identity, engine);
+    Handler elsewhere = engine.map(LocalEngineClient::passThrough).orElseGet(NoEngineHandler::new);
+    AdvertisedApiVersions advertisedApiVersions = new AdvertisedApiVersions(identity, engine);
     engine.ifPresent(inner -> inner.startWith(server));
-    SwarmEvents events =
-        new SwarmEvents(node, leader, new SwarmEventReader(clock), serving, server.getScheduler());
+    SwarmEventWatcher events =
+        new SwarmEventWatcher(
+            node, leader, new SwarmEventConverter(clock), serving, server.getScheduler());
     List<Route> routes =
-        RouteTable.of(versions, node, leader, ids, events, clock, listen.open(), serving);
+        RouteTable.of(
+            advertisedApiVersions,
+            node,
+            leader,
+            ids,
+            events,
+            clock,
+            listenAddresses.exposedAddresses(),
+            serving);
     List<Route> dockerRoutes = routes.stream().filter(route -> !route.isExtension()).toList();
     Function<Connector, List<Route>> served =
         connector -> tasks.equals(Optional.of(connector)) ? dockerRoutes : routes;
     server.setHandler(
-        new HeadTimeout(new ApiHandler(identity, versions::advertised, served, elsewhere)));
+        new IdleTimeoutDisabler(
+            new ApiHandler(identity, advertisedApiVersions::advertised, served, elsewhere)));
     server.setErrorHandler(new ErrorReply());
     EngineApiServer running = new EngineApiServer(server, serving, routes);
     try {
@@ -177,11 +193,11 @@ public final class EngineApiServer implements AutoCloseable {
       for (SocketFile file : files) {
         file.restrict();
       }
-      events.attend();
+      events.ensureWatching();
       return running;
     } catch (Exception e) {
       running.close();
-      throw new IOException("cannot listen on " + listen + ": " + e.getMessage(), e);
+      throw new IOException("cannot listen on " + listenAddresses + ": " + e.getMessage(), e);
     }
   }
 
@@ -244,27 +260,28 @@ public final class EngineApiServer implements AutoCloseable {
     return connector;
   }
 
-  private static Connector tcpConnector(Server server, Tcp tcp) throws IOException {
-    if (tcp.isOpenToStrangers()) {
+  private static Connector tcpConnector(Server server, TcpListenAddress tcpListenAddress)
+      throws IOException {
+    if (tcpListenAddress.isExposedWithoutTls()) {
       LOG.warn(
           "{} has neither TLS nor a password: anyone who can reach it has root access to this"
               + " machine",
-          tcp);
-    } else if (tcp.tls().isEmpty()) {
+          tcpListenAddress);
+    } else if (tcpListenAddress.tls().isEmpty()) {
       LOG.warn(
           "{} has neither TLS nor a password: any local user or process that can reach it has root"
               + " access to this machine; use a unix socket to restrict access",
-          tcp);
+          tcpListenAddress);
     }
     ConnectionFactory[] factories =
-        tcp.tls().isPresent()
-            ? AbstractConnectionFactory.getFactories(tcp.tls().get().open(), http())
+        tcpListenAddress.tls().isPresent()
+            ? AbstractConnectionFactory.getFactories(tcpListenAddress.tls().get().open(), http())
             : new ConnectionFactory[] {http()};
     var connector = new ServerConnector(server, SELECTORS, SELECTORS, factories);
-    connector.setHost(tcp.address().getAddress().getHostAddress());
-    connector.setPort(tcp.address().getPort());
+    connector.setHost(tcpListenAddress.address().getAddress().getHostAddress());
+    connector.setPort(tcpListenAddress.address().getPort());
     connector.setIdleTimeout(HEAD_MILLIS_MAX);
-    tcp.tls().ifPresent(files -> files.keepFor(connector));
+    tcpListenAddress.tls().ifPresent(files -> files.registerWith(connector));
     server.addBean(new NetworkConnectionLimit(TCP_CONNECTIONS_MAX, connector));
     return connector;
   }

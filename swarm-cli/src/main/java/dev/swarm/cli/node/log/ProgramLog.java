@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * equivalent XML configuration would load 600 more classes at every start.
  */
 public final class ProgramLog extends ContextAwareBase implements Configurator {
-  private static final String OURS = "dev.swarm";
+  private static final String SWARM_LOGGER = "dev.swarm";
 
   /** Installs the configuration, unless Logback has a configuration file, as in tests. */
   @Override
@@ -33,13 +33,13 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
    * Configures {@code context} to log Swarm's messages from INFO up, and libraries' from WARN up.
    */
   public static void install(LoggerContext context) {
-    var libraries = new LibraryLines();
+    var libraries = new LibraryLogFilter();
     libraries.setContext(context);
     libraries.start();
     context.addTurboFilter(libraries);
 
     var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
-    encoder.setLayout(new LineLayout());
+    encoder.setLayout(new LogLineLayout());
     var stderr = new ConsoleAppender<ILoggingEvent>();
     stderr.setContext(context);
     stderr.setTarget("System.err");
@@ -49,7 +49,7 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     root.addAppender(stderr);
-    context.getLogger(OURS).setLevel(Level.INFO);
+    context.getLogger(SWARM_LOGGER).setLevel(Level.INFO);
   }
 
   /**
@@ -58,7 +58,7 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
    * @param level a value of {@code --log-level}
    */
   public static void setLevel(String level) {
-    if (LoggerFactory.getLogger(OURS) instanceof Logger ours) {
+    if (LoggerFactory.getLogger(SWARM_LOGGER) instanceof Logger ours) {
       ours.setLevel(Level.toLevel(level));
     }
   }

@@ -53,7 +53,7 @@ public final class MetricsServer implements AutoCloseable {
     connector.setIdleTimeout(IDLE_MILLIS_MAX);
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
     server.addConnector(connector);
-    server.setHandler(new Figures(metrics));
+    server.setHandler(new ScrapeHandler(metrics));
     MetricsServer started = new MetricsServer(server, connector);
     try {
       server.start();
@@ -80,10 +80,10 @@ public final class MetricsServer implements AutoCloseable {
     return connector.getLocalPort();
   }
 
-  private static final class Figures extends Handler.Abstract {
+  private static final class ScrapeHandler extends Handler.Abstract {
     private final NodeMetrics metrics;
 
-    private Figures(NodeMetrics metrics) {
+    private ScrapeHandler(NodeMetrics metrics) {
       this.metrics = metrics;
     }
 

@@ -43,7 +43,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final Measures manager;
   private final MultiGauge info;
   private final Optional<ServiceGauges> services;
-  private volatile Supplier<Place> place = () -> Place.NOWHERE;
+  private volatile Supplier<NodeMembership> membership = () -> NodeMembership.NONE;
 
   /**
    * A node's current swarm membership.
@@ -52,8 +52,8 @@ public final class NodeMetrics implements AutoCloseable {
    * @param node the node ID; empty outside a swarm
    * @param manager the local manager, if it is running
    */
-  public record Place(String swarm, String node, Optional<Manager> manager) {
-    public static final Place NOWHERE = new Place("", "", Optional.empty());
+  public record NodeMembership(String swarm, String node, Optional<Manager> manager) {
+    public static final NodeMembership NONE = new NodeMembership("", "", Optional.empty());
   }
 
   /** Creates metrics without the per-service gauges. */
@@ -65,7 +65,7 @@ public final class NodeMetrics implements AutoCloseable {
    * @param serviceNames whether to add gauges that are labelled with service names
    */
   public NodeMetrics(boolean serviceNames) {
-    registry.config().namingConvention(new StockNames());
+    registry.config().namingConvention(new DockerNamingConvention());
     services = serviceNames ? Optional.of(new ServiceGauges(registry)) : Optional.empty();
     for (var binder :
         List.of(
@@ -76,11 +76,11 @@ public final class NodeMetrics implements AutoCloseable {
             new ProcessorMetrics(),
             new UptimeMetrics(),
             new FileDescriptorMetrics(),
-            new ClusterGauges(() -> place.get().manager()))) {
+            new ClusterGauges(() -> membership.get().manager()))) {
       binder.bindTo(registry);
     }
     manager = new MicrometerMeasures(registry);
-    Gauge.builder("swarm.node.manager", () -> place.get().manager().isPresent() ? 1 : 0)
+    Gauge.builder("swarm.node.manager", () -> membership.get().manager().isPresent() ? 1 : 0)
         .description("Whether this node is a manager or not")
         .register(registry);
     info =
@@ -92,7 +92,7 @@ public final class NodeMetrics implements AutoCloseable {
   /**
    * Keeps the {@code _total} suffix of gauge names, as Docker Engine does. Micrometer strips it.
    */
-  private static final class StockNames extends PrometheusNamingConvention {
+  private static final class DockerNamingConvention extends PrometheusNamingConvention {
     @Override
     public String name(String name, Meter.Type type, @Nullable String unit) {
       return type == Meter.Type.GAUGE && name.endsWith(".total")
@@ -102,8 +102,8 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Sets the supplier of the membership that the metrics describe. */
-  public void watch(Supplier<Place> node) {
-    place = node;
+  public void watch(Supplier<NodeMembership> node) {
+    membership = node;
   }
 
   /** Returns the recorder for the local manager's metrics. */
@@ -123,18 +123,20 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Returns a request log that records the duration of Engine API requests. */
   public RequestLog requests() {
-    return this::answered;
+    return this::recordRequest;
   }
 
   // Labels by route pattern, because paths contain an unlimited number of object names.
-  private void answered(Request request, Response response) {
+  private void recordRequest(Request request, Response response) {
     String route =
-        request.getAttribute(Route.OF_REQUEST) instanceof Route known ? known.path() : "engine";
+        request.getAttribute(Route.REQUEST_ATTRIBUTE) instanceof Route known
+            ? known.path()
+            : "engine";
     Timer.builder("swarm.api.requests")
         .description("Duration of Engine API requests, until the response is complete")
         .tags(
             Tags.of(
-                "method", Methods.known(request.getMethod()),
+                "method", HttpMethodLabels.known(request.getMethod()),
                 "route", route,
                 "status", String.valueOf(response.getStatus())))
         .register(registry)
@@ -143,7 +145,7 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Returns all metrics in the Prometheus text format. */
   String scrape() {
-    Place now = place.get();
+    NodeMembership now = membership.get();
     info.register(
         now.node().isEmpty()
             ? List.of()

@@ -5,7 +5,7 @@ import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_EXPECT;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_PEERS;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_SECRET_FILE;
 
-import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.bootstrap.SharedSecret;
@@ -33,33 +33,33 @@ final class BootstrapFlags {
   /**
    * @throws IllegalArgumentException if a flag is invalid
    */
-  static Optional<BootstrapOptions> parse(Settings settings) {
-    String expect = settings.text(BOOTSTRAP_EXPECT);
-    List<String> peers = settings.list(BOOTSTRAP_PEERS);
-    String file = settings.text(BOOTSTRAP_SECRET_FILE);
+  static Optional<BootstrapOptions> parse(DaemonSettings daemonSettings) {
+    String expect = daemonSettings.text(BOOTSTRAP_EXPECT);
+    List<String> peers = daemonSettings.list(BOOTSTRAP_PEERS);
+    String file = daemonSettings.text(BOOTSTRAP_SECRET_FILE);
     if (expect.isEmpty() && peers.isEmpty() && file.isEmpty()) {
       return Optional.empty();
     }
     if (peers.isEmpty()) {
-      throw wrong(
+      throw invalid(
           "--bootstrap-expect and --bootstrap-secret-file need --bootstrap-peers, the addresses of"
               + " all peers including this machine");
     }
     if (file.isEmpty()) {
-      throw wrong(
+      throw invalid(
           "--bootstrap-peers needs --bootstrap-secret-file, which the peers use to authenticate"
               + " each other");
     }
     List<HostPort> places = peers.stream().map(BootstrapFlags::peer).toList();
     if (new HashSet<>(places).size() < places.size()) {
-      throw wrong("--bootstrap-peers lists the same peer twice");
+      throw invalid("--bootstrap-peers lists the same peer twice");
     }
     return Optional.of(
         new BootstrapOptions(
             expected(expect, places.size()),
             places,
             secret(Path.of(file)),
-            listen(settings.text(BOOTSTRAP_ADDR))));
+            listen(daemonSettings.text(BOOTSTRAP_ADDR))));
   }
 
   private static HostPort peer(String text) {
@@ -69,9 +69,9 @@ final class BootstrapFlags {
         return peer;
       }
     } catch (IllegalArgumentException e) {
-      throw wrong("--bootstrap-peers: '" + HostPort.excerpt(text) + "' " + e.getMessage());
+      throw invalid("--bootstrap-peers: '" + HostPort.excerpt(text) + "' " + e.getMessage());
     }
-    throw wrong("--bootstrap-peers: '" + text + "' has no host name or IP address");
+    throw invalid("--bootstrap-peers: '" + text + "' has no host name or IP address");
   }
 
   /**
@@ -81,7 +81,7 @@ final class BootstrapFlags {
     int least = peers / 2 + 1;
     int expected = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
     if (expected < least || expected > peers) {
-      throw wrong(
+      throw invalid(
           "--bootstrap-expect (how many of the %d peers in --bootstrap-peers are required to"
                   .formatted(peers)
               + " initialize a swarm) must be from %d to %d, not %s"
@@ -94,12 +94,12 @@ final class BootstrapFlags {
     String flag = "--bootstrap-secret-file " + file;
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
-        throw wrong(flag + " is world-readable: run 'chmod 600' on it");
+        throw invalid(flag + " is world-readable: run 'chmod 600' on it");
       }
       return new SharedSecret(TextFiles.read(file, SECRET_BYTES_MAX).strip());
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + " cannot be read: " + Reason.of(e), e);
-    } catch (SharedSecret.TooShort e) {
+    } catch (SharedSecret.TooShortException e) {
       throw new IllegalArgumentException(flag + " " + e.getMessage(), e);
     }
   }
@@ -114,7 +114,7 @@ final class BootstrapFlags {
     }
   }
 
-  private static IllegalArgumentException wrong(String sentence) {
+  private static IllegalArgumentException invalid(String sentence) {
     return new IllegalArgumentException(sentence);
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
-import dev.swarm.cli.node.engineapi.EngineApiServer.Listen;
+import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskSocket;
 import java.net.InetSocketAddress;
@@ -26,27 +26,27 @@ import org.jspecify.annotations.Nullable;
  */
 public record DaemonOptions(
     Path dataDir,
-    Listen listen,
+    ListenAddresses listen,
     Optional<Path> engine,
     Optional<Path> enginePlugins,
     boolean servesTasks,
     Optional<Path> registryConfig,
     boolean gossips,
     boolean publishesIpv6,
-    Optional<ProcessSetup> processes,
+    Optional<ProcessRuntimeOptions> processes,
     String listenAddr,
     String defaultAdvertiseAddr,
     String hostname,
-    Optional<ServedMetrics> metrics,
+    Optional<MetricsEndpoint> metrics,
     Optional<DashboardOptions> dashboard,
     Optional<BootstrapOptions> bootstrap) {
   /** The settings of the metrics endpoint. Validating the options does not create the metrics. */
-  public static final class ServedMetrics {
+  public static final class MetricsEndpoint {
     private final InetSocketAddress address;
     private final boolean serviceNames;
-    private @Nullable NodeMetrics figures;
+    private @Nullable NodeMetrics nodeMetrics;
 
-    ServedMetrics(InetSocketAddress address, boolean serviceNames) {
+    MetricsEndpoint(InetSocketAddress address, boolean serviceNames) {
       this.address = address;
       this.serviceNames = serviceNames;
     }
@@ -56,11 +56,11 @@ public record DaemonOptions(
     }
 
     /** Returns the metrics. The first call creates them. */
-    public synchronized NodeMetrics figures() {
-      if (figures == null) {
-        figures = new NodeMetrics(serviceNames);
+    public synchronized NodeMetrics nodeMetrics() {
+      if (nodeMetrics == null) {
+        nodeMetrics = new NodeMetrics(serviceNames);
       }
-      return figures;
+      return nodeMetrics;
     }
   }
 

@@ -7,7 +7,7 @@ import static dev.swarm.cli.config.DaemonOption.DASHBOARD_TLS_CERT;
 import static dev.swarm.cli.config.DaemonOption.DASHBOARD_TLS_KEY;
 
 import dev.swarm.cli.config.DaemonOption;
-import dev.swarm.cli.config.Settings;
+import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.core.net.HostPort;
 import java.net.InetAddress;
@@ -30,13 +30,13 @@ import java.util.function.Predicate;
  * @param password the password file
  */
 record DashboardFlags(String address, String cert, String key, String ca, String password) {
-  static DashboardFlags of(Settings settings) {
+  static DashboardFlags of(DaemonSettings daemonSettings) {
     return new DashboardFlags(
-        settings.text(DASHBOARD_ADDR),
-        settings.text(DASHBOARD_TLS_CERT),
-        settings.text(DASHBOARD_TLS_KEY),
-        settings.text(DASHBOARD_TLS_CA_CERT),
-        settings.text(DASHBOARD_PASSWORD_FILE));
+        daemonSettings.text(DASHBOARD_ADDR),
+        daemonSettings.text(DASHBOARD_TLS_CERT),
+        daemonSettings.text(DASHBOARD_TLS_KEY),
+        daemonSettings.text(DASHBOARD_TLS_CA_CERT),
+        daemonSettings.text(DASHBOARD_PASSWORD_FILE));
   }
 
   /**

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.node.dashboard.AuthMethod;
 import dev.swarm.cli.node.dashboard.DashboardServer;
-import dev.swarm.cli.node.dashboard.Entrance;
-import dev.swarm.cli.node.dashboard.Password;
+import dev.swarm.cli.node.dashboard.PasswordAuth;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
@@ -33,9 +33,11 @@ public record DashboardOptions(
   }
 
   public DashboardServer start(IdSource ids, Clock clock) throws IOException {
-    Entrance entrance =
-        password.isPresent() ? Password.read(password.get(), clock) : new Entrance.Certificate();
+    AuthMethod authMethod =
+        password.isPresent()
+            ? PasswordAuth.read(password.get(), clock)
+            : new AuthMethod.Certificate();
     return DashboardServer.start(
-        address, Optional.of(tls), entrance, new Endpoint.Unix(socket), ids, clock);
+        address, Optional.of(tls), authMethod, new Endpoint.Unix(socket), ids, clock);
   }
 }

@@ -37,13 +37,13 @@ final class ContainerMounts {
   private static final int S_IFMT = 0170000;
   private static final int S_IFSOCK = 0140000;
 
-  private static final Function SYSCALL = new Function("syscall", 1);
-  private static final Function OPEN = new Function("open", 2);
-  private static final Function CLOSE = new Function("close");
-  private static final Function UNSHARE = new Function("unshare");
-  private static final Function SETNS = new Function("setns");
-  private static final Function UMOUNT = new Function("umount2");
-  private static final Function MOUNT = new Function("mount");
+  private static final LibcFunction SYSCALL = new LibcFunction("syscall", 1);
+  private static final LibcFunction OPEN = new LibcFunction("open", 2);
+  private static final LibcFunction CLOSE = new LibcFunction("close");
+  private static final LibcFunction UNSHARE = new LibcFunction("unshare");
+  private static final LibcFunction SETNS = new LibcFunction("setns");
+  private static final LibcFunction UMOUNT = new LibcFunction("umount2");
+  private static final LibcFunction MOUNT = new LibcFunction("mount");
 
   private ContainerMounts() {}
 
@@ -119,7 +119,7 @@ final class ContainerMounts {
   }
 
   /** A C library function with up to six integer or pointer arguments that sets errno. */
-  private static final class Function {
+  private static final class LibcFunction {
     private static final int ARGUMENTS = 6;
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final long ERRNO =
@@ -128,12 +128,12 @@ final class ContainerMounts {
     private final String name;
     private final MethodHandle handle;
 
-    Function(String name) {
+    LibcFunction(String name) {
       this(name, ARGUMENTS);
     }
 
     @SuppressWarnings("restricted")
-    Function(String name, int firstVariadic) {
+    LibcFunction(String name, int firstVariadic) {
       MemoryLayout[] arguments = new MemoryLayout[ARGUMENTS];
       Arrays.fill(arguments, ValueLayout.JAVA_LONG);
       Linker linker = Linker.nativeLinker();

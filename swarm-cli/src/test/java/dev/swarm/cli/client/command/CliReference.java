@@ -23,9 +23,9 @@ final class CliReference {
 
   static String markdown() {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    for (Catalog.Subject subject : Catalog.SUBJECTS) {
-      page.append("\n## ").append(subject.title()).append('\n');
-      for (String word : subject.words()) {
+    for (CommandCatalog.HelpSection helpSection : CommandCatalog.HELP_SECTIONS) {
+      page.append("\n## ").append(helpSection.title()).append('\n');
+      for (String word : helpSection.words()) {
         Manual.commands().stream()
             .filter(command -> (command.path() + " ").startsWith(word + " "))
             .forEach(command -> append(page, command));

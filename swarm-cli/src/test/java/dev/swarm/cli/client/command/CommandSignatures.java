@@ -18,14 +18,14 @@ public final class CommandSignatures {
 
   public static SortedSet<String> current() {
     SortedSet<String> lines = new TreeSet<>();
-    for (String path : Catalog.PATHS) {
-      Command command = Catalog.get(path);
-      IntStream.rangeClosed(command.least(), Math.min(command.most(), OPERANDS_LISTED))
+    for (String path : CommandCatalog.PATHS) {
+      Command command = CommandCatalog.get(path);
+      IntStream.rangeClosed(command.minOperands(), Math.min(command.maxOperands(), OPERANDS_LISTED))
           .forEach(count -> lines.add(path + " with " + count + " operands"));
       command.flags().forEach(flag -> lines.addAll(of(path, flag)));
       for (String alias : ALIASES) {
         String other = path.replaceFirst("[^ ]+$", alias);
-        Catalog.find(other).ifPresent(found -> lines.add(other + " is " + found.path()));
+        CommandCatalog.find(other).ifPresent(found -> lines.add(other + " is " + found.path()));
       }
     }
     return lines;

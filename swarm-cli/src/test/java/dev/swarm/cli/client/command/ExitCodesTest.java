@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class ExitCodesTest {
 
   static Stream<Arguments> amounts() {
     return Stream.of("service create", "init")
-        .map(Catalog::get)
+        .map(CommandCatalog::get)
         .flatMap(
             command ->
                 command.flags().stream()
@@ -54,7 +54,7 @@ class ExitCodesTest {
       line.add("bb");
     }
     Outcome outcome =
-        new CommandRun(folder, request -> FakeDaemon.error(503, "not asked"))
+        new CommandRunner(folder, request -> FakeDaemon.error(503, "not asked"))
             .run(line.toArray(String[]::new));
     assertEquals(125, outcome.code(), outcome.err());
     assertTrue(outcome.err().startsWith("swarm: " + flag.display() + " takes "), outcome.err());
@@ -136,7 +136,8 @@ class ExitCodesTest {
       })
   void invalidCommandLineExitsWithSameCodeAsDockerCli(int code, String line) throws IOException {
     Outcome outcome =
-        new CommandRun(folder, request -> FakeDaemon.error(503, "not asked")).run(line.split(" "));
+        new CommandRunner(folder, request -> FakeDaemon.error(503, "not asked"))
+            .run(line.split(" "));
     assertEquals(code, outcome.code(), outcome.err());
     assertFalse(outcome.err().isBlank());
     assertEquals("", outcome.changes());

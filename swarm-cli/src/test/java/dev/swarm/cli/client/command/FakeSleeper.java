@@ -13,7 +13,7 @@ final class FakeSleeper implements Sleeper {
   }
 
   @Override
-  public void rest(Duration duration) {
+  public void sleep(Duration duration) {
     nanos += duration.toNanos();
   }
 }

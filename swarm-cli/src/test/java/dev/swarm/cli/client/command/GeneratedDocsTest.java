@@ -44,7 +44,7 @@ class GeneratedDocsTest {
     String page = Files.readString(FLAGS);
     for (Row row : rows(page.substring(0, page.indexOf("## Commands of the docker CLI only")))) {
       List<String> offered =
-          Catalog.get(row.command().replaceFirst("^swarm ", "")).flags().stream()
+          CommandCatalog.get(row.command().replaceFirst("^swarm ", "")).flags().stream()
               .map(Flag::display)
               .toList();
       assertEquals(

@@ -2,11 +2,11 @@ package dev.swarm.cli.e2e.embedding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +21,14 @@ final class EmbeddedManagerIT {
 
   @Test
   void dockerEngineJoinsAndReachesAContainerOnTheEmbeddedNode() throws IOException {
-    try (Lab lab = Lab.open("embedded-manager")) {
-      Host embedded = lab.host("manager0");
-      Host stock = lab.host("stock0");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("embedded-manager")) {
+      Host embedded = testEnvironment.host("manager0");
+      Host stock = testEnvironment.host("stock0");
       embedded.engine().start();
       Path log = embedded.log("embedded");
       Files.deleteIfExists(log);
       embedded.start(
-          Jvm.command(
+          JavaCommand.command(
               System.getProperty("java.class.path"),
               EmbeddedDockerManager.class.getName(),
               embedded.disk().toString(),
@@ -38,14 +38,14 @@ final class EmbeddedManagerIT {
           log);
       stock.engine().start();
       Path token = embedded.disk().resolve("token");
-      Until.holds("the swarm is initialized", LIMIT, () -> Files.exists(token));
+      Poller.await("the swarm is initialized", LIMIT, () -> Files.exists(token));
 
-      Output joined =
+      CommandResult joined =
           stock.docker(
               "swarm", "join", "--token", Files.readString(token), embedded.address() + ":2377");
 
       assertEquals("This node joined a swarm as a worker.", joined.line());
-      Until.holds(
+      Poller.await(
           "the services run",
           LIMIT,
           () -> Files.readString(log).contains(EmbeddedDockerManager.DEPLOYED));
@@ -55,12 +55,12 @@ final class EmbeddedManagerIT {
   }
 
   private static void awaitPage(Host from, String url) {
-    Until.holds(
+    Poller.await(
         from + " gets " + url,
         LIMIT,
         () -> {
           String caller = from.docker("ps", "-q", "--filter", "name=caller").line();
-          Output page =
+          CommandResult page =
               from.docker("exec", caller, "busybox", "timeout", "5", "wget", "-q", "-O", "-", url);
           return page.line().equals("secret page");
         });

@@ -2,9 +2,9 @@ package dev.swarm.cli.e2e.embedding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.e2e.lab.Journal;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.node.WorkerNode;
 import java.io.IOException;
@@ -22,13 +22,13 @@ final class EmbeddedWorkerIT {
   @Test
   void joinsTheDaemonAndServesTasksAndLogs(@TempDir Path directory) throws IOException {
     Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
-    Journal journal = Journal.of("embedded-worker", records.resolve("embedded-worker"));
+    ScenarioLog scenarioLog = ScenarioLog.of("embedded-worker", records.resolve("embedded-worker"));
     SimpleEngine.Body logImage =
         task -> {
           task.log("running " + task.task().getSpec().getContainer().getImage());
           new CountDownLatch(1).await();
         };
-    try (LoopbackNode daemon = new LoopbackNode("daemon", directory, journal);
+    try (LoopbackNode daemon = new LoopbackNode("daemon", directory, scenarioLog);
         SimpleEngine engine = SimpleEngine.of("container", logImage);
         WorkerNode worker =
             WorkerNode.builder(directory.resolve("w"))
@@ -40,7 +40,7 @@ final class EmbeddedWorkerIT {
       worker.join(daemon.swarm("join-token", "-q", "worker").line(), daemon.address());
 
       daemon.swarm("service", "create", "-d", "--no-resolve-image", "--name", "web", "app:1").ok();
-      Until.holds(
+      Poller.await(
           "the task's log reaches the daemon",
           LIMIT,
           () ->
@@ -51,7 +51,7 @@ final class EmbeddedWorkerIT {
 
       String id = worker.id();
       worker.leave(false);
-      Until.holds(
+      Poller.await(
           "the worker is down",
           LIMIT,
           () -> daemon.ask("nodes", id).at("/Status/State").asText().equals("down"));

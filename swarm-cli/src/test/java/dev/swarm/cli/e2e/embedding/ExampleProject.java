@@ -1,6 +1,6 @@
 package dev.swarm.cli.e2e.embedding;
 
-import dev.swarm.cli.e2e.lab.Programs;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
@@ -59,7 +59,7 @@ final class ExampleProject {
     for (Path file : files(sources, "(?!(.*/)?target/).*")) {
       copy(sources.resolve(file), project.resolve(file));
     }
-    Programs.run(
+    ExternalCommands.run(
             List.of(
                 "mvn",
                 "-B",
@@ -85,7 +85,7 @@ final class ExampleProject {
   }
 
   List<String> command(String module, String... mainClassAndArguments) throws IOException {
-    return Jvm.command(classPath(module), mainClassAndArguments);
+    return JavaCommand.command(classPath(module), mainClassAndArguments);
   }
 
   private static void linkThirdPartyArtifacts(Path repository) throws IOException {

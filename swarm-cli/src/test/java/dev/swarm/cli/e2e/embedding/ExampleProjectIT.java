@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
-import dev.swarm.cli.e2e.lab.Programs;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class ExampleProjectIT {
     String address = "127.0.0.1:" + LoopbackNode.freePort();
 
     List<String> printed =
-        Programs.run(
+        ExternalCommands.run(
                 project.command("cluster", "TwoNodes", data.toString(), address), Map.of(), LIMIT)
             .ok()
             .lines()

@@ -16,7 +16,7 @@ public final class DebianPackage {
 
   /** Returns the package file. If there is none, the test is skipped, or fails in CI. */
   public static Path file() throws IOException {
-    Path build = Daemon.program().resolve("../../..").normalize();
+    Path build = DaemonProcess.program().resolve("../../..").normalize();
     try (Stream<Path> files = Files.list(build)) {
       List<Path> packages = files.filter(file -> file.toString().endsWith(".deb")).toList();
       boolean mustBeThere = Boolean.parseBoolean(System.getenv("CI"));
@@ -27,7 +27,7 @@ public final class DebianPackage {
   }
 
   /** Installs the package, or upgrades an existing installation. */
-  public static void install(FreshSystem system) throws IOException {
+  public static void install(DisposableDebian system) throws IOException {
     if (!Files.exists(system.file(INSIDE))) {
       Files.copy(file(), system.file(INSIDE));
     }

@@ -16,14 +16,14 @@ public enum EngineKind {
   NEWER {
     @Override
     List<String> command(Host host) {
-      return EngineRoot.DOCKER.inside(dockerd(host));
+      return EngineRootFilesystem.DOCKER.inside(dockerd(host));
     }
   },
   PODMAN {
     @Override
     List<String> command(Host host) {
       Path disk = host.disk();
-      return EngineRoot.PODMAN.inside(
+      return EngineRootFilesystem.PODMAN.inside(
           List.of(
               "podman",
               "--root",

@@ -33,23 +33,23 @@ public final class Host {
       cat >/dev/null
       """;
 
-  private final Lab lab;
+  private final TestEnvironment testEnvironment;
   private final int number;
   private final String name;
   private final Path disk;
-  private final Engine engine;
-  private final Daemon daemon;
+  private final ContainerEngineProcess containerEngineProcess;
+  private final DaemonProcess daemonProcess;
   private @Nullable Process power;
   private long firstProcess;
   private Runnable endDelay = () -> {};
 
-  Host(Lab lab, int number, String name) {
-    this.lab = lab;
+  Host(TestEnvironment testEnvironment, int number, String name) {
+    this.testEnvironment = testEnvironment;
     this.number = number;
     this.name = name;
-    this.disk = lab.directory().resolve("h" + number);
-    this.engine = new Engine(this);
-    this.daemon = new Daemon(this);
+    this.disk = testEnvironment.directory().resolve("h" + number);
+    this.containerEngineProcess = new ContainerEngineProcess(this);
+    this.daemonProcess = new DaemonProcess(this);
   }
 
   public String name() {
@@ -64,8 +64,8 @@ public final class Host {
     return disk;
   }
 
-  public Lab lab() {
-    return lab;
+  public TestEnvironment lab() {
+    return testEnvironment;
   }
 
   /** Returns the path by which this JVM can access a file of the host while it is powered on. */
@@ -75,32 +75,32 @@ public final class Host {
 
   /** Returns the log file for the named program on this host. */
   public Path log(String program) {
-    return lab.records().resolve(name + "." + program + ".log");
+    return testEnvironment.logDirectory().resolve(name + "." + program + ".log");
   }
 
   /** Returns a cgroup name that is unique to this host. */
   String group() {
-    return lab.directory().getFileName() + "-" + number;
+    return testEnvironment.directory().getFileName() + "-" + number;
   }
 
   /** Returns the host's container engine, which may not be running. */
-  public Engine engine() {
-    return engine;
+  public ContainerEngineProcess engine() {
+    return containerEngineProcess;
   }
 
   /** Returns the host's Swarm daemon, which may not be running. */
-  public Daemon daemon() {
-    return daemon;
+  public DaemonProcess daemon() {
+    return daemonProcess;
   }
 
   /** Runs the {@code docker} CLI against this host's engine. */
-  public Output docker(String... arguments) {
-    return engine.docker(arguments);
+  public CommandResult docker(String... arguments) {
+    return containerEngineProcess.docker(arguments);
   }
 
   /** Runs the {@code swarm} CLI against this host's daemon. */
-  public Output swarm(String... arguments) {
-    return daemon.swarm(arguments);
+  public CommandResult swarm(String... arguments) {
+    return daemonProcess.swarm(arguments);
   }
 
   /** Boots the host and connects it to the network. Does not start the engine or the daemon. */
@@ -109,16 +109,17 @@ public final class Host {
       Files.createDirectories(disk);
       Path log = log("boot");
       Files.writeString(log, "");
-      Process process = Programs.start(boot(), Map.of(), log);
+      Process process = ExternalCommands.start(boot(), Map.of(), log);
       power = process;
-      Until.holds(name + " is up", BOOT_LIMIT, () -> Files.readString(log).contains("up"));
+      Poller.await(name + " is up", BOOT_LIMIT, () -> Files.readString(log).contains("up"));
       firstProcess = process.toHandle().children().findFirst().orElseThrow().pid();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     String port = port();
     // Use the same MAC address at every boot, because neighbours cache it.
-    lab.onSwitch(
+    testEnvironment
+        .onSwitch(
             "ip",
             "link",
             "add",
@@ -136,7 +137,7 @@ public final class Host {
     run("ip", "addr", "add", address() + "/24", "dev", "eth0").ok();
     run("ip", "link", "set", "eth0", "up").ok();
     run("ip", "route", "add", "default", "via", "10.89.0.254").ok();
-    lab.plugIn(port);
+    testEnvironment.plugIn(port);
   }
 
   private List<String> boot() {
@@ -157,7 +158,7 @@ public final class Host {
         BOOT,
         "boot",
         name,
-        lab.directory().resolve("resolv.conf").toString());
+        testEnvironment.directory().resolve("resolv.conf").toString());
   }
 
   private String port() {
@@ -171,56 +172,56 @@ public final class Host {
       return;
     }
     power = null;
-    lab.onSwitch("ip", "link", "set", port(), "nomaster");
+    testEnvironment.onSwitch("ip", "link", "set", port(), "nomaster");
     ProcessHandle.of(firstProcess).ifPresent(ProcessHandle::destroyForcibly);
     try {
       running.waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    lab.onSwitch("ip", "link", "delete", port());
+    testEnvironment.onSwitch("ip", "link", "delete", port());
   }
 
   /** Partitions this host from the network. The host keeps running. */
-  public void cut() {
-    lab.unplug(port());
+  public void partition() {
+    testEnvironment.unplug(port());
   }
 
   /** Delays every frame to and from this host by the given time. */
   public void delay(Duration each) {
-    endDelay = lab.delay(port(), each);
+    endDelay = testEnvironment.delay(port(), each);
   }
 
-  /** Ends {@link #cut} and {@link #delay}. */
+  /** Ends {@link #partition} and {@link #delay}. */
   public void heal() {
     endDelay.run();
     endDelay = () -> {};
-    lab.plugIn(port());
+    testEnvironment.plugIn(port());
   }
 
   /** Drops all incoming packets. Outgoing packets still pass. */
-  public void loseWhatComes() {
+  public void dropIncoming() {
     run("iptables", "-I", "INPUT", "-i", "eth0", "-j", "DROP").ok();
   }
 
   /** Drops all outgoing packets. Incoming packets still pass. */
-  public void loseWhatGoes() {
+  public void dropOutgoing() {
     run("iptables", "-I", "OUTPUT", "-o", "eth0", "-j", "DROP").ok();
   }
 
-  /** Ends {@link #loseWhatComes} and {@link #loseWhatGoes}. */
-  public void loseNothing() {
+  /** Ends {@link #dropIncoming} and {@link #dropOutgoing}. */
+  public void stopDropping() {
     run("iptables", "-F").ok();
   }
 
   /** Runs a command on this host and waits for it to exit. */
-  public Output run(String... command) {
-    return Programs.run(inside(List.of(command)));
+  public CommandResult run(String... command) {
+    return ExternalCommands.run(inside(List.of(command)));
   }
 
   /** Starts a command on this host. Its process is the only child of the returned process. */
   public Process start(List<String> command, Map<String, String> environment, Path log) {
-    return Programs.start(inside(command), environment, log);
+    return ExternalCommands.start(inside(command), environment, log);
   }
 
   /** Returns a command line that runs {@code command} on this host. */

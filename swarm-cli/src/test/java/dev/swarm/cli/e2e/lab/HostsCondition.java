@@ -68,7 +68,7 @@ class HostsCondition implements ExecutionCondition {
   }
 
   private static boolean namespaces() {
-    return Programs.run(List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"))
+    return ExternalCommands.run(List.of("unshare", "--mount", "--net", "--pid", "--fork", "true"))
         .succeeded();
   }
 

@@ -3,7 +3,7 @@ package dev.swarm.cli.e2e.lab;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -34,12 +34,12 @@ public final class LoopbackNode implements AutoCloseable {
   private final Path directory;
   private final int port;
   private final int metricsPort = freePort();
-  private final Journal journal;
+  private final ScenarioLog scenarioLog;
   private Process process;
 
   /** Starts the daemon and waits until it responds. */
-  public LoopbackNode(String name, Path directory, Journal journal) {
-    this(name, directory, journal, freePort(), Map.of());
+  public LoopbackNode(String name, Path directory, ScenarioLog scenarioLog) {
+    this(name, directory, scenarioLog, freePort(), Map.of());
   }
 
   /**
@@ -48,29 +48,33 @@ public final class LoopbackNode implements AutoCloseable {
    * @param name a name that no earlier node has used
    */
   public static LoopbackNode inPlaceOf(LoopbackNode lost, String name) {
-    return new LoopbackNode(name, lost.directory, lost.journal, lost.port, Map.of());
+    return new LoopbackNode(name, lost.directory, lost.scenarioLog, lost.port, Map.of());
   }
 
   /** Starts a daemon that listens on {@code port} as a manager, with more environment variables. */
   public LoopbackNode(
-      String name, Path directory, Journal journal, int port, Map<String, String> environment) {
+      String name,
+      Path directory,
+      ScenarioLog scenarioLog,
+      int port,
+      Map<String, String> environment) {
     this.name = name;
     this.port = port;
     this.directory = directory;
-    this.journal = journal;
+    this.scenarioLog = scenarioLog;
     process = start(environment);
   }
 
   private Process start(Map<String, String> environment) {
-    List<String> words = new ArrayList<>(List.of(Daemon.program().toString(), "daemon"));
+    List<String> words = new ArrayList<>(List.of(DaemonProcess.program().toString(), "daemon"));
     words.addAll(List.of("--data-dir", directory.resolve(name).toString(), "--host", url()));
     words.addAll(List.of("--hostname", name, "--engine", "none", "--runtime", "process"));
     words.addAll(List.of("--listen-addr", address(), "--metrics-addr", "" + metricsPort));
     if (System.getProperty("user.name", "").equals("root")) {
       words.addAll(List.of("--process-user", "nobody"));
     }
-    Process started = Programs.start(words, environment, directory.resolve(name + ".log"));
-    Until.holds(name + " answers", START_LIMIT, () -> ask("version").isObject());
+    Process started = ExternalCommands.start(words, environment, directory.resolve(name + ".log"));
+    Poller.await(name + " answers", START_LIMIT, () -> ask("version").isObject());
     return started;
   }
 
@@ -79,7 +83,7 @@ public final class LoopbackNode implements AutoCloseable {
    *
    * @param environment the variables that select the version
    */
-  public void replaceProgram(Map<String, String> environment) {
+  public void restartAsVersion(Map<String, String> environment) {
     process.destroy();
     await();
     process = start(environment);
@@ -109,22 +113,22 @@ public final class LoopbackNode implements AutoCloseable {
   }
 
   /** Runs the {@code swarm} CLI against this node. */
-  public Output swarm(String... arguments) {
-    Output output = quietly(arguments);
-    journal.ran(output);
-    return output;
+  public CommandResult swarm(String... arguments) {
+    CommandResult commandResult = quietly(arguments);
+    scenarioLog.ran(commandResult);
+    return commandResult;
   }
 
-  private Output quietly(String... arguments) {
-    List<String> words = new ArrayList<>(List.of(Daemon.program().toString()));
+  private CommandResult quietly(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(DaemonProcess.program().toString()));
     words.addAll(List.of(arguments));
-    return Programs.run(words, Map.of("SWARM_HOST", url()), Programs.LIMIT);
+    return ExternalCommands.run(words, Map.of("SWARM_HOST", url()), ExternalCommands.LIMIT);
   }
 
   /** Sends a GET request directly to the Engine API, which avoids starting a CLI process. */
   public JsonNode ask(String... path) throws IOException {
     try (ApiClient client = new ApiClient(endpoint())) {
-      return client.get(Target.of(path));
+      return client.get(RequestTarget.of(path));
     }
   }
 
@@ -151,7 +155,7 @@ public final class LoopbackNode implements AutoCloseable {
    *
    * @param series the metric's name, with its labels if it has any
    */
-  public double figure(String series) throws IOException {
+  public double metric(String series) throws IOException {
     return Pattern.compile("(?m)^" + Pattern.quote(series) + " (\\S+)$")
         .matcher(scrape())
         .results()

@@ -115,14 +115,14 @@ public final class RealImages {
       String tag, List<Host> hosts, String script, String argument, String... instructions) {
     String root = hosts.getFirst().lab().directory().resolve("real-image").toString();
     String tar = root + ".tar";
-    Programs.run(List.of("sh", "-c", PROLOGUE + script, "build", root, argument)).ok();
-    Programs.run(List.of("tar", "-C", root, "--numeric-owner", "-cf", tar, ".")).ok();
+    ExternalCommands.run(List.of("sh", "-c", PROLOGUE + script, "build", root, argument)).ok();
+    ExternalCommands.run(List.of("tar", "-C", root, "--numeric-owner", "-cf", tar, ".")).ok();
     List<String> words = new ArrayList<>(List.of("import"));
     for (String instruction : instructions) {
       words.addAll(List.of("-c", instruction));
     }
     words.addAll(List.of(tar, tag));
     hosts.forEach(host -> host.docker(words.toArray(String[]::new)).ok());
-    Programs.run(List.of("rm", "-rf", root, tar)).ok();
+    ExternalCommands.run(List.of("rm", "-rf", root, tar)).ok();
   }
 }

@@ -51,7 +51,7 @@ public final class SshHost {
   public static SshHost start(Host host) throws IOException {
     Path disk = host.disk();
     for (String key : List.of("host_key", "key")) {
-      Programs.run(
+      ExternalCommands.run(
               List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", disk.resolve(key) + ""))
           .ok();
     }
@@ -69,7 +69,7 @@ public final class SshHost {
     List<String> serve =
         List.of("sh", "-c", SERVE, "serve", system(host).toString(), disk.toString());
     host.start(serve, Map.of(), host.log("sshd"));
-    Until.holds(
+    Poller.await(
         "ssh is served",
         BOOT_LIMIT,
         () -> Files.readString(host.log("sshd")).contains("Server listening"));

@@ -37,11 +37,12 @@ public final class VirtualMachine implements AutoCloseable {
       }
     }
     String cache = records.resolveSibling("guest-kernel").toString();
-    Programs.run(List.of("bash", file("guest-image.sh"), cache, file("")), Map.of(), LIMIT).ok();
-    Programs.run(List.of("mkfifo", file("port.in"), file("port.out"))).ok();
-    qemu = Programs.start(qemuCommand(), Map.of(), console);
+    ExternalCommands.run(List.of("bash", file("guest-image.sh"), cache, file("")), Map.of(), LIMIT)
+        .ok();
+    ExternalCommands.run(List.of("mkfifo", file("port.in"), file("port.out"))).ok();
+    qemu = ExternalCommands.start(qemuCommand(), Map.of(), console);
     Runtime.getRuntime().addShutdownHook(atExit);
-    Until.holds(
+    Poller.await(
         "the guest has booted", LIMIT, () -> Files.readString(console).contains("guest is ready"));
   }
 
@@ -67,15 +68,15 @@ public final class VirtualMachine implements AutoCloseable {
   }
 
   /** Runs a Bash script in the guest. The script stops at the first failure. */
-  public Output run(String script) {
+  public CommandResult run(String script) {
     List<String> command = new ArrayList<>(prefix());
     command.addAll(List.of("bash", "-ec", script));
-    return Programs.run(command);
+    return ExternalCommands.run(command);
   }
 
   private void stop() {
     qemu.destroyForcibly().onExit().join();
-    Programs.run(List.of("rm", "-rf", directory.toString()));
+    ExternalCommands.run(List.of("rm", "-rf", directory.toString()));
   }
 
   @Override

@@ -1,13 +1,13 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 final class BootstrapIT {
   private static final Duration A_WHILE = Duration.ofSeconds(4);
 
-  private static Path file(Lab lab) throws IOException {
-    Path secret = lab.directory().resolve("secret");
+  private static Path file(TestEnvironment testEnvironment) throws IOException {
+    Path secret = testEnvironment.directory().resolve("secret");
     Files.writeString(secret, "0123456789abcdef0123456789abcdef\n");
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
     return Files.writeString(
-        lab.directory().resolve("daemon.yaml"),
+        testEnvironment.directory().resolve("daemon.yaml"),
         """
         engine: none
         runtime: [process]
@@ -56,7 +56,7 @@ final class BootstrapIT {
 
   private static void awaitRole(Host host, boolean manager) {
     String wanted = "active " + manager;
-    Until.holds(
+    Poller.await(
         host + " is in the swarm",
         LIMIT,
         () -> (info(host, "LocalNodeState") + " " + info(host, "ControlAvailable")).equals(wanted));
@@ -64,20 +64,21 @@ final class BootstrapIT {
 
   @Test
   void hostsWithSameBootstrapConfigFormExactlyOneSwarm() throws IOException {
-    try (Lab lab = Lab.open("bootstrap")) {
-      String file = file(lab).toString();
-      Host first = lab.host("first");
-      Host second = lab.host("second");
-      Host third = lab.host("third");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("bootstrap")) {
+      String file = file(testEnvironment).toString();
+      Host first = testEnvironment.host("first");
+      Host second = testEnvironment.host("second");
+      Host third = testEnvironment.host("third");
 
-      lab.journal().step("two of three, and one that nobody reaches");
-      second.cut();
+      testEnvironment.journal().step("two of three, and one that nobody reaches");
+      second.partition();
       for (Host host : List.of(third, first, second)) {
         host.daemon().start("--config-file", file);
       }
-      Until.stays("nobody founds alone", A_WHILE, () -> isOutside(first) && isOutside(second));
+      Poller.assertStaysTrue(
+          "nobody founds alone", A_WHILE, () -> isOutside(first) && isOutside(second));
 
-      lab.journal().step("all three");
+      testEnvironment.journal().step("all three");
       second.heal();
       for (Host host : List.of(first, second, third)) {
         awaitRole(host, true);
@@ -86,22 +87,22 @@ final class BootstrapIT {
       assertEquals(swarm, clusterOf(second));
       assertEquals(swarm, clusterOf(third));
 
-      lab.journal().step("one comes later");
-      Host later = lab.host("later");
+      testEnvironment.journal().step("one comes later");
+      Host later = testEnvironment.host("later");
       later.daemon().start("--config-file", file);
       awaitRole(later, false);
 
-      lab.journal().step("one has lost its disk, and sees nobody at first");
+      testEnvironment.journal().step("one has lost its disk, and sees nobody at first");
       first.powerOff();
-      Programs.run(List.of("rm", "-rf", first.daemon().data().toString())).ok();
+      ExternalCommands.run(List.of("rm", "-rf", first.daemon().data().toString())).ok();
       first.powerOn();
-      first.cut();
+      first.partition();
       first.daemon().start("--config-file", file);
-      Until.stays("it founds no second swarm", A_WHILE, () -> isOutside(first));
+      Poller.assertStaysTrue("it founds no second swarm", A_WHILE, () -> isOutside(first));
       first.heal();
       awaitRole(first, false);
 
-      lab.journal().step("it takes the place of the manager that it was");
+      testEnvironment.journal().step("it takes the place of the manager that it was");
       String lost = "{{.Hostname}} {{.Status}} {{.ID}}";
       String id =
           second

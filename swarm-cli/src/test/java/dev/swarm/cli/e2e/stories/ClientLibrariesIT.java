@@ -1,6 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,14 +23,14 @@ import com.github.dockerjava.api.model.TaskState;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.NpmStory;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.NpmScriptInstaller;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -45,26 +45,26 @@ import org.junit.jupiter.api.Test;
 final class ClientLibrariesIT {
   private static final long SECOND = 1_000_000_000L;
 
-  private static Lab lab;
+  private static TestEnvironment testEnvironment;
   private static Host host;
 
   @BeforeAll
   static void swarm() {
-    lab = Lab.open("client-libraries");
-    host = lab.host("manager0");
-    Swarms.init(host);
+    testEnvironment = TestEnvironment.open("client-libraries");
+    host = testEnvironment.host("manager0");
+    SwarmDriver.init(host);
   }
 
   @AfterAll
   static void end() {
-    if (lab != null) {
-      lab.close();
+    if (testEnvironment != null) {
+      testEnvironment.close();
     }
   }
 
   @Test
   void dockerJavaCreatesUpdatesAndRemovesService() throws Exception {
-    lab.journal().step("docker-java");
+    testEnvironment.journal().step("docker-java");
     List<Event> events = new CopyOnWriteArrayList<>();
     try (DockerClient docker = dockerJavaClient();
         var stream = docker.eventsCmd().withEventTypeFilter("service", "task").exec(into(events))) {
@@ -140,7 +140,7 @@ final class ClientLibrariesIT {
   }
 
   private static void awaitEvent(List<Event> events, EventType type, String action, String id) {
-    Until.holds(
+    Poller.await(
         "an event: " + type + " " + action,
         LIMIT,
         () ->
@@ -153,7 +153,7 @@ final class ClientLibrariesIT {
   }
 
   private static void awaitRunning(DockerClient docker, int count, String word) {
-    Until.holds(
+    Poller.await(
         count + " tasks run with " + word,
         LIMIT,
         () -> {
@@ -175,12 +175,12 @@ final class ClientLibrariesIT {
 
   @Test
   void dockerodeCreatesUpdatesAndRemovesService() {
-    lab.journal().step("dockerode");
-    Path program = NpmStory.install(lab, getClass(), "dockerode");
-    Output story =
-        Programs.run(
+    testEnvironment.journal().step("dockerode");
+    Path program = NpmScriptInstaller.install(testEnvironment, getClass(), "dockerode");
+    CommandResult story =
+        ExternalCommands.run(
             List.of("node", program.toString(), host.daemon().url().substring("unix://".length())));
-    lab.journal().ran(story);
+    testEnvironment.journal().ran(story);
     assertEquals(
         List.of(
             "event: created",

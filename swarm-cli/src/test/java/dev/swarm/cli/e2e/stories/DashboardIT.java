@@ -2,13 +2,13 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsBrowser;
-import dev.swarm.cli.e2e.lab.NpmStory;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.NpmScriptInstaller;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,16 +29,16 @@ final class DashboardIT {
   /** An XSS payload that would run if the dashboard rendered it as HTML. */
   private static final String HOSTILE = "<img src=x onerror=\"document.title='taken'\">";
 
-  private static Lab lab;
+  private static TestEnvironment testEnvironment;
   private static Host manager;
   private static Host lost;
 
   @BeforeAll
   static void swarm() {
-    lab = Lab.open("dashboard");
-    manager = lab.host("manager0");
-    lost = lab.host("worker1");
-    List<Host> workers = List.of(lab.host("worker0"), lost);
+    testEnvironment = TestEnvironment.open("dashboard");
+    manager = testEnvironment.host("manager0");
+    lost = testEnvironment.host("worker1");
+    List<Host> workers = List.of(testEnvironment.host("worker0"), lost);
     Stream.concat(Stream.of(manager), workers.stream())
         .parallel()
         .forEach(
@@ -52,7 +52,7 @@ final class DashboardIT {
                         "--process-users",
                         "200000-200999"));
     manager.swarm("init", "--advertise-addr", manager.address()).ok();
-    Swarms swarm = Swarms.of(manager);
+    SwarmDriver swarm = SwarmDriver.of(manager);
     String token = swarm.workerToken();
     workers.parallelStream()
         .forEach(worker -> worker.swarm("join", "--token", token, swarm.endpoint()).ok());
@@ -80,34 +80,39 @@ final class DashboardIT {
 
   @AfterAll
   static void end() {
-    if (lab != null) {
-      lab.close();
+    if (testEnvironment != null) {
+      testEnvironment.close();
     }
   }
 
   @Test
   void dashboardShowsLiveStateAndCanScaleAndRollBackServices() throws Exception {
-    Path program = NpmStory.install(lab, getClass(), "dashboard");
-    lab.journal().step("the dashboard");
+    Path program = NpmScriptInstaller.install(testEnvironment, getClass(), "dashboard");
+    testEnvironment.journal().step("the dashboard");
     Path links = manager.log("dashboard");
     manager.start(
-        List.of(Daemon.program().toString(), "dashboard", "-H", manager.daemon().url()),
+        List.of(DaemonProcess.program().toString(), "dashboard", "-H", manager.daemon().url()),
         Map.of(),
         links);
-    Until.holds("it prints a link", LIMIT, () -> Files.readString(links).contains("?key="));
+    Poller.await("it prints a link", LIMIT, () -> Files.readString(links).contains("?key="));
     String link = Files.readString(links).strip();
 
-    lab.journal().step("the browser");
+    testEnvironment.journal().step("the browser");
     Path log = manager.log("browser");
     Process story =
         manager.start(
-            List.of("node", program.toString(), link, lab.records().toString(), HOSTILE),
+            List.of(
+                "node",
+                program.toString(),
+                link,
+                testEnvironment.logDirectory().toString(),
+                HOSTILE),
             Map.of("HOME", manager.disk().toString()),
             log);
-    Until.holds("it is ready", LIMIT, () -> said(log).contains(CUE) || !story.isAlive());
-    lab.journal().step("a node loses power");
+    Poller.await("it is ready", LIMIT, () -> said(log).contains(CUE) || !story.isAlive());
+    testEnvironment.journal().step("a node loses power");
     lost.powerOff();
-    Until.holds("the story ends", LIMIT, () -> !story.isAlive());
+    Poller.await("the story ends", LIMIT, () -> !story.isAlive());
     assertEquals(
         List.of(
             "a link lets one browser in, once",

@@ -3,11 +3,11 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
-import dev.swarm.cli.e2e.lab.Journal;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ final class DemoIT {
     Files.setPosixFilePermissions(
         home, java.nio.file.attribute.PosixFilePermissions.fromString("rwxrwxrwx"));
     long start = System.nanoTime();
-    Output demo =
-        Programs.run(
+    CommandResult demo =
+        ExternalCommands.run(
             asAnyone(),
             Map.of(
                 "HOME",
@@ -42,9 +42,9 @@ final class DemoIT {
                 "-Djava.io.tmpdir=" + home),
             LIMIT);
     Duration took = Duration.ofNanos(System.nanoTime() - start);
-    Journal journal = Journal.of("demo", records());
-    journal.ran(demo);
-    journal.figure("demo", took, Duration.ofMinutes(1));
+    ScenarioLog scenarioLog = ScenarioLog.of("demo", records());
+    scenarioLog.ran(demo);
+    scenarioLog.measurement("demo", took, Duration.ofMinutes(1));
     String out = demo.ok();
     for (String said :
         List.of(
@@ -57,7 +57,7 @@ final class DemoIT {
             "\\_ ")) {
       assertTrue(out.contains(said), () -> "the demo never said \"" + said + "\":\n" + out);
     }
-    Until.holds("its processes ended", Duration.ofSeconds(10), () -> left(home).isEmpty());
+    Poller.await("its processes ended", Duration.ofSeconds(10), () -> left(home).isEmpty());
     try (var files = Files.list(home)) {
       assertEquals(List.of(), files.toList(), "it left files");
     }
@@ -69,8 +69,9 @@ final class DemoIT {
    */
   @Test
   void daemonCommandIsRecognizedAfterHostFlag() {
-    String program = Daemon.program().toString();
-    Output help = Programs.run(List.of(program, "--host", "unix:///nowhere", "daemon", "--help"));
+    String program = DaemonProcess.program().toString();
+    CommandResult help =
+        ExternalCommands.run(List.of(program, "--host", "unix:///nowhere", "daemon", "--help"));
     assertTrue(help.ok().startsWith("Usage:  swarm daemon"), help.ok());
   }
 
@@ -85,15 +86,15 @@ final class DemoIT {
     if (System.getProperty("user.name", "").equals("root") && reachable(nobody)) {
       words.addAll(nobody);
     }
-    words.addAll(List.of(Daemon.program().toString(), "demo"));
+    words.addAll(List.of(DaemonProcess.program().toString(), "demo"));
     return words;
   }
 
   /** Returns whether that user can execute the launcher, which may be in a root-only directory. */
   private static boolean reachable(List<String> nobody) {
     List<String> words = new ArrayList<>(nobody);
-    words.addAll(List.of("test", "-x", Daemon.program().toString()));
-    return Programs.run(words).succeeded();
+    words.addAll(List.of("test", "-x", DaemonProcess.program().toString()));
+    return ExternalCommands.run(words).succeeded();
   }
 
   private static List<String> left(Path home) {

@@ -3,12 +3,12 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -38,16 +38,16 @@ final class DifferentialIT {
    *
    * @param other a second Docker Engine, which scripts address with the command {@code there}
    */
-  private record Side(Host host, String socket, Path directory, Optional<Host> other) {
-    Output run(String line) {
+  private record ComparisonTarget(Host host, String socket, Path directory, Optional<Host> other) {
+    CommandResult run(String line) {
       String script =
           "docker() { /usr/bin/docker -H \"$SIDE_SOCKET\" \"$@\"; }; "
               + "there() { /usr/bin/docker -H \"$OTHER_SOCKET\" \"$@\"; }; "
               + line.replace("ADDR", host.address())
                   .replace("HOST", host.name())
                   .replace("OTHER", other.map(Host::name).orElse("OTHER"));
-      Output ran =
-          Programs.run(
+      CommandResult ran =
+          ExternalCommands.run(
               List.of("sh", "-c", "cd \"$SIDE_DIRECTORY\" && { " + script + "; }"),
               Map.of(
                   "SIDE_SOCKET",
@@ -57,12 +57,12 @@ final class DifferentialIT {
                   "OTHER_SOCKET",
                   other.map(host -> host.engine().url()).orElse("")),
               COMMAND_LIMIT);
-      host.lab().journal().ran(new Output(line, ran.code(), ran.out(), ran.err()));
+      host.lab().journal().ran(new CommandResult(line, ran.code(), ran.out(), ran.err()));
       return ran;
     }
 
     String normalised(String line) {
-      Output ran = run(line);
+      CommandResult ran = run(line);
       return "exit code %d%n%s%s"
           .formatted(ran.code(), normalisedText(ran.out()), normalisedText(ran.err()));
     }
@@ -74,20 +74,20 @@ final class DifferentialIT {
             text.replace(other.get().address(), "THERE")
                 .replaceAll("\\b" + other.get().name() + "\\b", "OTHER");
       }
-      return Normal.form(named, host);
+      return OutputNormalizer.normalize(named, host);
     }
   }
 
   @Test
   void singleNodeOutputMatchesDockerExceptForListedDifferences() throws IOException {
-    try (Lab lab = Lab.open("differential")) {
-      Host stock = lab.host("stock");
-      Host ours = lab.host("ours");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("differential")) {
+      Host stock = testEnvironment.host("stock");
+      Host ours = testEnvironment.host("ours");
       stock.engine().start();
       ours.engine().start();
       ours.daemon().start();
       compare(
-          lab,
+          testEnvironment,
           "scenario.txt",
           "differences.txt",
           120,
@@ -99,16 +99,16 @@ final class DifferentialIT {
   /** Compares a Docker manager with a native manager, each with a Docker Engine worker. */
   @Test
   void mixedSwarmOutputMatchesDockerExceptForListedDifferences() throws IOException {
-    try (Lab lab = Lab.open("differential-mixed")) {
-      Host stock = lab.host("stock0");
-      Host stockWorker = lab.host("stock1");
-      Host ours = lab.host("ours0");
-      Host oursWorker = lab.host("ours1");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("differential-mixed")) {
+      Host stock = testEnvironment.host("stock0");
+      Host stockWorker = testEnvironment.host("stock1");
+      Host ours = testEnvironment.host("ours0");
+      Host oursWorker = testEnvironment.host("ours1");
       List.of(stock, stockWorker, ours, oursWorker).parallelStream()
           .forEach(host -> host.engine().start());
       ours.daemon().start();
       compare(
-          lab,
+          testEnvironment,
           "mixed-scenario.txt",
           "mixed-differences.txt",
           40,
@@ -118,7 +118,12 @@ final class DifferentialIT {
   }
 
   private static void compare(
-      Lab lab, String scenario, String differences, int atLeast, Side stock, Side ours)
+      TestEnvironment testEnvironment,
+      String scenario,
+      String differences,
+      int atLeast,
+      ComparisonTarget stock,
+      ComparisonTarget ours)
       throws IOException {
     Map<String, String> explained = explained(differences);
     List<String> unexplained = new ArrayList<>();
@@ -136,7 +141,7 @@ final class DifferentialIT {
         differing.add(line);
         String report = "$ " + line + "\n--- stock\n" + expected + "\n--- ours\n" + actual + "\n";
         Files.writeString(
-            lab.records().resolve("differences.txt"),
+            testEnvironment.logDirectory().resolve("differences.txt"),
             report + "\n",
             StandardOpenOption.CREATE,
             StandardOpenOption.APPEND);
@@ -145,25 +150,29 @@ final class DifferentialIT {
         }
       }
     }
-    lab.journal().step(differing.size() + " of " + compared + " commands differ from docker's");
+    testEnvironment
+        .journal()
+        .step(differing.size() + " of " + compared + " commands differ from docker's");
     assertTrue(compared >= atLeast, "only " + compared + " commands were compared");
     assertEquals("", String.join("\n", unexplained), "differences that nothing explains");
     explained.keySet().removeAll(differing);
     assertEquals(Map.of(), explained, "explained differences that are gone: take them out");
   }
 
-  private static Side side(Host host, String socket, Optional<Host> other) throws IOException {
-    return new Side(host, socket, Files.createDirectories(host.disk().resolve("work")), other);
+  private static ComparisonTarget side(Host host, String socket, Optional<Host> other)
+      throws IOException {
+    return new ComparisonTarget(
+        host, socket, Files.createDirectories(host.disk().resolve("work")), other);
   }
 
-  private static void await(String line, Side... sides) {
+  private static void await(String line, ComparisonTarget... sides) {
     int bar = line.indexOf(" | ");
     String wanted = line.substring("@await ".length(), bar);
-    for (Side side : sides) {
-      Until.holds(
-          side.host() + ": " + line,
+    for (ComparisonTarget comparisonTarget : sides) {
+      Poller.await(
+          comparisonTarget.host() + ": " + line,
           AWAIT_LIMIT,
-          () -> side.run(line.substring(bar + 3)).out().contains(wanted));
+          () -> comparisonTarget.run(line.substring(bar + 3)).out().contains(wanted));
     }
   }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.EngineOffer;
@@ -57,20 +57,20 @@ import org.junit.jupiter.api.TestInstance;
 final class DockerEngineIT {
   private static final String NODE = "testnode";
 
-  private Lab lab;
+  private TestEnvironment testEnvironment;
   private Host host;
   private DockerEngine engine;
 
   @BeforeAll
   void startEngine() {
-    lab = Lab.open("docker-engine");
-    host = lab.host("one");
+    testEnvironment = TestEnvironment.open("docker-engine");
+    host = testEnvironment.host("one");
     host.engine().start();
   }
 
   @AfterAll
   void takeDown() {
-    lab.close();
+    testEnvironment.close();
   }
 
   private DockerEngine open() {
@@ -113,7 +113,8 @@ final class DockerEngineIT {
     assertEquals(7, exit.unit().container().getExitCode());
     assertEquals("task: non-zero exit (7)", exit.failure());
     BlockingQueue<LogMessage> log = new LinkedBlockingQueue<>();
-    engine.logs(task, new LogOptions(true, true, false, -1, Optional.empty()), new Collector(log));
+    engine.logs(
+        task, new LogOptions(true, true, false, -1, Optional.empty()), new LogCollector(log));
     LogMessage first = log.poll(10, TimeUnit.SECONDS);
     LogMessage second = log.poll(10, TimeUnit.SECONDS);
     assertTrue(first != null && second != null);
@@ -294,7 +295,8 @@ final class DockerEngineIT {
     return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 
-  private record Collector(BlockingQueue<LogMessage> log) implements Flow.Subscriber<LogMessage> {
+  private record LogCollector(BlockingQueue<LogMessage> log)
+      implements Flow.Subscriber<LogMessage> {
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
       subscription.request(1000);

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.NeedsVirtualMachine;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.VirtualMachine;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -86,16 +86,16 @@ final class EncryptedOverlayIT {
       """;
 
   private VirtualMachine guest;
-  private GuestNode alpha;
-  private GuestNode beta;
+  private VirtualMachineNode alpha;
+  private VirtualMachineNode beta;
   private int captures;
 
   @BeforeAll
   void startNodes() throws Exception {
     guest = new VirtualMachine("encrypted-overlay");
     guest.run(HOSTS).ok();
-    alpha = new GuestNode(guest, "alpha", Ipv4.of("10.74.0.1"));
-    beta = new GuestNode(guest, "beta", Ipv4.of("10.74.0.3"));
+    alpha = new VirtualMachineNode(guest, "alpha", Ipv4.of("10.74.0.1"));
+    beta = new VirtualMachineNode(guest, "beta", Ipv4.of("10.74.0.3"));
     alpha.expect("one", SECRET, Ipv4.of(ONE));
     beta.expect("two", SECRET, Ipv4.of(TWO));
     rotateTo(FIRST_KEY, alpha);
@@ -177,7 +177,7 @@ final class EncryptedOverlayIT {
     assertTrue(packets.stream().anyMatch(line -> line.endsWith("length 1480")), packets::toString);
     // Later tests expect an idle network.
     for (String container : List.of("one", "two")) {
-      Until.holds(
+      Poller.await(
           "the connection is closed in " + container,
           LIMIT,
           () -> !in(container, "netstat -tn").ok().matches("(?s).*(ESTAB|FIN_|CLOS|LAST_ACK).*"));
@@ -333,7 +333,7 @@ final class EncryptedOverlayIT {
     return ByteString.copyFromUtf8("secret key " + time);
   }
 
-  private void rotateTo(int oldest, GuestNode node) {
+  private void rotateTo(int oldest, VirtualMachineNode node) {
     node.encryption()
         .keys(
             IntStream.range(oldest, oldest + 3)
@@ -390,19 +390,19 @@ final class EncryptedOverlayIT {
         new TaskId(address), Ipv4.of(address), node, WEB, List.of(), List.of(), false, backend);
   }
 
-  private Output in(String namespace, String command) {
+  private CommandResult in(String namespace, String command) {
     return guest.run("nsenter --net=/run/netns/" + namespace + " " + command);
   }
 
   private void assertReaches(String namespace, String target) {
-    Until.holds(
+    Poller.await(
         namespace + " reaches " + target,
         LIMIT,
         () -> !in(namespace, "ping -c 1 -W 3 " + target).ok().isEmpty());
   }
 
   private void assertLost(String namespace, String target) {
-    Output ping = in(namespace, "ping -c 1 -W 1 " + target);
+    CommandResult ping = in(namespace, "ping -c 1 -W 1 " + target);
     assertTrue(ping.out().contains("1 packets transmitted, 0 packets received"), ping::toString);
   }
 

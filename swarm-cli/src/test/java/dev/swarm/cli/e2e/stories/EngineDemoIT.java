@@ -3,11 +3,11 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
-import dev.swarm.cli.e2e.lab.Journal;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +24,12 @@ final class EngineDemoIT {
 
   @Test
   void demoServesRequestsOnEveryNodeAndPreservesClientIp(@TempDir Path home) throws IOException {
-    Output demo =
-        Programs.run(
-            List.of(Daemon.program().toString(), "demo", "--engine"),
+    CommandResult demo =
+        ExternalCommands.run(
+            List.of(DaemonProcess.program().toString(), "demo", "--engine"),
             Map.of("SWARM_DAEMON_JAVA_OPTS", "-Djava.io.tmpdir=" + home),
             LIMIT);
-    Journal.of(
+    ScenarioLog.of(
             "engine-demo",
             Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("engine-demo"))
         .ran(demo);

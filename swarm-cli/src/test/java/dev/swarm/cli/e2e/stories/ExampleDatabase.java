@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -56,7 +56,7 @@ final class ExampleDatabase {
             "-c",
             WRITER)
         .ok();
-    Swarms.of(manager).awaitReplicas("writer", 1);
+    SwarmDriver.of(manager).awaitReplicas("writer", 1);
     writer = container(manager, "writer");
   }
 
@@ -79,9 +79,9 @@ final class ExampleDatabase {
   /** Waits for a new commit, and checks that the original server process accepted it. */
   void assertWritableAndNeverRestarted() {
     String before = lastAcknowledged();
-    Until.holds(
+    Poller.await(
         "another row is committed",
-        Swarms.LIMIT,
+        SwarmDriver.LIMIT,
         () -> {
           String last = lastAcknowledged();
           return !last.isEmpty() && !last.equals(before);

@@ -1,16 +1,16 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
-import static dev.swarm.cli.e2e.stories.Probes.answer;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
+import static dev.swarm.cli.e2e.stories.ReachabilityProbes.answer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -63,12 +63,14 @@ final class FirewallKernelIT {
   private static final Task DB = new Task("db", "db", "beta", "10.20.0.8");
   private static final List<Task> TASKS = List.of(WEB, NEAR, FAR, DB);
 
-  private final Lab lab = Lab.open("firewall-kernel");
-  private final OverlayNode alpha = new OverlayNode(lab.host("alpha"), new NodeId("alpha"));
-  private final OverlayNode beta = new OverlayNode(lab.host("beta"), new NodeId("beta"));
-  private final Host client = lab.host("client");
-  private final Host blockedClient = lab.host("blocked");
-  private final Calls web = Calls.from(alpha, WEB.name());
+  private final TestEnvironment testEnvironment = TestEnvironment.open("firewall-kernel");
+  private final OverlayNode alpha =
+      new OverlayNode(testEnvironment.host("alpha"), new NodeId("alpha"));
+  private final OverlayNode beta =
+      new OverlayNode(testEnvironment.host("beta"), new NodeId("beta"));
+  private final Host client = testEnvironment.host("client");
+  private final Host blockedClient = testEnvironment.host("blocked");
+  private final EchoClient web = EchoClient.from(alpha, WEB.name());
 
   FirewallKernelIT() throws IOException {}
 
@@ -127,7 +129,7 @@ final class FirewallKernelIT {
   void close() {
     alpha.close();
     beta.close();
-    lab.close();
+    testEnvironment.close();
   }
 
   private static String shell(Host host, String script) {
@@ -142,8 +144,8 @@ final class FirewallKernelIT {
     return node.id().value().equals("alpha") ? ALPHA_GATEWAY : BETA_GATEWAY;
   }
 
-  private static Calls fromIngress(OverlayNode node) {
-    return Calls.from(node, node.namespaceOf(INGRESS));
+  private static EchoClient fromIngress(OverlayNode node) {
+    return EchoClient.from(node, node.namespaceOf(INGRESS));
   }
 
   private NetworkView view() {
@@ -205,19 +207,21 @@ final class FirewallKernelIT {
   private static void serve(Host host, List<String> prefix, String name, int port) {
     Path log = host.log(name);
     List<String> command = new ArrayList<>(prefix);
-    command.addAll(Programs.java(AddressServer.class));
+    command.addAll(ExternalCommands.java(AddressEchoServer.class));
     command.addAll(List.of(name, Integer.toString(port)));
     host.start(command, Map.of(), log);
-    Until.holds(name + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
+    Poller.await(name + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
   }
 
   @Test
   void theAdministratorsRulesApplyAfterAnUpgrade() {
     String entry = alpha.host().address();
 
-    assertEquals("web " + client.address(), answer(Calls.from(client), "tcp", entry, 53));
-    answer(Calls.from(blockedClient), "tcp", beta.host().address(), 53);
-    new Probes().blocked("blocked", Calls.from(blockedClient), "tcp", entry, 53).assertAllBlocked();
+    assertEquals("web " + client.address(), answer(EchoClient.from(client), "tcp", entry, 53));
+    answer(EchoClient.from(blockedClient), "tcp", beta.host().address(), 53);
+    new ReachabilityProbes()
+        .blocked("blocked", EchoClient.from(blockedClient), "tcp", entry, 53)
+        .assertAllBlocked();
     assertFalse(shell(alpha.host(), "iptables -S DOCKER-USER").contains("swing0"));
   }
 
@@ -234,15 +238,16 @@ final class FirewallKernelIT {
     assertEquals("outside " + alpha.host().address(), answer(web, "tcp", client.address(), 80));
     assertEquals(
         "outside " + beta.host().address(),
-        answer(Calls.from(beta, FAR.name()), "udp", client.address(), 80));
+        answer(EchoClient.from(beta, FAR.name()), "udp", client.address(), 80));
   }
 
   private void assertTasksAreIsolated() {
-    Probes probes = new Probes();
+    ReachabilityProbes reachabilityProbes = new ReachabilityProbes();
     for (Task task : List.of(NEAR, FAR, DB)) {
-      PROTOCOLS.forEach(protocol -> probes.blocked("web", web, protocol, task.address(), 80));
+      PROTOCOLS.forEach(
+          protocol -> reachabilityProbes.blocked("web", web, protocol, task.address(), 80));
     }
-    probes.assertAllBlocked();
+    reachabilityProbes.assertAllBlocked();
   }
 
   @Test
@@ -263,7 +268,9 @@ final class FirewallKernelIT {
   void anotherNodeReachesOnlyTargetPorts() {
     // These replies are bridged, as they are for clients that a Docker Engine node forwards.
     assertEquals("db " + ALPHA_GATEWAY, answer(fromIngress(alpha), "tcp", DB.address(), 80));
-    new Probes().blocked("alpha", fromIngress(alpha), "tcp", FAR.address(), 80).assertAllBlocked();
+    new ReachabilityProbes()
+        .blocked("alpha", fromIngress(alpha), "tcp", FAR.address(), 80)
+        .assertAllBlocked();
   }
 
   @Test
@@ -281,12 +288,12 @@ final class FirewallKernelIT {
       String mac = MacAddress.of(Ipv4.of(address)).toString();
       client.run("ip", "neighbour", "add", address, "lladdr", mac, "dev", "tunnel").ok();
     }
-    Calls docker = Calls.from(client);
+    EchoClient docker = EchoClient.from(client);
 
     for (String protocol : PROTOCOLS) {
       assertEquals("web " + BETA_GATEWAY, answer(docker, protocol, BETA_GATEWAY, 53));
     }
-    new Probes()
+    new ReachabilityProbes()
         .blocked("docker", docker, "tcp", BETA_GATEWAY, 5432)
         .blocked("docker", docker, "tcp", FAR.address(), 80)
         .assertAllBlocked();
@@ -300,21 +307,21 @@ final class FirewallKernelIT {
     for (String protocol : PROTOCOLS) {
       assertEquals(
           "resolver " + NEAR.address(),
-          answer(Calls.from(alpha, NEAR.name()), protocol, ALPHA_GATEWAY, 53));
+          answer(EchoClient.from(alpha, NEAR.name()), protocol, ALPHA_GATEWAY, 53));
       assertEquals(
           "resolver " + BETA_GATEWAY, answer(fromIngress(beta), protocol, ALPHA_GATEWAY, 53));
       assertEquals(
           "web " + client.address(),
-          answer(Calls.from(client), protocol, alpha.host().address(), 53));
+          answer(EchoClient.from(client), protocol, alpha.host().address(), 53));
     }
   }
 
   @Test
   void aPortOnOneAddressIsClosedOnAllOthers() {
     String entry = beta.host().address();
-    Calls outside = Calls.from(client);
-    Calls neighbour = Calls.from(blockedClient);
-    Calls far = Calls.from(beta, FAR.name());
+    EchoClient outside = EchoClient.from(client);
+    EchoClient neighbour = EchoClient.from(blockedClient);
+    EchoClient far = EchoClient.from(beta, FAR.name());
     shell(
         blockedClient,
         """
@@ -325,14 +332,14 @@ final class FirewallKernelIT {
         """
             .formatted(entry, blockedClient.address()));
 
-    assertEquals("db " + entry, answer(Calls.from(beta.host()), "tcp", "127.0.0.1", 5432));
-    answer(Calls.from(alpha.host()), "tcp", "127.0.0.1", 5432);
+    assertEquals("db " + entry, answer(EchoClient.from(beta.host()), "tcp", "127.0.0.1", 5432));
+    answer(EchoClient.from(alpha.host()), "tcp", "127.0.0.1", 5432);
     assertEquals("db " + client.address(), answer(outside, "tcp", SECOND_ADDRESS, 5433));
-    new Probes()
+    new ReachabilityProbes()
         .blocked("client", outside, "tcp", entry, 5432)
         .blocked("client", outside, "tcp", entry, 5433)
         .blocked("client", outside, "tcp", alpha.host().address(), 5433)
-        .blocked("beta", Calls.from(beta.host()), "tcp", "127.0.0.1", 5433)
+        .blocked("beta", EchoClient.from(beta.host()), "tcp", "127.0.0.1", 5433)
         .blocked("neighbour", neighbour, "tcp", "127.0.0.1", 5432)
         .blocked("neighbour", neighbour, "tcp", "169.254.66.2", 5432)
         .blocked("far", far, "tcp", entry, 5432)
@@ -357,8 +364,8 @@ final class FirewallKernelIT {
     String send = "echo x >/dev/udp/$0/4789; echo x >/dev/udp/$0/4790";
     String target = beta.host().address();
 
-    assertOnlyTheOtherPortIsReached(beta, Calls.from(alpha.host()), send, target);
-    assertOnlyTheOtherPortIsReached(beta, Calls.from(beta.host()), send, target);
+    assertOnlyTheOtherPortIsReached(beta, EchoClient.from(alpha.host()), send, target);
+    assertOnlyTheOtherPortIsReached(beta, EchoClient.from(beta.host()), send, target);
     assertOnlyTheOtherPortIsReached(beta, web, send, SECOND_ADDRESS);
 
     // A container that uses the other node's address as its own.
@@ -366,13 +373,13 @@ final class FirewallKernelIT {
     String route = "ip route replace $0 via " + ALPHA_GATEWAY + " src " + target + "; ";
     alpha.inContainer(NEAR.name(), "ip", "address", "add", target + "/32", "dev", "lo").ok();
     assertOnlyTheOtherPortIsReached(
-        alpha, Calls.from(alpha, NEAR.name()), route + send, "169.254.66.1");
+        alpha, EchoClient.from(alpha, NEAR.name()), route + send, "169.254.66.1");
   }
 
   private static void assertOnlyTheOtherPortIsReached(
-      OverlayNode receiver, Calls sender, String script, String address) {
+      OverlayNode receiver, EchoClient sender, String script, String address) {
     String before = counter(receiver, 4790);
-    Until.holds(
+    Poller.await(
         "a datagram to another port arrives",
         LIMIT,
         () -> {

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Journal;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.cli.hostile.Flood;
 import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.DaemonRejection;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,16 +45,19 @@ final class FloodIT {
   private static final long LOG_BYTES_MAX = 64 << 10;
 
   /** API latencies at a follower: the median read, the median write and the slowest write. */
-  private record Waits(Duration answer, Duration write, Duration worstWrite) {}
+  private record Latencies(Duration answer, Duration write, Duration worstWrite) {}
 
   private int written;
 
   @Test
   void managersKeepServingAndLimitTheirLogsUnderAFlood() throws Exception {
-    try (Lab lab = Lab.open("flood")) {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("flood")) {
       List<Host> managers =
-          List.of(lab.host("manager0"), lab.host("manager1"), lab.host("manager2"));
-      Host stranger = lab.host("stranger");
+          List.of(
+              testEnvironment.host("manager0"),
+              testEnvironment.host("manager1"),
+              testEnvironment.host("manager2"));
+      Host stranger = testEnvironment.host("stranger");
       Host leader = managers.getFirst();
       for (Host manager : managers) {
         manager.daemon().start("--engine", "none");
@@ -67,36 +70,39 @@ final class FloodIT {
       }
       awaitManagers(leader);
       try (ApiClient follower = new ApiClient(Endpoint.parse(managers.get(1).daemon().url()))) {
-        lab.journal().step("quiet");
+        testEnvironment.journal().step("quiet");
         measure(follower); // JIT warm-up
-        Waits quiet = measure(follower);
-        lab.journal().figure("quiet, an answer of the leader", quiet.answer(), quiet.answer());
-        lab.journal().figure("quiet, a write", quiet.write(), quiet.write());
+        Latencies quiet = measure(follower);
+        testEnvironment
+            .journal()
+            .measurement("quiet, an answer of the leader", quiet.answer(), quiet.answer());
+        testEnvironment.journal().measurement("quiet, a write", quiet.write(), quiet.write());
         for (String kind : KINDS) {
-          lab.journal().step(kind.toLowerCase(Locale.ROOT));
+          testEnvironment.journal().step(kind.toLowerCase(Locale.ROOT));
           long log = logBytes(leader);
-          Waits flooded = flooded(stranger, leader, kind, follower);
-          figures(lab.journal(), kind.toLowerCase(Locale.ROOT), quiet, flooded);
+          Latencies flooded = flooded(stranger, leader, kind, follower);
+          figures(testEnvironment.journal(), kind.toLowerCase(Locale.ROOT), quiet, flooded);
           long grown = logBytes(leader) - log;
           assertTrue(grown <= LOG_BYTES_MAX, kind + " cost " + grown + " bytes of log");
           awaitManagers(leader);
         }
-        lab.journal().step("quiet again");
-        Waits after = measure(follower);
-        figures(lab.journal(), "afterwards", quiet, after);
+        testEnvironment.journal().step("quiet again");
+        Latencies after = measure(follower);
+        figures(testEnvironment.journal(), "afterwards", quiet, after);
       }
     }
   }
 
-  private static void figures(Journal journal, String when, Waits quiet, Waits now) {
-    journal.figure(
+  private static void figures(
+      ScenarioLog scenarioLog, String when, Latencies quiet, Latencies now) {
+    scenarioLog.measurement(
         when + ", an answer of the leader", now.answer(), quiet.answer().multipliedBy(RATIO));
-    journal.figure(when + ", a write", now.write(), quiet.write().multipliedBy(RATIO));
-    journal.figure(
+    scenarioLog.measurement(when + ", a write", now.write(), quiet.write().multipliedBy(RATIO));
+    scenarioLog.measurement(
         when + ", the slowest write", now.worstWrite(), quiet.worstWrite().multipliedBy(RATIO));
   }
 
-  private Waits flooded(Host stranger, Host leader, String kind, ApiClient follower)
+  private Latencies flooded(Host stranger, Host leader, String kind, ApiClient follower)
       throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
     Path log = stranger.log("flood-" + kind);
@@ -118,41 +124,41 @@ final class FloodIT {
                 Integer.toString(FLOOD_SECONDS)),
             Map.of(),
             log);
-    Until.holds("the flood has begun", LIMIT, () -> Files.readString(log).contains("begun"));
-    Waits waits = measure(follower);
+    Poller.await("the flood has begun", LIMIT, () -> Files.readString(log).contains("begun"));
+    Latencies latencies = measure(follower);
     assertTrue(flood.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS), "the flood ends by itself");
-    return waits;
+    return latencies;
   }
 
-  private Waits measure(ApiClient follower) throws IOException {
+  private Latencies measure(ApiClient follower) throws IOException {
     List<Duration> answers = new ArrayList<>();
     List<Duration> writes = new ArrayList<>();
     for (int i = 0; i < SAMPLES; i++) {
-      answers.add(wait(() -> follower.get(Target.of("nodes"))));
+      answers.add(wait(() -> follower.get(RequestTarget.of("nodes"))));
       writes.add(
           wait(
               () ->
                   follower.post(
-                      Target.of("configs", "create"),
+                      RequestTarget.of("configs", "create"),
                       JSON.createObjectNode().put("Name", "c" + written++).put("Data", "eA=="))));
     }
     answers.sort(null);
     writes.sort(null);
-    return new Waits(answers.get(SAMPLES / 2), writes.get(SAMPLES / 2), writes.getLast());
+    return new Latencies(answers.get(SAMPLES / 2), writes.get(SAMPLES / 2), writes.getLast());
   }
 
-  private interface Asking {
+  private interface ApiRequest {
     Object ask() throws IOException;
   }
 
   /** Times a request until it succeeds, including retries after rejections during an election. */
-  private static Duration wait(Asking asking) throws IOException {
+  private static Duration wait(ApiRequest apiRequest) throws IOException {
     long start = System.nanoTime();
     while (true) {
       try {
-        asking.ask();
+        apiRequest.ask();
         return Duration.ofNanos(System.nanoTime() - start);
-      } catch (DaemonRejection refused) {
+      } catch (DaemonErrorException refused) {
         if (System.nanoTime() - start > LIMIT.toNanos()) {
           throw refused;
         }
@@ -162,7 +168,7 @@ final class FloodIT {
 
   /** Waits until one manager is the leader and the other two are reachable. */
   private static void awaitManagers(Host asked) {
-    Until.holds(
+    Poller.await(
         "three managers",
         LIMIT,
         () -> statuses(asked).equals(List.of("Leader", "Reachable", "Reachable")));

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Journal;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +27,8 @@ final class HealthIT {
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
-  private final Journal journal =
-      Journal.of(
+  private final ScenarioLog scenarioLog =
+      ScenarioLog.of(
           "health",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("health"));
 
@@ -38,7 +38,7 @@ final class HealthIT {
   }
 
   private LoopbackNode start(String name) {
-    LoopbackNode node = new LoopbackNode(name, directory, journal);
+    LoopbackNode node = new LoopbackNode(name, directory, scenarioLog);
     nodes.add(node);
     return node;
   }
@@ -48,12 +48,12 @@ final class HealthIT {
     String token = manager.swarm("join-token", "-q", role).line();
     node.swarm("join", "--token", token, manager.address());
     // On a busy machine the join continues in the background.
-    Until.holds(name + " is in the swarm", LIMIT, node::isMember);
+    Poller.await(name + " is in the swarm", LIMIT, node::isMember);
     return node;
   }
 
   private static void awaitCode(LoopbackNode asked, int code) {
-    Until.holds(
+    Poller.await(
         "'swarm health' ends with " + code, LIMIT, () -> asked.swarm("health").code() == code);
   }
 
@@ -69,10 +69,10 @@ final class HealthIT {
     awaitCode(first, 0);
     awaitCode(second, 0);
 
-    Output elsewhere = worker.swarm("health");
+    CommandResult elsewhere = worker.swarm("health");
     assertEquals(3, elsewhere.code());
     assertTrue(elsewhere.err().contains(first.address()), elsewhere.err());
-    assertEquals(0, worker.figure("swarm_node_manager"));
+    assertEquals(0, worker.metric("swarm_node_manager"));
 
     first
         .swarm(
@@ -88,7 +88,7 @@ final class HealthIT {
             "100000")
         .ok();
     assertEquals(
-        REPLICAS, first.figure("swarm_manager_tasks_total{state=\"running\"}"), first.scrape());
+        REPLICAS, first.metric("swarm_manager_tasks_total{state=\"running\"}"), first.scrape());
 
     reportsACrashLoop(first);
 
@@ -97,17 +97,17 @@ final class HealthIT {
     assertTrue(first.swarm("health").out().contains("- node w1 has been down for"));
     LoopbackNode leader =
         List.of(first, second, third).stream().filter(HealthIT::leads).findFirst().orElseThrow();
-    Until.holds(
+    Poller.await(
         "the failover is measured",
         LIMIT,
         () ->
-            leader.figure("swarm_failover_detection_seconds_count") >= 1
-                && leader.figure("swarm_failover_replacement_seconds_count") >= 1
-                && leader.figure("swarm_health_status") == 1);
-    journal.figure(
+            leader.metric("swarm_failover_detection_seconds_count") >= 1
+                && leader.metric("swarm_failover_replacement_seconds_count") >= 1
+                && leader.metric("swarm_health_status") == 1);
+    scenarioLog.measurement(
         "a dead worker's task runs elsewhere",
         Duration.ofMillis(
-            Math.round(1000 * leader.figure("swarm_failover_replacement_seconds_max"))),
+            Math.round(1000 * leader.metric("swarm_failover_replacement_seconds_max"))),
         Duration.ofSeconds(30));
     checkFormat(leader.scrape());
 
@@ -118,18 +118,18 @@ final class HealthIT {
     assertTrue(said.startsWith("No quorum: 1 of 3 managers answer, and 2 are needed"), said);
     assertTrue(said.contains("start the daemons of m2, m3;"), said);
     assertEquals("no-quorum", first.swarm("health", "--format", "{{.Status}}").out().strip());
-    Until.holds("so do the figures", LIMIT, () -> first.figure("swarm_health_status") == 2);
+    Poller.await("so do the figures", LIMIT, () -> first.metric("swarm_health_status") == 2);
   }
 
   private static void reportsACrashLoop(LoopbackNode manager) throws IOException {
     String create = "service create -d --name crasher --restart-delay 0s --runtime process false";
     manager.swarm(create.split(" ", -1)).ok();
-    Until.holds(
+    Poller.await(
         "the crash loop is counted",
         LIMIT,
-        () -> manager.figure("swarm_health_services_crash_looping") == 1);
+        () -> manager.metric("swarm_health_services_crash_looping") == 1);
     assertFalse(manager.scrape().contains("crasher"), "service names are opt-in");
-    Output health = manager.swarm("health");
+    CommandResult health = manager.swarm("health");
     assertEquals(1, health.code());
     assertTrue(health.out().contains("- service crasher is in a crash loop"), health::toString);
     manager.swarm("service", "rm", "crasher").ok();
@@ -138,7 +138,7 @@ final class HealthIT {
 
   private static boolean leads(LoopbackNode node) {
     try {
-      return node.figure("swarm_manager_leader") == 1;
+      return node.metric("swarm_manager_leader") == 1;
     } catch (IOException e) {
       return false;
     }
@@ -149,16 +149,17 @@ final class HealthIT {
    * lint warnings, such as unconventional names.
    */
   private void checkFormat(String scraped) throws IOException {
-    if (!Programs.run(List.of("sh", "-c", "command -v promtool")).succeeded()) {
+    if (!ExternalCommands.run(List.of("sh", "-c", "command -v promtool")).succeeded()) {
       return;
     }
     Path file = Files.writeString(directory.resolve("scraped"), scraped);
-    Output checked =
-        Programs.run(List.of("sh", "-c", "promtool check metrics <\"$0\"", file.toString()));
-    journal.ran(checked);
+    CommandResult checked =
+        ExternalCommands.run(
+            List.of("sh", "-c", "promtool check metrics <\"$0\"", file.toString()));
+    scenarioLog.ran(checked);
     assertTrue(checked.code() == 0 || checked.code() == 3, checked.err());
     Path rules = Path.of("").toAbsolutePath().resolveSibling("docs/metrics/alerts.yml");
-    journal.ran(Programs.run(List.of("promtool", "check", "rules", rules.toString())));
-    Programs.run(List.of("promtool", "check", "rules", rules.toString())).ok();
+    scenarioLog.ran(ExternalCommands.run(List.of("promtool", "check", "rules", rules.toString())));
+    ExternalCommands.run(List.of("promtool", "check", "rules", rules.toString())).ok();
   }
 }

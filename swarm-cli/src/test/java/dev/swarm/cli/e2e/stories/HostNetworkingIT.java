@@ -3,13 +3,13 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +31,16 @@ final class HostNetworkingIT {
   private static final String REQUEST =
       "exec 3<>/dev/tcp/$0/$1 && printf 'GET / HTTP/1.0\\r\\n\\r\\n' >&3 && cat <&3";
 
-  private final Lab lab = Lab.open("host-networking");
-  private final Host manager = lab.host("manager0");
-  private final Host worker = lab.host("worker0");
-  private final Host third = lab.host("third");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("host-networking");
+  private final Host manager = testEnvironment.host("manager0");
+  private final Host worker = testEnvironment.host("worker0");
+  private final Host third = testEnvironment.host("third");
   private final List<Host> nodes = List.of(manager, worker);
-  private final Swarms swarm = Swarms.of(manager);
+  private final SwarmDriver swarm = SwarmDriver.of(manager);
 
   @AfterEach
   void end() {
-    lab.close();
+    testEnvironment.close();
   }
 
   private static String ipv6(Host host) {
@@ -119,9 +119,9 @@ final class HostNetworkingIT {
 
     // A request that arrives before the rules are back hangs, so each attempt is short.
     Duration took =
-        Until.holds(
+        Poller.await(
             "the published port answers",
-            Swarms.LIMIT,
+            SwarmDriver.LIMIT,
             () ->
                 third
                     .run(
@@ -134,7 +134,9 @@ final class HostNetworkingIT {
                         Integer.toString(PORT))
                     .out()
                     .contains("200 OK"));
-    lab.journal().figure("published port after 'nft flush ruleset'", took, Duration.ofSeconds(2));
+    testEnvironment
+        .journal()
+        .measurement("published port after 'nft flush ruleset'", took, Duration.ofSeconds(2));
   }
 
   private void aNodeWhoseNftCrashesGetsNoOverlayTasks() throws IOException {
@@ -147,15 +149,15 @@ final class HostNetworkingIT {
     createIdle("early", "--replicas=2");
     swarm.awaitReplicas("early", 2);
     assertEquals(2, swarm.count("early", manager));
-    Until.holds(
+    Poller.await(
         "health names the cause",
-        Swarms.LIMIT,
+        SwarmDriver.LIMIT,
         () -> manager.swarm("health").toString().contains("nft crashed with signal 11"));
 
     createIdle("pinned", "--constraint=node.hostname==" + worker.name());
-    Until.holds(
+    Poller.await(
         "the task is pending with the reason",
-        Swarms.LIMIT,
+        SwarmDriver.LIMIT,
         () ->
             cli("service", "ps", "--no-trunc", "pinned")
                 .contains("overlay networking is not working on 1 node"));
@@ -217,7 +219,7 @@ final class HostNetworkingIT {
     return node.docker("ps", "-q", "--filter", "name=web").line();
   }
 
-  private static Output inTask(Host node, String... command) {
+  private static CommandResult inTask(Host node, String... command) {
     String pid = node.docker("inspect", "-f", "{{.State.Pid}}", container(node)).line();
     List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid, "--net", "--"));
     words.addAll(List.of(command));
@@ -238,9 +240,9 @@ final class HostNetworkingIT {
   private static void awaitPing(Host from, Host to, int packetBytes) {
     String size = Integer.toString(packetBytes - ICMP_HEADERS);
     String target = address(to);
-    Until.holds(
+    Poller.await(
         "a packet of %d bytes gets from %s to %s and back".formatted(packetBytes, from, to),
-        Swarms.LIMIT,
+        SwarmDriver.LIMIT,
         () ->
             inTask(from, "busybox", "ping", "-c", "1", "-W", "2", "-s", size, target).succeeded());
   }
@@ -256,9 +258,9 @@ final class HostNetworkingIT {
   private void assertPublishedPortReachesBothTasks() {
     for (Host client : List.of(third, manager)) {
       Set<String> answers = new HashSet<>();
-      Until.holds(
+      Poller.await(
           "both tasks answer " + client,
-          Swarms.LIMIT,
+          SwarmDriver.LIMIT,
           () -> {
             answers.add(client.page(manager, PORT).strip());
             return answers.equals(Set.of(manager.name(), worker.name()));

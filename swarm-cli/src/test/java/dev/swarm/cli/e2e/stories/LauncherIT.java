@@ -3,9 +3,9 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +23,14 @@ final class LauncherIT {
   @TempDir private Path folder;
 
   /** Runs from a file, because this JVM's own locale may not encode the script's characters. */
-  private Output shell(String script) throws IOException {
+  private CommandResult shell(String script) throws IOException {
     Path file = Files.writeString(folder.resolve("script"), "cd \"${0%/*}\"\n" + script);
-    return Programs.run(
+    return ExternalCommands.run(
         List.of(
             "env",
             "-i",
             "PATH=/usr/bin:/bin",
-            "SWARM=" + Daemon.program().toAbsolutePath(),
+            "SWARM=" + DaemonProcess.program().toAbsolutePath(),
             "sh",
             "-e",
             file.toString()));
@@ -58,7 +58,7 @@ final class LauncherIT {
   /** Without the launcher, the JVM is in the same state as on a host that lacks C.UTF-8. */
   @Test
   void argumentsAndVariablesSurviveInAnAsciiJvm() throws IOException {
-    Output output =
+    CommandResult commandResult =
         shell(
             COMPOSE_FILE.formatted("${T}", "c.yml")
                 + """
@@ -69,15 +69,16 @@ final class LauncherIT {
                 main stack config -c é.yml || main daemon --config-file é.yml --show-config
                 """);
 
-    assertTrue(output.out().contains("<pässwörd>"), output::toString);
-    assertTrue(output.err().startsWith("cannot use the path é.yml: "), output::toString);
-    assertEquals(2, output.err().lines().count(), output::toString);
-    assertEquals(125, output.code(), output::toString);
+    assertTrue(commandResult.out().contains("<pässwörd>"), commandResult::toString);
+    assertTrue(
+        commandResult.err().startsWith("cannot use the path é.yml: "), commandResult::toString);
+    assertEquals(2, commandResult.err().lines().count(), commandResult::toString);
+    assertEquals(125, commandResult.code(), commandResult::toString);
   }
 
   @Test
   void javaOptionsForOtherProgramsAreIgnoredButCanBeInterpolated() throws IOException {
-    Output output =
+    CommandResult commandResult =
         shell(
             COMPOSE_FILE.formatted("$JAVA_TOOL_OPTIONS|$JDK_JAVA_OPTIONS|$home|$command", "c.yml")
                 + """
@@ -88,7 +89,9 @@ final class LauncherIT {
                 SWARM_DAEMON_JAVA_OPTS=-XX:+UseG1GC "$SWARM" daemon --config-file daemon.yaml --show-config
                 """);
 
-    assertTrue(output.ok().contains("<-XX:+UseG1GC  $(x)|-XX:+UseZGC|h|c>"), output::toString);
-    assertEquals("", output.err());
+    assertTrue(
+        commandResult.ok().contains("<-XX:+UseG1GC  $(x)|-XX:+UseZGC|h|c>"),
+        commandResult::toString);
+    assertEquals("", commandResult.err());
   }
 }

@@ -1,13 +1,13 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +36,15 @@ final class MigrateIT {
 
   @Test
   void nodesMigrateOneByOneFromDockerSwarmToNewSwarm() throws IOException {
-    try (Lab lab = Lab.open("migrate")) {
-      Host old = lab.host("old0");
-      Host worker = lab.host("old1");
-      Host first = lab.host("new0");
-      Path stack = Files.writeString(lab.host("clients").disk().resolve("shop.yml"), STACK);
+    try (TestEnvironment testEnvironment = TestEnvironment.open("migrate")) {
+      Host old = testEnvironment.host("old0");
+      Host worker = testEnvironment.host("old1");
+      Host first = testEnvironment.host("new0");
+      Path stack =
+          Files.writeString(testEnvironment.host("clients").disk().resolve("shop.yml"), STACK);
       Path motto = Files.writeString(stack.resolveSibling("motto"), MOTTO);
 
-      lab.journal().step("a stock swarm with a stack");
+      testEnvironment.journal().step("a stock swarm with a stack");
       old.engine().start();
       worker.engine().start();
       old.docker("swarm", "init", "--advertise-addr", old.address()).ok();
@@ -53,13 +54,13 @@ final class MigrateIT {
       old.docker("stack", "deploy", "-c", stack.toString(), "shop").ok();
       awaitTasks(worker, 1);
 
-      lab.journal().step("the same files on a new swarm");
-      Swarms swarm = Swarms.init(first);
+      testEnvironment.journal().step("the same files on a new swarm");
+      SwarmDriver swarm = SwarmDriver.init(first);
       first.daemon().docker("secret", "create", "motto", motto.toString()).ok();
       first.daemon().docker("stack", "deploy", "-c", stack.toString(), "shop").ok();
       swarm.awaitReplicas("shop_web", 1);
 
-      lab.journal().step("a worker comes over");
+      testEnvironment.journal().step("a worker comes over");
       old.docker("node", "update", "--availability", "drain", worker.name()).ok();
       awaitTasks(worker, 0);
       worker.docker("swarm", "leave").ok();
@@ -67,14 +68,14 @@ final class MigrateIT {
       swarm.awaitReady(worker);
       swarm.awaitReplicas("shop_web", 2);
 
-      lab.journal().step("the last manager does, with our daemon");
+      testEnvironment.journal().step("the last manager does, with our daemon");
       old.docker("swarm", "leave", "--force").ok();
       old.daemon().start();
       old.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok();
       swarm.awaitReady(old);
       swarm.awaitReplicas("shop_web", 3);
       for (Host node : List.of(first, old)) {
-        Until.holds(node + " answers", LIMIT, () -> first.page(node, 8080).equals(MOTTO));
+        Poller.await(node + " answers", LIMIT, () -> first.page(node, 8080).equals(MOTTO));
       }
       first.swarm("node", "promote", old.name()).ok();
       assertEquals("Ready", swarm.status(old));
@@ -83,13 +84,14 @@ final class MigrateIT {
 
   @Test
   void dockerWorkerCanBeReplacedByNativeWorkerUnderDockerManager() throws IOException {
-    try (Lab lab = Lab.open("migrate-workers")) {
-      Host manager = lab.host("old0");
-      Host worker = lab.host("old1");
-      Path stack = Files.writeString(lab.host("clients").disk().resolve("shop.yml"), STACK);
+    try (TestEnvironment testEnvironment = TestEnvironment.open("migrate-workers")) {
+      Host manager = testEnvironment.host("old0");
+      Host worker = testEnvironment.host("old1");
+      Path stack =
+          Files.writeString(testEnvironment.host("clients").disk().resolve("shop.yml"), STACK);
       Path motto = Files.writeString(stack.resolveSibling("motto"), MOTTO);
 
-      lab.journal().step("a stock swarm with a stack");
+      testEnvironment.journal().step("a stock swarm with a stack");
       List.of(manager, worker).parallelStream().forEach(host -> host.engine().start());
       manager.docker("swarm", "init", "--advertise-addr", manager.address()).ok();
       String token = manager.docker("swarm", "join-token", "-q", "worker").line();
@@ -99,7 +101,7 @@ final class MigrateIT {
       manager.docker("stack", "deploy", "-c", stack.toString(), "shop").ok();
       awaitTasks(worker, 1);
 
-      lab.journal().step("its worker leaves, and comes back with our daemon");
+      testEnvironment.journal().step("its worker leaves, and comes back with our daemon");
       manager.docker("node", "update", "--availability", "drain", worker.name()).ok();
       awaitTasks(worker, 0);
       worker.docker("swarm", "leave").ok();
@@ -107,12 +109,12 @@ final class MigrateIT {
       worker.daemon().start();
       worker.swarm("join", "--token", token, endpoint).ok();
       awaitTasks(worker, 1);
-      Until.holds("it answers", LIMIT, () -> manager.page(worker, 8080).equals(MOTTO));
+      Poller.await("it answers", LIMIT, () -> manager.page(worker, 8080).equals(MOTTO));
 
-      lab.journal().step("and finds the tasks of stock nodes by name");
+      testEnvironment.journal().step("and finds the tasks of stock nodes by name");
       String task = worker.engine().tasks().getFirst().split(" ")[0];
       String find = "busybox nslookup tasks.web | grep -c 'Address.* 10\\.0\\.'";
-      Until.holds(
+      Poller.await(
           "both tasks are found",
           LIMIT,
           () -> worker.docker("exec", task, "sh", "-c", find).line().equals("2"));
@@ -120,6 +122,6 @@ final class MigrateIT {
   }
 
   private static void awaitTasks(Host host, int count) {
-    Until.holds(count + " tasks on " + host, LIMIT, () -> host.engine().tasks().size() == count);
+    Poller.await(count + " tasks on " + host, LIMIT, () -> host.engine().tasks().size() == count);
   }
 }

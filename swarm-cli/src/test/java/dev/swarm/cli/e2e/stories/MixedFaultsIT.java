@@ -1,20 +1,20 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.NETWORK;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.awaitAnswer;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.awaitOnly;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.container;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.found;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.get;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.NETWORK;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.awaitAnswer;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.awaitOnly;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.container;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.get;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.resolvedAddressCount;
 
+import dev.swarm.cli.e2e.lab.BusyboxImage;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Image;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
 final class MixedFaultsIT {
   private static final String DATA_PATH = "10.89.0.104";
 
-  private final Lab lab = Lab.open("mixed-faults");
-  private final Host manager = lab.host("manager0");
-  private final Host ours = lab.host("worker0");
-  private final Host older = lab.host("stock0");
-  private final Host newer = lab.host("stock1");
-  private final Swarms swarm = Swarms.of(manager);
+  private final TestEnvironment testEnvironment = TestEnvironment.open("mixed-faults");
+  private final Host manager = testEnvironment.host("manager0");
+  private final Host ours = testEnvironment.host("worker0");
+  private final Host older = testEnvironment.host("stock0");
+  private final Host newer = testEnvironment.host("stock1");
+  private final SwarmDriver swarm = SwarmDriver.of(manager);
 
   @AfterEach
   void end() {
-    lab.close();
+    testEnvironment.close();
   }
 
   @Test
@@ -45,20 +45,20 @@ final class MixedFaultsIT {
     begin();
     attachByHand();
 
-    lab.journal().step("a node of each kind is drained");
+    testEnvironment.journal().step("a node of each kind is drained");
     List.of(ours, newer).forEach(node -> swarm.availability(node, "drain"));
     awaitOnly(manager, older);
     List.of(ours, newer).forEach(node -> swarm.availability(node, "active"));
     awaitAll();
 
-    lab.journal().step("kill -9 of our daemon");
+    testEnvironment.journal().step("kill -9 of our daemon");
     ours.daemon().kill();
     ours.daemon().start();
     awaitAll();
 
-    lab.journal().step("a node of each kind is cut off for 20 s");
-    List.of(ours, older).forEach(Host::cut);
-    Until.pause(Duration.ofSeconds(20));
+    testEnvironment.journal().step("a node of each kind is cut off for 20 s");
+    List.of(ours, older).forEach(Host::partition);
+    Poller.pause(Duration.ofSeconds(20));
     awaitOnly(manager, newer);
     List.of(ours, older).forEach(Host::heal);
     awaitAll();
@@ -68,9 +68,11 @@ final class MixedFaultsIT {
   }
 
   private void begin() {
-    Swarms.init(manager).join(ours);
-    swarm.joinStock(older);
-    lab.journal().step("a stock engine joins with a data path of its own, and tells no manager");
+    SwarmDriver.init(manager).join(ours);
+    swarm.joinDockerEngine(older);
+    testEnvironment
+        .journal()
+        .step("a stock engine joins with a data path of its own, and tells no manager");
     newer.engine().of(EngineKind.NEWER).start();
     newer.run("ip", "addr", "add", DATA_PATH + "/32", "dev", "eth0").ok();
     // Send VXLAN traffic from the data path address, as a second interface would.
@@ -85,18 +87,22 @@ final class MixedFaultsIT {
             "--token=" + swarm.workerToken(),
             swarm.endpoint())
         .ok();
-    SharedNetwork.create(manager);
+    SharedOverlayFixture.create(manager);
     awaitAll();
   }
 
   private void attachByHand() {
-    lab.journal().step("containers that are attached by hand are found by name, on either kind");
+    testEnvironment
+        .journal()
+        .step("containers that are attached by hand are found by name, on either kind");
     ours.daemon().docker(server("mine")).ok();
     newer.docker(server("theirs")).ok();
     for (Host from : List.of(manager, older)) {
       for (String name : List.of("mine", "also-mine", "theirs", "also-theirs")) {
-        Until.holds(
-            name + " answers " + from, LIMIT, () -> get(from, name, "").ok().equals(Image.PAGE));
+        Poller.await(
+            name + " answers " + from,
+            LIMIT,
+            () -> get(from, name, "").ok().equals(BusyboxImage.PAGE));
       }
     }
     ours.daemon().docker("rm", "-f", "mine").ok();
@@ -110,10 +116,12 @@ final class MixedFaultsIT {
   }
 
   private void loseManager() {
-    lab.journal().step("without a manager our node hears from a stock engine that its task ended");
+    testEnvironment
+        .journal()
+        .step("without a manager our node hears from a stock engine that its task ended");
     manager.daemon().kill();
     older.docker("kill", container(older, "{{.ID}}")).ok();
-    Until.holds("it is left out", LIMIT, () -> found(ours, "tasks.web") == 3);
+    Poller.await("it is left out", LIMIT, () -> resolvedAddressCount(ours, "tasks.web") == 3);
     awaitAnswer(ours, "on-" + newer, newer);
     awaitAnswer(ours, "on-" + manager, manager);
     manager.daemon().start();
@@ -121,15 +129,17 @@ final class MixedFaultsIT {
   }
 
   private void replaceManager() {
-    lab.journal().step("another manager takes its place, and a stock engine begins anew");
+    testEnvironment
+        .journal()
+        .step("another manager takes its place, and a stock engine begins anew");
     manager.swarm("node", "promote", ours.name()).ok();
-    Until.holds("there are two", LIMIT, () -> ours.swarm("node", "ls").ok().contains("Reachable"));
+    Poller.await("there are two", LIMIT, () -> ours.swarm("node", "ls").ok().contains("Reachable"));
     ours.swarm("node", "demote", manager.name()).ok();
-    Until.holds(
+    Poller.await(
         "there is one",
         LIMIT,
         () -> ours.swarm("node", "ls", "--format", "{{.ManagerStatus}}").line().equals("Leader"));
-    Until.holds(
+    Poller.await(
         "stock engines know it", LIMIT, () -> older.docker("info").ok().contains(ours.address()));
     manager.powerOff();
     older.engine().stop();

@@ -1,26 +1,26 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.BYTES;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.NETWORK;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.awaitAnswer;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.awaitOnly;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.container;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.found;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.get;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.inside;
-import static dev.swarm.cli.e2e.stories.SharedNetwork.onEachNode;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.BYTES;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.NETWORK;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.awaitAnswer;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.awaitOnly;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.container;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.get;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.inside;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.onEachNode;
+import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.resolvedAddressCount;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NextVersion;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.gossip.MalformedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,32 +41,32 @@ final class MixedNetworkIT {
   @Test
   void dockerAndNativeNodesResolveAndReachEachOtherOnOneOverlay()
       throws IOException, MalformedException {
-    try (Lab lab = Lab.open("mixed-network")) {
-      Host manager = lab.host("manager0");
-      Host ours = lab.host("worker0");
-      Host older = lab.host("stock0");
-      Host newer = lab.host("stock1");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("mixed-network")) {
+      Host manager = testEnvironment.host("manager0");
+      Host ours = testEnvironment.host("worker0");
+      Host older = testEnvironment.host("stock0");
+      Host newer = testEnvironment.host("stock1");
       newer.engine().of(EngineKind.NEWER);
       Path keyFile = Files.createFile(manager.disk().resolve("keys"));
       NextVersion.rotatingKeys(
               Files.createDirectory(manager.disk().resolve("next")), KEY_ROTATES, keyFile)
           .forEach(manager.daemon()::with);
-      Swarms swarm = Swarms.init(manager);
+      SwarmDriver swarm = SwarmDriver.init(manager);
       swarm.join(ours);
       assertTrue(!listens(ours), "nobody is there who would need it");
 
-      lab.journal().step("stock engines join a swarm of ours");
-      List<GossipTrace> traces = List.of(new GossipTrace(older), new GossipTrace(newer));
-      swarm.joinStock(older);
-      swarm.joinStock(newer);
-      Until.holds("ours take part", LIMIT, () -> listens(manager) && listens(ours));
+      testEnvironment.journal().step("stock engines join a swarm of ours");
+      List<GossipCapture> traces = List.of(new GossipCapture(older), new GossipCapture(newer));
+      swarm.joinDockerEngine(older);
+      swarm.joinDockerEngine(newer);
+      Poller.await("ours take part", LIMIT, () -> listens(manager) && listens(ours));
       final long keys = rotations(manager);
 
-      lab.journal().step("a service with a task on each node");
-      SharedNetwork.create(manager);
+      testEnvironment.journal().step("a service with a task on each node");
+      SharedOverlayFixture.create(manager);
       swarm.awaitReplicas("web", 4);
 
-      lab.journal().step("everybody finds and reaches everybody, by name and address");
+      testEnvironment.journal().step("everybody finds and reaches everybody, by name and address");
       List<Host> all = List.of(manager, ours, older, newer);
       awaitOnly(manager, ours, older, newer);
       for (Host from : all) {
@@ -80,8 +80,8 @@ final class MixedNetworkIT {
         assertEquals(BYTES, get(from, container(to, "{{.Names}}"), "large | wc -c").line());
       }
 
-      lab.journal().step("our virtual address leads to stock tasks, too");
-      Until.holds(
+      testEnvironment.journal().step("our virtual address leads to stock tasks, too");
+      Poller.await(
           "all four answer",
           LIMIT,
           () -> {
@@ -89,42 +89,46 @@ final class MixedNetworkIT {
             return inside(ours, ask).ok().lines().distinct().count() == 4;
           });
 
-      lab.journal().step("a container on a stock engine begins at once");
-      Duration took = Until.holds("it ran", LIMIT, () -> attached(older).succeeded());
+      testEnvironment.journal().step("a container on a stock engine begins at once");
+      Duration took = Poller.await("it ran", LIMIT, () -> attached(older).succeeded());
       assertTrue(took.toSeconds() < 15, () -> "it took " + took);
       inside(older, "busybox ping -c 1 on-" + ours).ok();
       inside(ours, "busybox ping -c 1 on-" + newer).ok();
       String listed = newer.docker("network", "inspect", "--verbose", NETWORK).ok();
       assertTrue(listed.contains(container(ours, "{{.Names}}")), listed);
 
-      lab.journal().step("with other keys than they began with they find who comes");
-      Until.holds("three rotations", LIMIT.multipliedBy(2), () -> rotations(manager) >= keys + 3);
+      testEnvironment.journal().step("with other keys than they began with they find who comes");
+      Poller.await("three rotations", LIMIT.multipliedBy(2), () -> rotations(manager) >= keys + 3);
       onEachNode(manager, "late", "busybox", "sleep", "100000");
       for (Host from : all) {
-        Until.holds(from + " finds all four", LIMIT, () -> found(from, "tasks.late") == 4);
+        Poller.await(
+            from + " finds all four", LIMIT, () -> resolvedAddressCount(from, "tasks.late") == 4);
       }
 
-      for (GossipTrace trace : traces) {
-        lab.journal()
+      for (GossipCapture trace : traces) {
+        testEnvironment
+            .journal()
             .step(
                 trace.readAll(keyFile) + " messages of a stock engine were read and written again");
       }
 
-      lab.journal().step("a stock engine begins anew");
+      testEnvironment.journal().step("a stock engine begins anew");
       newer.engine().stop();
       newer.engine().startAgain();
       swarm.awaitReady(newer);
       for (Host from : List.of(newer, older, ours)) {
-        Until.holds(from + " finds all four", LIMIT, () -> found(from, "tasks.late") == 4);
+        Poller.await(
+            from + " finds all four", LIMIT, () -> resolvedAddressCount(from, "tasks.late") == 4);
       }
 
-      lab.journal().step("a node of ours is lost");
+      testEnvironment.journal().step("a node of ours is lost");
       ours.powerOff();
-      Until.holds("stock engines forget it", LIMIT, () -> found(older, "tasks.web") == 3);
+      Poller.await(
+          "stock engines forget it", LIMIT, () -> resolvedAddressCount(older, "tasks.web") == 3);
     }
   }
 
-  private static Output attached(Host stock) {
+  private static CommandResult attached(Host stock) {
     return stock.docker(
         "run",
         "--rm",

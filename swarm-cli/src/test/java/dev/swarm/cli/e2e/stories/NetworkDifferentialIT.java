@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -46,11 +46,11 @@ final class NetworkDifferentialIT {
               assertTrue(inDocker.containsKey(probe), "not in the scenario: " + probe);
               assertNotEquals(inSwarm.put(probe, result), result, "not a difference: " + probe);
             });
-    try (Lab lab = Lab.open("network-differential");
+    try (TestEnvironment testEnvironment = TestEnvironment.open("network-differential");
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      startUpstreamServers(lab);
-      ComparedSwarm docker = swarm(lab, "docker", true);
-      ComparedSwarm swarm = swarm(lab, "swarm", false);
+      startUpstreamServers(testEnvironment);
+      DifferentialTestSwarm docker = swarm(testEnvironment, "docker", true);
+      DifferentialTestSwarm swarm = swarm(testEnvironment, "swarm", false);
       Future<String> dockerErrors = threads.submit(() -> run(docker, setup, inDocker));
       Future<String> swarmErrors = threads.submit(() -> run(swarm, setup, inSwarm));
 
@@ -68,11 +68,11 @@ final class NetworkDifferentialIT {
   }
 
   /** Starts DNS and web servers on an outside host. It is the lab's first host, 10.89.0.1. */
-  private static void startUpstreamServers(Lab lab) throws IOException {
+  private static void startUpstreamServers(TestEnvironment testEnvironment) throws IOException {
     Files.writeString(
-        lab.directory().resolve("resolv.conf"),
+        testEnvironment.directory().resolve("resolv.conf"),
         "nameserver " + HOST_SERVER + "\nsearch host.invalid\noptions rotate\n");
-    Host outside = lab.host("outside");
+    Host outside = testEnvironment.host("outside");
     String[] servers = {
       "engine=" + ENGINE_SERVER,
       "host=" + HOST_SERVER,
@@ -83,10 +83,10 @@ final class NetworkDifferentialIT {
     for (String server : servers) {
       outside.run("ip", "addr", "add", server.split("=", 2)[1] + "/24", "dev", "eth0").ok();
     }
-    var _ = outside.start(UpstreamDns.program(servers), Map.of(), outside.log("dns"));
-    Until.holds(
+    var _ = outside.start(FakeUpstreamDns.program(servers), Map.of(), outside.log("dns"));
+    Poller.await(
         "the upstream servers listen",
-        Swarms.LIMIT,
+        SwarmDriver.LIMIT,
         () ->
             outside.run("ss", "-Hlun", "sport", "=", "53").ok().lines().count() == servers.length);
     Files.writeString(outside.disk().resolve("index.html"), "outside\n");
@@ -95,31 +95,33 @@ final class NetworkDifferentialIT {
   }
 
   /** Only the manager's engine has DNS settings of its own: some as flags, some in its file. */
-  private static ComparedSwarm swarm(Lab lab, String name, boolean docker) throws IOException {
-    Host manager = lab.host(name + "0");
+  private static DifferentialTestSwarm swarm(
+      TestEnvironment testEnvironment, String name, boolean docker) throws IOException {
+    Host manager = testEnvironment.host(name + "0");
     String config = "{\"dns\":[\"" + ENGINE_SERVER + "\"],\"dns-search\":[\"engine.invalid\"]}";
     manager
         .engine()
         .with("--config-file=" + Files.writeString(manager.disk().resolve("daemon.json"), config))
         .with("--dns-opt=edns0");
-    return new ComparedSwarm(manager, lab.host(name + "1"), docker);
+    return new DifferentialTestSwarm(manager, testEnvironment.host(name + "1"), docker);
   }
 
   /** Returns a line for each probe with an unexpected result. */
-  private static String run(ComparedSwarm swarm, List<String> setup, Map<String, String> expected) {
+  private static String run(
+      DifferentialTestSwarm swarm, List<String> setup, Map<String, String> expected) {
     swarm.start();
     setup.forEach(line -> swarm.docker(line.substring(SETUP.length()).split(" ", -1)).ok());
     swarm.awaitContainers((int) setup.stream().filter(line -> line.contains(" busybox ")).count());
-    swarm.startIn("side", UpstreamDns.program("sidecar=127.0.0.1"));
+    swarm.startIn("side", FakeUpstreamDns.program("sidecar=127.0.0.1"));
     List<String> errors = new ArrayList<>();
     expected.forEach(
         (probe, result) -> {
           String[] parts = probe.split(": ", 2);
           try {
             // DNS records and routes take time to propagate. After one error, stop waiting.
-            Until.holds(
+            Poller.await(
                 probe,
-                errors.isEmpty() ? Swarms.LIMIT : Duration.ZERO,
+                errors.isEmpty() ? SwarmDriver.LIMIT : Duration.ZERO,
                 () -> {
                   assertEquals(result, swarm.probe(parts[0], parts[1]));
                   return true;

@@ -1,17 +1,17 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,16 +26,16 @@ import org.junit.jupiter.api.TestInstance;
 final class NetworkOptionsIT {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final Lab lab = Lab.open("network-options");
-  private final Host manager = lab.host("manager0");
-  private final Host newer = lab.host("worker0");
-  private final Host client = lab.host("client");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("network-options");
+  private final Host manager = testEnvironment.host("manager0");
+  private final Host newer = testEnvironment.host("worker0");
+  private final Host client = testEnvironment.host("client");
   private final List<Host> nodes = List.of(manager, newer);
 
   @BeforeAll
   void startServices() {
     newer.engine().of(EngineKind.NEWER);
-    Swarms swarm = Swarms.init(manager);
+    SwarmDriver swarm = SwarmDriver.init(manager);
     swarm.join(newer);
     for (Host node : nodes) {
       node.run(words("ip link add lan0 up type veth peer name lan1")).ok();
@@ -59,14 +59,14 @@ final class NetworkOptionsIT {
 
   @AfterAll
   void close() {
-    lab.close();
+    testEnvironment.close();
   }
 
   private static String[] words(String line) {
     return line.split(" ");
   }
 
-  private Output docker(String line) {
+  private CommandResult docker(String line) {
     return manager.daemon().docker(words(line));
   }
 
@@ -85,7 +85,7 @@ final class NetworkOptionsIT {
   }
 
   private static void awaitAnswer(Host from, String address, int port) {
-    Until.holds(
+    Poller.await(
         address + ":" + port + " answers " + from, LIMIT, () -> answers(from, address, port));
   }
 
@@ -163,7 +163,7 @@ final class NetworkOptionsIT {
 
   @Test
   void ipv6OnAnOverlayGivesAWarning() {
-    Output created = manager.swarm(words("network create --ipv6 six"));
+    CommandResult created = manager.swarm(words("network create --ipv6 six"));
     assertTrue(
         created.succeeded() && created.err().contains("IPv6 has no effect"), created::toString);
   }

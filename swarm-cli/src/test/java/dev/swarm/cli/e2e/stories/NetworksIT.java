@@ -1,20 +1,20 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.BusyboxImage;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Image;
-import dev.swarm.cli.e2e.lab.Lab;
-import dev.swarm.cli.e2e.lab.Load;
+import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,19 +55,19 @@ final class NetworksIT {
   private static final int REPLICAS = 4;
   private static final long BULK = 20_000_000;
 
-  private final Lab lab = Lab.open("networks");
-  private final Host manager = lab.host("manager0");
-  private final Host worker = lab.host("worker0");
-  private final Host newer = lab.host("worker1");
-  private final Host clients = lab.host("clients");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("networks");
+  private final Host manager = testEnvironment.host("manager0");
+  private final Host worker = testEnvironment.host("worker0");
+  private final Host newer = testEnvironment.host("worker1");
+  private final Host clients = testEnvironment.host("clients");
   private final List<Host> nodes = List.of(manager, worker, newer);
-  private Swarms swarm = Swarms.of(manager);
+  private SwarmDriver swarm = SwarmDriver.of(manager);
 
   @BeforeAll
   void aStackOverThreeNodes() throws IOException {
     newer.engine().of(EngineKind.NEWER);
     worker.engine().with("--live-restore");
-    swarm = Swarms.init(manager);
+    swarm = SwarmDriver.init(manager);
     swarm.join(worker);
     swarm.join(newer);
     String stack =
@@ -115,7 +115,7 @@ final class NetworksIT {
 
   @AfterAll
   void end() {
-    lab.close();
+    testEnvironment.close();
   }
 
   /** Returns the newest shell container on the host, since an older one may be stopping. */
@@ -162,7 +162,7 @@ final class NetworksIT {
       assertEquals(1, seen.size(), () -> node + " saw " + seen);
       assertTrue(seen.toString().contains("store 10.0."), seen::toString);
       assertTrue(page(node, "web").startsWith("web 10.0."));
-      Output unknown =
+      CommandResult unknown =
           node.daemon().docker("exec", shell(node), "wget", "-q", "-O", "-", "http://nobody");
       assertTrue(!unknown.succeeded(), unknown::toString);
     }
@@ -191,18 +191,18 @@ final class NetworksIT {
     for (Host node : List.of(worker, newer)) {
       String task = node.docker("ps", "-q", "--filter", "name=vault").line();
       for (String name : List.of("vault", "in-" + manager)) {
-        Until.holds(
+        Poller.await(
             name + " answers",
             LIMIT,
-            () -> node.docker("exec", task, "wget", "-qO-", name).ok().equals(Image.PAGE));
+            () -> node.docker("exec", task, "wget", "-qO-", name).ok().equals(BusyboxImage.PAGE));
       }
       node.docker("exec", task, "wget", "-qO-", manager.address() + ":" + PORT)
-          .refused("unreachable");
-      node.docker("exec", task, "wget", "-qO-", "store").refused("bad address");
+          .assertRejected("unreachable");
+      node.docker("exec", task, "wget", "-qO-", "store").assertRejected("bad address");
     }
     manager.swarm("service", "rm", "vault").ok();
     for (Host node : nodes) {
-      Until.holds("it is gone", LIMIT, () -> !node.docker("ps").ok().contains("vault"));
+      Poller.await("it is gone", LIMIT, () -> !node.docker("ps").ok().contains("vault"));
     }
   }
 
@@ -229,7 +229,7 @@ final class NetworksIT {
     for (Host node : nodes) {
       for (Host other : nodes) {
         String name = "mine-" + other.name();
-        Until.holds(
+        Poller.await(
             name + " from " + node, LIMIT, () -> page(node, name).startsWith(name + " 10."));
       }
       String seen =
@@ -238,50 +238,51 @@ final class NetworksIT {
               .line();
       assertTrue(seen.startsWith("store 10.0."), seen);
     }
-    manager.daemon().docker("network", "rm", "shop_default").refused("in use");
+    manager.daemon().docker("network", "rm", "shop_default").assertRejected("in use");
     nodes.forEach(node -> node.daemon().docker("rm", "-f", "mine-" + node.name()).ok());
   }
 
   @Test
   void containerConnectedLaterResolvesBothLocalAndOverlayNames() {
     for (Host node : List.of(worker, newer)) {
-      Daemon daemon = node.daemon();
-      daemon.docker("network", "create", "local").ok();
+      DaemonProcess daemonProcess = node.daemon();
+      daemonProcess.docker("network", "create", "local").ok();
       for (String name : List.of("proxy", "neighbour")) {
-        daemon
+        daemonProcess
             .docker(
                 "run", "-d", "--name", name, "--network=local", "busybox", "httpd", "-fh", "/www")
             .ok();
       }
-      Function<String, Output> get = name -> node.docker("exec", "proxy", "wget", "-qO-", name);
+      Function<String, CommandResult> get =
+          name -> node.docker("exec", "proxy", "wget", "-qO-", name);
       List<Runnable> changes =
           List.of(
-              () -> daemon.docker("network", "connect", "shop_default", "proxy").ok(),
-              () -> daemon.docker("restart", "-t", "0", "proxy").ok(),
+              () -> daemonProcess.docker("network", "connect", "shop_default", "proxy").ok(),
+              () -> daemonProcess.docker("restart", "-t", "0", "proxy").ok(),
               () -> {
-                daemon.stop();
-                Until.holds(
+                daemonProcess.stop();
+                Poller.await(
                     "it asks its engine again", LIMIT, () -> get.apply("neighbour").succeeded());
-                daemon.start();
+                daemonProcess.start();
               });
       for (Runnable change : changes) {
         change.run();
-        Until.holds(
+        Poller.await(
             "it finds the stack", LIMIT, () -> get.apply("keeper").ok().startsWith("store "));
-        assertEquals(Image.PAGE, get.apply("neighbour").ok());
+        assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
       }
-      daemon.docker("network", "disconnect", "shop_default", "proxy").ok();
+      daemonProcess.docker("network", "disconnect", "shop_default", "proxy").ok();
       String pid = pid(node, "proxy");
-      Until.holds(
+      Poller.await(
           "nothing of ours is left in it",
           LIMIT,
           () ->
               !node.run("nsenter", "-t", pid, "--net", "nft", "list", "tables")
                   .ok()
                   .contains("swarm"));
-      assertEquals(Image.PAGE, get.apply("neighbour").ok());
-      daemon.docker("rm", "-f", "proxy", "neighbour").ok();
-      daemon.docker("network", "rm", "local").ok();
+      assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
+      daemonProcess.docker("rm", "-f", "proxy", "neighbour").ok();
+      daemonProcess.docker("network", "rm", "local").ok();
     }
     awaitStack();
   }
@@ -300,7 +301,7 @@ final class NetworksIT {
         .ok();
     awaitStoreUpdated();
     String said = "store " + clients.address();
-    Until.holds(
+    Poller.await(
         "each node with a task answers, and only those",
         LIMIT,
         () -> {
@@ -323,34 +324,34 @@ final class NetworksIT {
 
   @Test
   void noRequestFailsAcrossUpdateDrainOrDaemonRestart() throws IOException {
-    try (Load load = new Load(clients)) {
-      load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
+    try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       String old = "web " + clients.address();
-      assertEquals(Set.of(old), load.servedMore().keySet());
+      assertEquals(Set.of(old), httpLoadController.servedMore().keySet());
 
-      lab.journal().step("an update, the old stopped first");
+      testEnvironment.journal().step("an update, the old stopped first");
       rename("new");
       String next = "new " + clients.address();
-      assertEquals(Set.of(old, next), load.served().keySet());
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(old, next), httpLoadController.served().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
 
-      lab.journal().step("a drain");
+      testEnvironment.journal().step("a drain");
       swarm.availability(worker, "drain");
-      Until.holds("nothing runs there", LIMIT, () -> worker.engine().tasks().isEmpty());
+      Poller.await("nothing runs there", LIMIT, () -> worker.engine().tasks().isEmpty());
       swarm.awaitReplicas("shop_web", REPLICAS);
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
 
-      lab.journal().step("a daemon that is ended and started again");
+      testEnvironment.journal().step("a daemon that is ended and started again");
       manager.daemon().stop();
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
       manager.daemon().start();
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
 
-      lab.journal().step("kill -9 of a daemon");
+      testEnvironment.journal().step("kill -9 of a daemon");
       newer.daemon().kill();
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
       newer.daemon().start();
-      assertEquals(Set.of(next), load.servedMore().keySet());
+      assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
     }
     swarm.availability(worker, "active");
     rename("web");
@@ -359,55 +360,57 @@ final class NetworksIT {
 
   @Test
   void engineRestartWithLiveRestoreKeepsTasksAndFailsNoRequest() throws IOException {
-    try (Load load = new Load(clients)) {
-      load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
+    try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       Set<String> page = Set.of("web " + clients.address());
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
       List<String> tasks = worker.engine().tasks();
 
       worker.engine().kill();
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
       Duration took = worker.engine().startAgain();
 
-      lab.journal().step("the engine was back after " + took.toMillis() + " ms");
-      assertEquals(page, load.servedMore().keySet());
+      testEnvironment.journal().step("the engine was back after " + took.toMillis() + " ms");
+      assertEquals(page, httpLoadController.servedMore().keySet());
       assertEquals(tasks, worker.engine().tasks());
       awaitStack();
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
       assertEquals(tasks, worker.engine().tasks());
     }
   }
 
   @Test
   void tasksStoppedByAnEngineRestartAreRecreated() throws IOException {
-    try (Load load = new Load(clients)) {
-      load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
+    try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
       Set<String> page = Set.of("web " + clients.address());
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
 
       newer.engine().stop();
       Duration took = newer.engine().startAgain();
       swarm.awaitReady(newer);
       awaitStack();
 
-      lab.journal()
+      testEnvironment
+          .journal()
           .step(
               "the engine was back after %d ms, %d requests to its containers failed"
-                  .formatted(took.toMillis(), load.tally().failed()));
-      assertEquals(page, load.servedMore().keySet());
+                  .formatted(took.toMillis(), httpLoadController.tally().failed()));
+      assertEquals(page, httpLoadController.servedMore().keySet());
     }
-    Until.holds("nothing is left of the old ones", LIMIT, () -> cables(newer) == places(newer));
+    Poller.await(
+        "nothing is left of the old ones", LIMIT, () -> vethCount(newer) == attachmentCount(newer));
     assertTrue(page(newer, "keeper").startsWith("store 10.0."));
   }
 
   /** Counts the container veth pairs in the node's overlay namespaces. */
-  private static long cables(Host node) {
+  private static long vethCount(Host node) {
     String list = "for n in /run/netns/*; do ip -n ${n##*/} -o link show type veth; done";
     return node.run("sh", "-c", list).ok().lines().filter(line -> line.contains(": swp")).count();
   }
 
   /** Counts the network attachments of all running containers on the node. */
-  private static int places(Host node) {
+  private static int attachmentCount(Host node) {
     String format = "{{len .NetworkSettings.Networks}}";
     return node.docker("ps", "-q")
         .ok()
@@ -429,10 +432,10 @@ final class NetworksIT {
       nodes.forEach(node -> servers.add(serve(node)));
       Set<String> all = new TreeSet<>();
       nodes.forEach(node -> all.add(node.name() + " " + clients.address()));
-      Calls outside = Calls.from(clients);
+      EchoClient outside = EchoClient.from(clients);
       for (Host node : nodes) {
         Set<String> seen = new TreeSet<>();
-        Until.holds(
+        Poller.await(
             "datagrams to " + node + " reach all tasks",
             LIMIT,
             () -> {
@@ -440,7 +443,7 @@ final class NetworksIT {
               return seen.equals(all);
             });
         assertEquals(BULK, outside.bulk(node.address(), 7000, BULK));
-        Calls inside = Calls.from(node, Long.parseLong(pid(node, shell(node))));
+        EchoClient inside = EchoClient.from(node, Long.parseLong(pid(node, shell(node))));
         String virtual = virtualIp("echo");
         assertTrue(inside.udp(virtual, 80).line().contains(" 10.0."));
         assertEquals(BULK, inside.bulk(virtual, 80, BULK));
@@ -451,15 +454,15 @@ final class NetworksIT {
     }
   }
 
-  /** Starts an {@link AddressServer} in the network namespace of the node's "echo" task. */
+  /** Starts an {@link AddressEchoServer} in the network namespace of the node's "echo" task. */
   private static Process serve(Host node) {
     String task = node.daemon().docker("ps", "-q", "--filter", "name=echo").line();
     List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid(node, task), "--net", "--"));
-    words.addAll(Programs.java(AddressServer.class));
+    words.addAll(ExternalCommands.java(AddressEchoServer.class));
     words.addAll(List.of(node.name(), "80"));
     Path log = node.log("echo");
     Process server = node.start(words, Map.of(), log);
-    Until.holds(node + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
+    Poller.await(node + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
     return server;
   }
 
@@ -490,7 +493,7 @@ final class NetworksIT {
         .docker("service", "update", "-d", "--env-add", "NAME=" + name, "shop_web")
         .ok();
     String format = "{{.Spec.TaskTemplate.ContainerSpec.Env}} {{.UpdateStatus.State}}";
-    Until.holds(
+    Poller.await(
         "the update is completed",
         LIMIT,
         () ->
@@ -503,13 +506,13 @@ final class NetworksIT {
 
   @Test
   void partitionedNodeServesTrafficAfterPartitionHeals() {
-    newer.cut();
+    newer.partition();
     swarm.awaitStatus(newer, "Down");
     assertEquals("web " + clients.address(), clients.page(worker, PORT).strip());
     newer.heal();
     swarm.awaitReady(newer);
     awaitStack();
-    Until.holds(
+    Poller.await(
         "it answers again, with tasks of other nodes",
         LIMIT,
         () -> clients.page(newer, PORT).strip().equals("web " + clients.address()));
@@ -520,11 +523,11 @@ final class NetworksIT {
   void nodeServesTrafficAgainAfterPowerLoss() throws IOException {
     newer.powerOff();
     swarm.awaitStatus(newer, "Down");
-    Until.holds("its tasks are elsewhere", LIMIT, () -> swarm.placement("shop_web").size() == 4);
-    try (Load load = new Load(clients)) {
-      load.to(List.of(manager.address() + ":" + PORT, worker.address() + ":" + PORT));
+    Poller.await("its tasks are elsewhere", LIMIT, () -> swarm.placement("shop_web").size() == 4);
+    try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.to(List.of(manager.address() + ":" + PORT, worker.address() + ":" + PORT));
       Set<String> page = Set.of("web " + clients.address());
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
 
       newer.powerOn();
       // The same order as under systemd: the engine calls the network plugin when it starts.
@@ -532,35 +535,35 @@ final class NetworksIT {
       newer.engine().start();
       swarm.awaitReady(newer);
       awaitStack();
-      assertEquals(page, load.servedMore().keySet());
+      assertEquals(page, httpLoadController.servedMore().keySet());
     }
     assertEquals("web " + clients.address(), clients.page(newer, PORT).strip());
     // The global task of a Down node is kept, so it counts as running until the node reports.
-    Until.holds(
+    Poller.await(
         "its shell is restarted", LIMIT, () -> page(newer, "keeper").startsWith("store 10.0."));
     awaitStack();
   }
 
   @Test
   void portUsedByAnotherProcessIsPublishedOnlyOnceFree() {
-    Path files = lab.directory().resolve("image/www");
+    Path files = testEnvironment.directory().resolve("image/www");
     Process other =
         worker.start(
             List.of("busybox", "httpd", "-f", "-p", "9090", "-h", files.toString()),
             Map.of(),
             worker.log("other"));
     try {
-      Until.holds("it serves", LIMIT, () -> clients.page(worker, 9090).equals(Image.PAGE));
+      Poller.await("it serves", LIMIT, () -> clients.page(worker, 9090).equals(BusyboxImage.PAGE));
       publish("--publish-add", "9090:80");
-      Until.holds(
+      Poller.await(
           "other nodes answer the port",
           LIMIT,
           () -> clients.page(manager, 9090).startsWith("store "));
-      assertEquals(Image.PAGE, clients.page(worker, 9090));
+      assertEquals(BusyboxImage.PAGE, clients.page(worker, 9090));
     } finally {
       other.children().forEach(ProcessHandle::destroyForcibly);
     }
-    Until.holds(
+    Poller.await(
         "this one does, too, once it is free",
         LIMIT,
         () -> clients.page(worker, 9090).startsWith("store "));
@@ -577,7 +580,7 @@ final class NetworksIT {
   /** Waits until the update completes, so that it cannot affect later steps. */
   private void awaitStoreUpdated() {
     String format = "{{.UpdateStatus.State}}";
-    Until.holds(
+    Poller.await(
         "the update is completed",
         LIMIT,
         () ->
@@ -595,10 +598,10 @@ final class NetworksIT {
 
   @Test
   void nodeRejoinsWithAnEmptiedDataDirectoryAndKeepsNothingAfterLeaving() {
-    Host guest = lab.host("guest");
+    Host guest = testEnvironment.host("guest");
     swarm.join(guest);
-    Until.holds("it has the stack's shell", LIMIT, () -> swarm.count("shop_shell", guest) == 1);
-    Until.holds("it answers", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+    Poller.await("it has the stack's shell", LIMIT, () -> swarm.count("shop_shell", guest) == 1);
+    Poller.await("it answers", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
 
     List<String> formerTasks = guest.engine().tasks();
     guest.daemon().stop();
@@ -608,13 +611,13 @@ final class NetworksIT {
     // A slow join reports a timeout and continues in the background.
     guest.swarm("join", "--token", swarm.workerToken(), swarm.endpoint());
     swarm.awaitReady(guest);
-    Until.holds("it has a new shell", LIMIT, () -> page(guest, "keeper").startsWith("store "));
-    Until.holds("it answers again", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+    Poller.await("it has a new shell", LIMIT, () -> page(guest, "keeper").startsWith("store "));
+    Poller.await("it answers again", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
     assertTrue(guest.engine().tasks().stream().noneMatch(formerTasks::contains));
 
     guest.swarm("leave").ok();
 
-    Until.holds(
+    Poller.await(
         "it is as it was",
         LIMIT,
         () ->

@@ -3,15 +3,15 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SshHost;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,16 +29,16 @@ final class NodeAddIT {
   /** Returns the {@code node add} command line for a user on {@code manager}. */
   private static List<String> add(Host manager, SshHost there, String... flags) {
     List<String> words = new ArrayList<>(List.of("env", "SWARM_HOST=" + manager.daemon().url()));
-    words.addAll(List.of(Daemon.program().toString(), "node", "add", there.url()));
+    words.addAll(List.of(DaemonProcess.program().toString(), "node", "add", there.url()));
     words.addAll(List.of("--identity", there.key()));
     words.addAll(List.of(flags));
     return words;
   }
 
-  private static Output run(Host manager, List<String> words) {
-    Output output = Programs.run(manager.inside(words), Map.of(), LIMIT);
-    manager.lab().journal().ran(output);
-    return output;
+  private static CommandResult run(Host manager, List<String> words) {
+    CommandResult commandResult = ExternalCommands.run(manager.inside(words), Map.of(), LIMIT);
+    manager.lab().journal().ran(commandResult);
+    return commandResult;
   }
 
   /** Starts {@code node add} and suspends its ssh client once the remote join has begun. */
@@ -47,7 +47,7 @@ final class NodeAddIT {
     String silence = "iptables -I OUTPUT -p tcp --dport 2377 --tcp-flags PSH PSH -j DROP";
     bare.run(silence.split(" ", -1)).ok();
     Process command = manager.start(add(manager, there), Map.of(), manager.log("killed"));
-    Until.holds("it joins", LIMIT, () -> runs(bare, "join --token"));
+    Poller.await("it joins", LIMIT, () -> runs(bare, "join --token"));
     manager.run("pkill", "-STOP", "-x", "ssh").ok();
     bare.run("iptables", "-D", "OUTPUT", "1").ok();
     return command;
@@ -59,39 +59,40 @@ final class NodeAddIT {
 
   @Test
   void nodeAddJoinsAManagerAndLeavesNoFilesIfItFails() throws IOException {
-    try (Lab lab = Lab.open("node-add")) {
-      Host manager = lab.host("manager0");
-      Host bare = lab.host("bare");
-      Swarms swarm = Swarms.init(manager);
+    try (TestEnvironment testEnvironment = TestEnvironment.open("node-add")) {
+      Host manager = testEnvironment.host("manager0");
+      Host bare = testEnvironment.host("bare");
+      SwarmDriver swarm = SwarmDriver.init(manager);
       bare.engine().start();
       SshHost there = SshHost.start(bare);
       there.knownTo(manager);
 
-      lab.journal().step("a port is taken");
+      testEnvironment.journal().step("a port is taken");
       Process other =
           bare.start(
               List.of("/bin/busybox", "nc", "-l", "-p", "2377"), Map.of(), bare.log("other"));
-      Until.holds(
+      Poller.await(
           "somebody listens",
-          Swarms.LIMIT,
+          SwarmDriver.LIMIT,
           () -> bare.run("grep", "-q", ":0949 ", "/proc/net/tcp", "/proc/net/tcp6").succeeded());
       run(manager, add(manager, there))
-          .refused("port 2377 (tcp) is already in use: stop the program");
+          .assertRejected("port 2377 (tcp) is already in use: stop the program");
       other.children().forEach(ProcessHandle::destroyForcibly);
       assertEquals(List.of(), there.changes());
 
-      lab.journal().step("the command is killed when the machine has joined");
+      testEnvironment.journal().step("the command is killed when the machine has joined");
       Process killed = heldAfterItsJoin(manager, bare, there);
-      Until.holds(
+      Poller.await(
           "it has networks",
           LIMIT,
           () -> there.changes().stream().anyMatch(file -> file.startsWith("+/run/netns/")));
       killed.descendants().toList().forEach(ProcessHandle::destroyForcibly);
-      Until.holds("the script has ended", LIMIT, () -> !runs(bare, "^sh -c eval"));
+      Poller.await("the script has ended", LIMIT, () -> !runs(bare, "^sh -c eval"));
       assertEquals(List.of(), there.changes());
 
-      lab.journal().step("it is added");
-      Output added = run(manager, add(manager, there, "--label", "zone=a", "--role", "manager"));
+      testEnvironment.journal().step("it is added");
+      CommandResult added =
+          run(manager, add(manager, there, "--label", "zone=a", "--role", "manager"));
       assertTrue(added.ok().contains("is ready and is a manager."), added::out);
       assertEquals(
           "Ready Reachable",

@@ -2,9 +2,9 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsQemu;
-import dev.swarm.cli.e2e.lab.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +27,10 @@ class OldCpuIT {
   /** Lays out a distribution whose launcher starts the real runtime under QEMU. */
   @BeforeEach
   void emulate() throws IOException {
-    Path real = Daemon.program().resolveSibling("..").normalize();
+    Path real = DaemonProcess.program().resolveSibling("..").normalize();
     Files.createSymbolicLink(home.resolve("lib"), real.resolve("lib"));
-    Files.copy(Daemon.program(), Files.createDirectory(home.resolve("bin")).resolve("swarm"));
+    Files.copy(
+        DaemonProcess.program(), Files.createDirectory(home.resolve("bin")).resolve("swarm"));
     Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
     // AOTMode=on makes the JVM fail instead of silently running without the cache.
     Files.writeString(
@@ -57,6 +58,6 @@ class OldCpuIT {
   private String swarm(String... arguments) {
     List<String> command = new ArrayList<>(List.of("sh", home.resolve("bin/swarm").toString()));
     command.addAll(List.of(arguments));
-    return Programs.run(command, Map.of(), Duration.ofMinutes(3)).ok();
+    return ExternalCommands.run(command, Map.of(), Duration.ofMinutes(3)).ok();
   }
 }

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -60,7 +60,7 @@ final class OverlayKernelIT {
   private static final int PUBLISHED = 8080;
   private static final long BULK = 40L << 20;
 
-  private final Lab lab = Lab.open("overlay-kernel");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("overlay-kernel");
   private final Map<String, OverlayNode> nodes = new HashMap<>();
   private Host stranger;
   private long index;
@@ -68,9 +68,9 @@ final class OverlayKernelIT {
   @BeforeAll
   void threeNodesAndAStranger() throws Exception {
     for (String name : List.of("alpha", "beta", "gamma")) {
-      nodes.put(name, new OverlayNode(lab.host(name), new NodeId(name + "000001")));
+      nodes.put(name, new OverlayNode(testEnvironment.host(name), new NodeId(name + "000001")));
     }
-    stranger = lab.host("stranger");
+    stranger = testEnvironment.host("stranger");
     plugged("alpha", "one", 5);
     plugged("beta", "two", 6);
     apply(view(everybody(), Map.of("one", 5, "two", 6)));
@@ -81,7 +81,7 @@ final class OverlayKernelIT {
   @AfterAll
   void end() {
     nodes.values().forEach(OverlayNode::close);
-    lab.close();
+    testEnvironment.close();
   }
 
   private OverlayNode node(String name) {
@@ -170,18 +170,18 @@ final class OverlayKernelIT {
   }
 
   /** Makes 16 calls and returns the distinct replies: a server's name and the client IP it saw. */
-  private static Set<String> answers(Calls calls, String address, int port, boolean udp) {
+  private static Set<String> answers(EchoClient echoClient, String address, int port, boolean udp) {
     TreeSet<String> seen = new TreeSet<>();
     for (int i = 0; i < 16; i++) {
-      seen.add((udp ? calls.udp(address, port) : calls.tcp(address, port)).line());
+      seen.add((udp ? echoClient.udp(address, port) : echoClient.tcp(address, port)).line());
     }
     return seen;
   }
 
   @Test
   void tasksReachEachOtherByTheirOwnAddresses() {
-    Calls one = Calls.from(node("alpha"), "one");
-    Calls two = Calls.from(node("beta"), "two");
+    EchoClient one = EchoClient.from(node("alpha"), "one");
+    EchoClient two = EchoClient.from(node("beta"), "two");
 
     assertEquals("two 10.20.1.5", one.tcp("10.20.1.6", 80).line());
     assertEquals("one 10.20.1.6", two.tcp("10.20.1.5", 80).line());
@@ -194,17 +194,17 @@ final class OverlayKernelIT {
     // A task that reaches itself sees its node's address, so that the reply returns via the node.
     assertEquals(
         new TreeSet<>(List.of("one 10.20.1.201", "two 10.20.1.5")),
-        answers(Calls.from(node("alpha"), "one"), VIRTUAL, 80, false));
+        answers(EchoClient.from(node("alpha"), "one"), VIRTUAL, 80, false));
     assertEquals(
         new TreeSet<>(List.of("one 10.20.1.6", "two 10.20.1.202")),
-        answers(Calls.from(node("beta"), "two"), VIRTUAL, 80, true));
-    assertEquals(BULK, Calls.from(node("alpha"), "one").bulk(VIRTUAL, 80, BULK));
-    assertEquals(BULK, Calls.from(node("alpha"), "one").bulk(VIRTUAL, 80, BULK));
+        answers(EchoClient.from(node("beta"), "two"), VIRTUAL, 80, true));
+    assertEquals(BULK, EchoClient.from(node("alpha"), "one").bulk(VIRTUAL, 80, BULK));
+    assertEquals(BULK, EchoClient.from(node("alpha"), "one").bulk(VIRTUAL, 80, BULK));
   }
 
   @Test
   void publishedPortRespondsOnEveryNodeAndPreservesClientIp() {
-    Calls outside = Calls.from(stranger);
+    EchoClient outside = EchoClient.from(stranger);
     TreeSet<String> wanted =
         new TreeSet<>(List.of("one " + stranger.address(), "two " + stranger.address()));
     for (OverlayNode entry : nodes.values()) {
@@ -221,13 +221,13 @@ final class OverlayKernelIT {
     TreeSet<String> wanted =
         new TreeSet<>(List.of("one " + gamma.address(), "two " + gamma.address()));
 
-    assertEquals(wanted, answers(Calls.from(gamma), "127.0.0.1", PUBLISHED, false));
-    assertEquals(wanted, answers(Calls.from(gamma), gamma.address(), PUBLISHED, false));
+    assertEquals(wanted, answers(EchoClient.from(gamma), "127.0.0.1", PUBLISHED, false));
+    assertEquals(wanted, answers(EchoClient.from(gamma), gamma.address(), PUBLISHED, false));
   }
 
   @Test
   void aTaskReachesPublishedPortsToo() {
-    Calls one = Calls.from(node("alpha"), "one");
+    EchoClient one = EchoClient.from(node("alpha"), "one");
     for (OverlayNode entry : nodes.values()) {
       Set<String> seen = answers(one, entry.host().address(), PUBLISHED, false);
       assertEquals(2, seen.size(), seen::toString);
@@ -239,7 +239,7 @@ final class OverlayKernelIT {
     // Both connections are open concurrently and go to the same task.
     apply(view(everybody(), Map.of("two", 6)));
 
-    List<String> call = new ArrayList<>(Programs.java(OnePortCaller.class));
+    List<String> call = new ArrayList<>(ExternalCommands.java(FixedSourcePortClient.class));
     call.addAll(List.of("5555", Integer.toString(PUBLISHED)));
     call.addAll(List.of(node("alpha").host().address(), node("gamma").host().address()));
     String answers = stranger.run(call.toArray(String[]::new)).ok();
@@ -280,8 +280,8 @@ final class OverlayKernelIT {
     assertEquals(asNode, asStranger, "a stranger's do not");
   }
 
-  private static long count(Output output) {
-    return Long.parseLong(output.line());
+  private static long count(CommandResult commandResult) {
+    return Long.parseLong(commandResult.line());
   }
 
   @Test
@@ -298,15 +298,15 @@ final class OverlayKernelIT {
         .ok();
     alpha.host().run("ip", "-n", alpha.namespaceOf(INGRESS), "link", "set", "br0", "down").ok();
     alpha.host().run("ip", "link", "delete", "swing0").ok();
-    assertFalse(alpha.holds(now));
+    assertFalse(alpha.kernelMatches(now));
 
-    Duration took = Until.holds("it is repaired", LIMIT, () -> alpha.holds(now));
+    Duration took = Poller.await("it is repaired", LIMIT, () -> alpha.kernelMatches(now));
 
-    lab.journal().step("repaired after " + took.toMillis() + " ms");
-    assertEquals("two 10.20.1.5", Calls.from(alpha, "one").tcp("10.20.1.6", 80).line());
+    testEnvironment.journal().step("repaired after " + took.toMillis() + " ms");
+    assertEquals("two 10.20.1.5", EchoClient.from(alpha, "one").tcp("10.20.1.6", 80).line());
     assertEquals(
         "10.89.0.4",
-        Calls.from(stranger).tcp(alpha.host().address(), PUBLISHED).line().split(" ", -1)[1]);
+        EchoClient.from(stranger).tcp(alpha.host().address(), PUBLISHED).line().split(" ", -1)[1]);
   }
 
   @Test
@@ -324,7 +324,7 @@ final class OverlayKernelIT {
                 Map.of(),
                 log);
     try {
-      Until.holds("it is answered", LIMIT, () -> Files.readString(log).contains("\n"));
+      Poller.await("it is answered", LIMIT, () -> Files.readString(log).contains("\n"));
       String first = Files.readString(log).lines().findFirst().orElseThrow().split(" ", -1)[0];
       String other = first.equals("one") ? "two" : "one";
       int host = other.equals("one") ? 5 : 6;
@@ -332,11 +332,11 @@ final class OverlayKernelIT {
       alpha.apply(view(everybody(), Map.of(other, host)));
 
       Duration took =
-          Until.holds(
+          Poller.await(
               "the same socket is answered by the other",
               LIMIT,
               () -> Files.readString(log).contains(other + " "));
-      lab.journal().step("the other answered after " + took.toMillis() + " ms");
+      testEnvironment.journal().step("the other answered after " + took.toMillis() + " ms");
       alpha.apply(view(everybody(), Map.of("one", 5, "two", 6)));
     } finally {
       sender.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -349,12 +349,12 @@ final class OverlayKernelIT {
     OverlayNode alpha = node("alpha");
     String inside = "--net=/run/netns/" + alpha.namespaceOf(BACK);
     alpha.apply(view(everybody(), Map.of("two", 6)));
-    node("beta").host().cut();
+    node("beta").host().partition();
     try {
       var call =
           CompletableFuture.supplyAsync(
-              () -> Calls.from(alpha, "one").tcp(VIRTUAL, 80), Thread::startVirtualThread);
-      Until.holds(
+              () -> EchoClient.from(alpha, "one").tcp(VIRTUAL, 80), Thread::startVirtualThread);
+      Poller.await(
           "it waits",
           LIMIT,
           () ->
@@ -390,9 +390,15 @@ final class OverlayKernelIT {
       comes.add(gamma.apply(with(base, large)));
     }
 
-    lab.journal().figure("1,000 services of 10 tasks put in place", full, Duration.ofSeconds(1));
-    lab.journal().figure("one of their tasks goes", median(goes), Duration.ofMillis(20));
-    lab.journal().figure("one of their tasks comes", median(comes), Duration.ofMillis(20));
+    testEnvironment
+        .journal()
+        .measurement("1,000 services of 10 tasks put in place", full, Duration.ofSeconds(1));
+    testEnvironment
+        .journal()
+        .measurement("one of their tasks goes", median(goes), Duration.ofMillis(20));
+    testEnvironment
+        .journal()
+        .measurement("one of their tasks comes", median(comes), Duration.ofMillis(20));
     gamma.apply(view(everybody(), Map.of("one", 5, "two", 6)));
   }
 

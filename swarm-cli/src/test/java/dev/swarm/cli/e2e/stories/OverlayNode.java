@@ -2,10 +2,10 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.core.kernel.DesiredKernel;
 import dev.swarm.core.kernel.KernelDifference;
 import dev.swarm.core.kernel.NodeFacts;
@@ -84,9 +84,9 @@ final class OverlayNode implements AutoCloseable {
                   inPlaceSince.set(System.nanoTime());
                   inPlace.set(view.index());
                 });
-    Until.holds(host + " has view " + view.index(), LIMIT, () -> isInPlace(view.index()));
+    Poller.await(host + " has view " + view.index(), LIMIT, () -> isInPlace(view.index()));
     Duration took = Duration.ofNanos(inPlaceSince.get() - start);
-    assertHolds(view);
+    assertKernelMatches(view);
     return took;
   }
 
@@ -98,7 +98,7 @@ final class OverlayNode implements AutoCloseable {
   }
 
   /** Asserts that the state read from the kernel equals the desired state for the view. */
-  void assertHolds(NetworkView view) {
+  void assertKernelMatches(NetworkView view) {
     try {
       assertEquals(
           List.of(),
@@ -113,7 +113,7 @@ final class OverlayNode implements AutoCloseable {
     }
   }
 
-  boolean holds(NetworkView view) throws KernelException {
+  boolean kernelMatches(NetworkView view) throws KernelException {
     return KernelDifference.between(
             kernel.read(facts.namespacePrefix()), new DesiredKernel().of(view, facts))
         .isEmpty();
@@ -148,21 +148,21 @@ final class OverlayNode implements AutoCloseable {
     inContainer(container, "ip", "link", "set", device, "up").ok();
   }
 
-  Output inContainer(String container, String... command) {
+  CommandResult inContainer(String container, String... command) {
     List<String> words = new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + container, "--"));
     words.addAll(List.of(command));
     return host.run(words.toArray(String[]::new));
   }
 
-  /** Starts an {@link AddressServer} in the container and waits until it listens. */
+  /** Starts an {@link AddressEchoServer} in the container and waits until it listens. */
   void serve(String container) {
     Path log = host.log(container);
     List<String> command =
         new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + container, "--"));
-    command.addAll(Programs.java(AddressServer.class));
+    command.addAll(ExternalCommands.java(AddressEchoServer.class));
     command.addAll(List.of(container, Integer.toString(PORT)));
     host.start(command, Map.of(), log);
-    Until.holds(container + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
+    Poller.await(container + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
   }
 
   @Override

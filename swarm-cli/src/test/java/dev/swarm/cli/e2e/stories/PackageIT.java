@@ -3,13 +3,13 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DebianPackage;
-import dev.swarm.cli.e2e.lab.FreshSystem;
-import dev.swarm.cli.e2e.lab.Journal;
+import dev.swarm.cli.e2e.lab.DisposableDebian;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsPackaging;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Programs;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -65,14 +65,14 @@ final class PackageIT {
       Path.of(System.getProperty("swarm.e2e.records", "target/e2e"))
           .toAbsolutePath()
           .resolve("package");
-  private final Journal journal = Journal.of("package", records);
+  private final ScenarioLog scenarioLog = ScenarioLog.of("package", records);
 
   @Test
   void upgradeKeepsTasksRunningAndPurgeRemovesAllFiles() throws Exception {
     Path deb = DebianPackage.file();
-    try (FreshSystem system = FreshSystem.start(journal)) {
+    try (DisposableDebian system = DisposableDebian.start(scenarioLog)) {
       String before = files(system);
-      journal.step("install " + deb.getFileName());
+      scenarioLog.step("install " + deb.getFileName());
       DebianPackage.install(system);
       assertTrue(system.run("swarm", "version").out().contains("Version"));
       Files.writeString(system.file("/etc/swarm/daemon.d/here.yaml"), OPTIONS);
@@ -86,28 +86,28 @@ final class PackageIT {
               "swarm", "service", "create", "-q", "--name", "a", "--runtime=process", "sleep", "9d")
           .ok();
       String task = system.run("pgrep", "-x", "sleep").line();
-      journal.step("upgrade");
+      scenarioLog.step("upgrade");
       DebianPackage.install(system);
       stop(system, daemon);
       daemon = startUnit(system);
-      Until.holds("the task is known", LIMIT, () -> replicas(system).equals("1/1"));
+      Poller.await("the task is known", LIMIT, () -> replicas(system).equals("1/1"));
       assertEquals(task, system.run("pgrep", "-x", "sleep").line());
       system.run("swarm", "service", "rm", "a").ok();
       system.run("swarm", "leave", "--force").ok();
       stop(system, daemon);
-      journal.step("purge");
+      scenarioLog.step("purge");
       Files.delete(system.file("/etc/swarm/daemon.d/here.yaml"));
       system.run("dpkg", "--purge", "swarm").ok();
       assertEquals(before, files(system));
     }
   }
 
-  private static String replicas(FreshSystem system) {
+  private static String replicas(DisposableDebian system) {
     return system.run("swarm", "service", "ls", "--format", "{{.Replicas}}").line();
   }
 
   /** Lists all files except those in dpkg's database, /var/log and /var/cache. */
-  private static String files(FreshSystem system) {
+  private static String files(DisposableDebian system) {
     return system
         .run(
             "sh",
@@ -118,23 +118,23 @@ final class PackageIT {
   }
 
   /** Runs the unit's ExecStart command and waits for the daemon's READY=1 notification. */
-  private Process startUnit(FreshSystem system) throws Exception {
+  private Process startUnit(DisposableDebian system) throws Exception {
     Path log = records.resolve("notified.log");
     Files.writeString(log, "");
     String socket = "/run/notify";
     Files.deleteIfExists(system.file(socket));
     Process listener =
         system.start(List.of("perl", "-MIO::Socket", "-e", NOTIFIED, socket), Map.of(), log);
-    Until.holds("somebody listens", LIMIT, () -> Files.exists(system.file(socket)));
+    Poller.await("somebody listens", LIMIT, () -> Files.exists(system.file(socket)));
     Process daemon =
         system.start(command(system), Map.of("NOTIFY_SOCKET", socket), records.resolve("unit.log"));
-    Until.holds(
+    Poller.await(
         "the daemon is up, or has ended", LIMIT, () -> !(listener.isAlive() && daemon.isAlive()));
     assertEquals("READY=1", Files.readString(log));
     return daemon;
   }
 
-  private static List<String> command(FreshSystem system) throws IOException {
+  private static List<String> command(DisposableDebian system) throws IOException {
     String key = "ExecStart=";
     try (Stream<String> lines = Files.lines(system.file(UNITS + "swarm.service"))) {
       String line = lines.filter(each -> each.startsWith(key)).findFirst().orElseThrow();
@@ -142,20 +142,20 @@ final class PackageIT {
     }
   }
 
-  private static void stop(FreshSystem system, Process daemon) throws InterruptedException {
+  private static void stop(DisposableDebian system, Process daemon) throws InterruptedException {
     system.run("pkill", "-TERM", "-x", "java").ok();
     assertEquals(0, daemon.waitFor());
   }
 
   @Test
   void socketActivatedDaemonServesTheNetworkPlugin(@TempDir Path folder) throws Exception {
-    try (FreshSystem system = FreshSystem.start(journal)) {
+    try (DisposableDebian system = DisposableDebian.start(scenarioLog)) {
       DebianPackage.install(system);
       assertEquals("", system.unitProblems("swarm.service", "swarm.socket"));
       Files.writeString(system.file("/etc/swarm/daemon.d/here.yaml"), OPTIONS);
       Path socket = folder.resolve("swarm.sock");
-      system.startAtCall(socket, command(system), records.resolve("activated.log"));
-      Until.holds("the socket is there", LIMIT, () -> Files.exists(socket));
+      system.startSocketActivated(socket, command(system), records.resolve("activated.log"));
+      Poller.await("the socket is there", LIMIT, () -> Files.exists(socket));
       try (SocketChannel call = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
         call.write(ByteBuffer.wrap(CALL.getBytes(StandardCharsets.US_ASCII)));
         String answer =
@@ -170,7 +170,8 @@ final class PackageIT {
     String extract =
         "dpkg-deb --fsys-tarfile \"$1\" | tar -xO ./usr/share/doc/swarm/THIRD-PARTY-NOTICES";
     String notices =
-        Programs.run(List.of("sh", "-ec", extract, "extract", DebianPackage.file().toString()))
+        ExternalCommands.run(
+                List.of("sh", "-ec", extract, "extract", DebianPackage.file().toString()))
             .ok();
 
     for (String expected :
@@ -190,13 +191,13 @@ final class PackageIT {
 
   @Test
   void lintianFindsNoError(@TempDir Path folder) throws Exception {
-    Output checked =
-        Programs.run(
+    CommandResult checked =
+        ExternalCommands.run(
             List.of(
                 "sh", "-ec", CHECK, "check", DebianPackage.file().toString(), folder.toString()),
             Map.of(),
             LINTIAN_LIMIT);
-    journal.ran(checked);
+    scenarioLog.ran(checked);
     checked.ok();
   }
 }

@@ -1,12 +1,12 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.stories.Probes.answer;
+import static dev.swarm.cli.e2e.stories.ReachabilityProbes.answer;
 
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Swarms;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.network.Ipv4;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +41,10 @@ final class ReachabilityIT {
 
   private record Target(String address, int port, Set<String> reachedBy) {}
 
-  private final Lab lab = Lab.open("reachability");
-  private final Host older = lab.host("older");
-  private final Host newer = lab.host("newer");
-  private final Host client = lab.host("client");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("reachability");
+  private final Host older = testEnvironment.host("older");
+  private final Host newer = testEnvironment.host("newer");
+  private final Host client = testEnvironment.host("client");
   private final List<Host> nodes = List.of(older, newer);
 
   @BeforeAll
@@ -52,7 +52,7 @@ final class ReachabilityIT {
     newer.engine().of(EngineKind.NEWER);
     // As on a freshly booted host, where the engine then sets the FORWARD policy to DROP.
     nodes.forEach(node -> node.run("sysctl", "-w", "net.ipv4.ip_forward=0").ok());
-    Swarms swarm = Swarms.init(older);
+    SwarmDriver swarm = SwarmDriver.init(older);
     newer.engine().start();
     newer.daemon().start("--engine", newer.engine().url(), "--publish-ipv6");
     newer.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok();
@@ -90,7 +90,7 @@ final class ReachabilityIT {
 
   @AfterAll
   void close() {
-    lab.close();
+    testEnvironment.close();
   }
 
   private static String inspect(Host node, String name, String format) {
@@ -98,8 +98,8 @@ final class ReachabilityIT {
     return node.docker("inspect", "--format", format, id).line();
   }
 
-  private static Calls from(Host node, String container) {
-    return Calls.from(node, Long.parseLong(inspect(node, container, "{{.State.Pid}}")));
+  private static EchoClient from(Host node, String container) {
+    return EchoClient.from(node, Long.parseLong(inspect(node, container, "{{.State.Pid}}")));
   }
 
   private static String address(Host node, String container, String network) {
@@ -132,10 +132,10 @@ final class ReachabilityIT {
     for (String subnet : List.of("10.0.0.0/16", "172.16.0.0/12", "169.254.66.0/30")) {
       client.run("ip", "route", "replace", subnet, "via", node.address()).ok();
     }
-    Map<String, Calls> sources =
+    Map<String, EchoClient> sources =
         Map.of(
-            OUTSIDE, Calls.from(client),
-            HOST, Calls.from(node),
+            OUTSIDE, EchoClient.from(client),
+            HOST, EchoClient.from(node),
             WEB, from(node, "web"),
             WORKER, from(node, "worker"),
             INTERNAL, from(node, "store"),
@@ -149,21 +149,22 @@ final class ReachabilityIT {
             }
           });
     }
-    Calls web = from(node, "web");
+    EchoClient web = from(node, "web");
     answer(web, "tcp", node.address(), 7000);
     String sealed = address(node, "sealed", "sealed");
     answer(from(node, "sealed"), "tcp", sealed, 81);
 
-    Probes probes = new Probes().blocked(WEB, web, "tcp", sealed, 81);
+    ReachabilityProbes reachabilityProbes =
+        new ReachabilityProbes().blocked(WEB, web, "tcp", sealed, 81);
     for (Target target : targets) {
       sources.forEach(
           (name, source) -> {
             if (!target.reachedBy().contains(name)) {
-              probes.blocked(name, source, "tcp", target.address(), target.port());
+              reachabilityProbes.blocked(name, source, "tcp", target.address(), target.port());
             }
           });
     }
-    probes.assertAllBlocked();
+    reachabilityProbes.assertAllBlocked();
   }
 
   @Test
@@ -185,13 +186,13 @@ final class ReachabilityIT {
         .forEach(
             (host, address) ->
                 host.run("ip", "address", "add", address + "/64", "dev", "eth0", "nodad").ok());
-    Calls outside = Calls.from(client);
+    EchoClient outside = EchoClient.from(client);
     answer(outside, "tcp", "fd89::2", 8080);
 
     newer.run("sh", "-c", "ip6tables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP").ok();
 
     answer(outside, "tcp", "fd89::2", 8090);
-    new Probes()
+    new ReachabilityProbes()
         .blocked(OUTSIDE, outside, "tcp", "fd89::2", 8080)
         .blocked(OUTSIDE, outside, "tcp", "fd89::2", 5432)
         .blocked(OUTSIDE, outside, "tcp", "fd89::1", 8090)
@@ -209,18 +210,18 @@ final class ReachabilityIT {
     nodes.forEach(node -> node.engine().stop());
     nodes.forEach(node -> node.engine().startAgain());
     // The engine briefly removes its jump to DOCKER-USER whenever it creates a network.
-    Swarms.awaitContainers(Map.of(older, 4, newer, 4));
+    SwarmDriver.awaitContainers(Map.of(older, 4, newer, 4));
 
     assertOnlyPort8080IsBlocked();
   }
 
   private void assertOnlyPort8080IsBlocked() {
-    Probes probes = new Probes();
+    ReachabilityProbes reachabilityProbes = new ReachabilityProbes();
     for (Host node : nodes) {
-      answer(Calls.from(client), "tcp", node.address(), 8090);
-      answer(Calls.from(node == older ? newer : older), "tcp", node.address(), 8080);
-      probes.blocked(OUTSIDE, Calls.from(client), "tcp", node.address(), 8080);
+      answer(EchoClient.from(client), "tcp", node.address(), 8090);
+      answer(EchoClient.from(node == older ? newer : older), "tcp", node.address(), 8080);
+      reachabilityProbes.blocked(OUTSIDE, EchoClient.from(client), "tcp", node.address(), 8080);
     }
-    probes.assertAllBlocked();
+    reachabilityProbes.assertAllBlocked();
   }
 }

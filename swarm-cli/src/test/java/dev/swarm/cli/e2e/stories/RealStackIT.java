@@ -3,16 +3,16 @@ package dev.swarm.cli.e2e.stories;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.e2e.lab.Daemon;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
-import dev.swarm.cli.e2e.lab.Load;
+import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
-import dev.swarm.cli.e2e.lab.Output;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.RealImages;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,16 +39,16 @@ final class RealStackIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration PARTITION = Duration.ofSeconds(6);
 
-  private final Lab lab = Lab.open("real-stack");
-  private final Host manager = lab.host("manager0");
-  private final Host dbNode = lab.host("worker0");
-  private final Host spare = lab.host("worker1");
+  private final TestEnvironment testEnvironment = TestEnvironment.open("real-stack");
+  private final Host manager = testEnvironment.host("manager0");
+  private final Host dbNode = testEnvironment.host("worker0");
+  private final Host spare = testEnvironment.host("worker1");
   private final List<Host> nodes = List.of(manager, dbNode, spare);
-  private final Swarms swarm = Swarms.of(manager);
+  private final SwarmDriver swarm = SwarmDriver.of(manager);
 
   @AfterEach
   void closeLab() {
-    try (lab) {
+    try (testEnvironment) {
       // Logs the final state, because only the log remains after a failed run.
       manager.daemon().docker("stack", "ps", "--no-trunc", "shop");
       manager.daemon().docker("service", "logs", "--tail=20", "shop_proxy");
@@ -61,48 +61,49 @@ final class RealStackIT {
     deployStack();
     String proxy = ExampleDatabase.container(manager, "shop_proxy");
     ExampleDatabase database = new ExampleDatabase(manager, dbNode, POSTGRES);
-    try (Load load = new Load(lab.host("clients"))) {
-      load.pause(Duration.ofMillis(80));
-      load.to(nodes.stream().map(node -> node.address() + ":80").toList());
-      awaitRecovery(load, "v1");
+    try (HttpLoadController httpLoadController =
+        new HttpLoadController(testEnvironment.host("clients"))) {
+      httpLoadController.pause(Duration.ofMillis(80));
+      httpLoadController.to(nodes.stream().map(node -> node.address() + ":80").toList());
+      awaitRecovery(httpLoadController, "v1");
       database.assertWritableAndNeverRestarted();
 
       redeployWithNewCredentials();
-      assertEquals(Set.of("v1"), load.servedMore().keySet());
+      assertEquals(Set.of("v1"), httpLoadController.servedMore().keySet());
       database.assertWritableAndNeverRestarted();
 
       rollingUpdate();
-      load.served(); // Fails if any request failed.
-      assertEquals(Set.of("v2"), load.servedMore().keySet());
+      httpLoadController.served(); // Fails if any request failed.
+      assertEquals(Set.of("v2"), httpLoadController.servedMore().keySet());
       database.assertWritableAndNeverRestarted();
 
       partitionDatabaseNode();
-      awaitRecovery(load, "v2");
+      awaitRecovery(httpLoadController, "v2");
       database.assertWritableAndNeverRestarted();
 
       changeHeartbeatPeriod();
-      assertEquals(Set.of("v2"), load.servedMore().keySet());
+      assertEquals(Set.of("v2"), httpLoadController.servedMore().keySet());
       database.assertWritableAndNeverRestarted();
 
       restartDaemons();
-      awaitRecovery(load, "v2");
+      awaitRecovery(httpLoadController, "v2");
       database.assertWritableAndNeverRestarted();
 
       starveDaemons();
-      awaitRecovery(load, "v2");
+      awaitRecovery(httpLoadController, "v2");
       database.assertWritableAndNeverRestarted();
 
       changeRoute();
-      awaitRecovery(load, "other");
+      awaitRecovery(httpLoadController, "other");
     }
     assertEquals(proxy, ExampleDatabase.container(manager, "shop_proxy"));
     database.assertNoCommittedRowIsLost();
-    Until.holds("the swarm is healthy", LIMIT, () -> !manager.swarm("health").ok().isEmpty());
-    Until.holds("the metrics name the database", LIMIT, this::metricsShowTheDatabase);
+    Poller.await("the swarm is healthy", LIMIT, () -> !manager.swarm("health").ok().isEmpty());
+    Poller.await("the metrics name the database", LIMIT, this::metricsShowTheDatabase);
   }
 
   private void startSwarm() {
-    lab.journal().step("three nodes");
+    testEnvironment.journal().step("three nodes");
     nodes.parallelStream()
         .forEach(
             node -> {
@@ -115,7 +116,7 @@ final class RealStackIT {
       worker.swarm("join", "--token", token, swarm.endpoint()).ok();
     }
     nodes.forEach(swarm::awaitReady);
-    lab.journal().step("images");
+    testEnvironment.journal().step("images");
     RealImages.traefik("traefik:v3.7", List.of(manager));
     RealImages.nginx("nginx:stable", "v1", nodes);
     RealImages.nginx("nginx:next", "v2", nodes);
@@ -123,18 +124,18 @@ final class RealStackIT {
   }
 
   private void startDaemon(Host node) {
-    Daemon daemon = node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
+    DaemonProcess daemonProcess = node.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
     if (node.equals(manager)) {
-      daemon.start(
+      daemonProcess.start(
           "--engine", node.engine().url(), "--metrics-addr=9323", "--metrics-service-names");
     } else {
-      daemon.start();
+      daemonProcess.start();
     }
   }
 
   private void deployStack() throws IOException {
-    lab.journal().step("deploy");
-    manager.daemon().reading("correct-horse", "secret", "create", "db_password", "-").ok();
+    testEnvironment.journal().step("deploy");
+    manager.daemon().swarmWithInput("correct-horse", "secret", "create", "db_password", "-").ok();
     allowDatabaseOn(dbNode);
     deploy("first-token");
     awaitReplicas();
@@ -153,12 +154,12 @@ final class RealStackIT {
     Files.writeString(
         config.resolve("config.json"),
         "{\"auths\":{\"https://index.docker.io/v1/\":{\"auth\":\"" + auth + "\"}}}");
-    Output deployed =
+    CommandResult deployed =
         manager.run(
             "env",
             "DOCKER_CONFIG=" + config,
             "SWARM_HOST=" + manager.daemon().url(),
-            Daemon.program().toString(),
+            DaemonProcess.program().toString(),
             "stack",
             "deploy",
             "--detach",
@@ -166,21 +167,22 @@ final class RealStackIT {
             "--resolve-image=never",
             "--compose-file=" + STACK,
             "shop");
-    lab.journal().ran(deployed);
+    testEnvironment.journal().ran(deployed);
     deployed.ok();
   }
 
   private void redeployWithNewCredentials() throws IOException {
-    lab.journal().step("redeploy with new registry credentials");
+    testEnvironment.journal().step("redeploy with new registry credentials");
     List<String> before = taskIds();
     deploy("second-token");
-    Until.stays("no task is replaced", Duration.ofSeconds(2), () -> taskIds().equals(before));
+    Poller.assertStaysTrue(
+        "no task is replaced", Duration.ofSeconds(2), () -> taskIds().equals(before));
   }
 
   private void rollingUpdate() {
-    lab.journal().step("rolling update");
+    testEnvironment.journal().step("rolling update");
     updateWeb("--image=nginx:next", "--update-parallelism=2");
-    Until.holds(
+    Poller.await(
         "the update is complete",
         LIMIT,
         () ->
@@ -189,23 +191,23 @@ final class RealStackIT {
   }
 
   private void partitionDatabaseNode() {
-    lab.journal().step("partition of the database's node");
-    dbNode.cut();
+    testEnvironment.journal().step("partition of the database's node");
+    dbNode.partition();
     Duration elapsed = swarm.awaitStatus(dbNode, "Down");
     elapsed =
         elapsed.plus(
-            Until.holds(
+            Poller.await(
                 "health shows that the database waits for its node",
                 LIMIT,
                 () -> manager.swarm("health").out().contains("service shop_db: 1 task waits for")));
     if (elapsed.compareTo(PARTITION) < 0) {
-      Until.pause(PARTITION.minus(elapsed));
+      Poller.pause(PARTITION.minus(elapsed));
     }
     dbNode.heal();
   }
 
   private void changeHeartbeatPeriod() {
-    lab.journal().step("heartbeat period to 20 s and back");
+    testEnvironment.journal().step("heartbeat period to 20 s and back");
     List<String> before = taskIds();
     manager.swarm("update", "--dispatcher-heartbeat", "20s").ok();
     assertNodesStayReady(Duration.ofSeconds(3));
@@ -216,14 +218,16 @@ final class RealStackIT {
   }
 
   private void assertNodesStayReady(Duration time) {
-    Until.stays(
+    Poller.assertStaysTrue(
         "all nodes are Ready",
         time,
         () -> docker("node", "ls", "--format", "{{.Status}}").equals("Ready\nReady\nReady"));
   }
 
   private void restartDaemons() {
-    lab.journal().step("graceful restart of the manager; crash of the database node's daemon");
+    testEnvironment
+        .journal()
+        .step("graceful restart of the manager; crash of the database node's daemon");
     manager.daemon().stop();
     startDaemon(manager);
     nodes.forEach(swarm::awaitReady);
@@ -236,21 +240,21 @@ final class RealStackIT {
    * daemon in turn is suspended for longer than the heartbeat timeout while the others run.
    */
   private void starveDaemons() {
-    lab.journal().step("CPU starvation during an update");
+    testEnvironment.journal().step("CPU starvation during an update");
     updateWeb("--force");
     for (Host slowest : List.of(dbNode, manager, spare, dbNode)) {
       nodes.forEach(node -> node.daemon().freeze());
-      Until.pause(Duration.ofSeconds(1));
+      Poller.pause(Duration.ofSeconds(1));
       nodes.stream().filter(node -> !node.equals(slowest)).forEach(node -> node.daemon().thaw());
-      Until.pause(Duration.ofMillis(3500));
+      Poller.pause(Duration.ofMillis(3500));
       slowest.daemon().thaw();
-      Until.pause(Duration.ofMillis(300));
+      Poller.pause(Duration.ofMillis(300));
     }
   }
 
   /** Traefik can see this change only if its socket mount still serves the swarm API. */
   private void changeRoute() {
-    lab.journal().step("a new route");
+    testEnvironment.journal().step("a new route");
     updateWeb(
         "--label-add=traefik.http.middlewares.other.replacepath.path=/other.html",
         "--label-add=traefik.http.routers.web.middlewares=other");
@@ -265,7 +269,7 @@ final class RealStackIT {
   }
 
   private void awaitReplicas() {
-    Until.holds(
+    Poller.await(
         "all services have their replicas",
         LIMIT,
         () -> {
@@ -280,18 +284,18 @@ final class RealStackIT {
   }
 
   /** Waits until the swarm has converged and every request returns {@code page} again. */
-  private void awaitRecovery(Load load, String page) {
+  private void awaitRecovery(HttpLoadController httpLoadController, String page) {
     nodes.forEach(swarm::awaitReady);
     awaitReplicas();
-    Until.holds(
+    Poller.await(
         "all requests return " + page,
         LIMIT,
         () -> {
-          load.ignoreFailuresSoFar();
-          Until.stays(
+          httpLoadController.ignoreFailuresSoFar();
+          Poller.assertStaysTrue(
               "no request fails",
               Duration.ofSeconds(1),
-              () -> load.servedMore().keySet().equals(Set.of(page)));
+              () -> httpLoadController.servedMore().keySet().equals(Set.of(page)));
           return true;
         });
   }

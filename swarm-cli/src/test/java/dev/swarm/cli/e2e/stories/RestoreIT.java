@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Journal;
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +31,8 @@ final class RestoreIT {
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
-  private final Journal journal =
-      Journal.of(
+  private final ScenarioLog scenarioLog =
+      ScenarioLog.of(
           "restore",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("restore"));
 
@@ -42,12 +42,12 @@ final class RestoreIT {
   @BeforeEach
   void begin() throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-    manager = started(new LoopbackNode("m1", directory, journal));
+    manager = started(new LoopbackNode("m1", directory, scenarioLog));
     manager.swarm("init", "--advertise-addr", manager.address()).ok();
-    worker = started(new LoopbackNode("w1", directory, journal));
+    worker = started(new LoopbackNode("w1", directory, scenarioLog));
     String token = manager.swarm("join-token", "-q", "worker").line();
     worker.swarm("join", "--token", token, manager.address());
-    Until.holds("the worker is in the swarm", LIMIT, worker::isMember);
+    Poller.await("the worker is in the swarm", LIMIT, worker::isMember);
     create("web", 3);
   }
 
@@ -125,21 +125,22 @@ final class RestoreIT {
             .ok();
     assertTrue(restored.contains("join --rejoin " + found.address()), restored);
     assertEquals(swarm, found.swarm("info", "--format", "{{.Swarm.Cluster.ID}}").line());
-    Until.holds("the worker is back", LIMIT, () -> isBack(found));
+    Poller.await("the worker is back", LIMIT, () -> isBack(found));
     assertTrue(found.swarm("health").out().contains("swarm restore --finish"));
     assertEquals(running, worker.running("sleep"));
 
     // The confirmation prompt gets no answer.
-    Output asked = found.swarm("restore", "--finish");
+    CommandResult asked = found.swarm("restore", "--finish");
     assertEquals(1, asked.code());
     assertTrue(asked.out().contains("Nodes that have not reconnected: m1"), asked.out());
     assertTrue(asked.out().contains("A task of later on w1 will be stopped"), asked.out());
     found.swarm("restore", "--finish", "--force").ok();
-    Until.holds("what is not in the backup ends", LIMIT, () -> worker.running("sleep").size() == 3);
+    Poller.await(
+        "what is not in the backup ends", LIMIT, () -> worker.running("sleep").size() == 3);
     assertTrue(running.entrySet().containsAll(worker.running("sleep").entrySet()));
     assertTrue(before.lines().toList().containsAll(tasks(found, "web").lines().toList()));
     found.swarm("service", "scale", "web=5").ok();
-    Until.holds("the swarm goes on", LIMIT, () -> worker.running("sleep").size() == 5);
+    Poller.await("the swarm goes on", LIMIT, () -> worker.running("sleep").size() == 5);
   }
 
   @Test
@@ -152,7 +153,7 @@ final class RestoreIT {
     assertTrue(manager.swarm(nightly).ok().contains("A new encryption key was saved"));
     for (int night = 2; night <= 4; night++) {
       List<Path> before = files(all);
-      Until.holds(
+      Poller.await(
           "there is another backup",
           LIMIT,
           () -> {
@@ -173,13 +174,13 @@ final class RestoreIT {
     byte[] bytes = Files.readAllBytes(damaged);
     bytes[bytes.length / 2]++;
     Files.write(damaged, bytes);
-    Output refused = manager.swarm("backup", "inspect", damaged.toString());
+    CommandResult refused = manager.swarm("backup", "inspect", damaged.toString());
     assertNotEquals(0, refused.code());
     assertTrue(refused.err().contains("damaged"), refused.err());
 
     // Restore at a different address, which the worker must be given.
     manager.losePower();
-    LoopbackNode found = started(new LoopbackNode("m2", directory, journal));
+    LoopbackNode found = started(new LoopbackNode("m2", directory, scenarioLog));
     Map<Long, Instant> running = worker.running("sleep");
     found
         .swarm(
@@ -191,9 +192,9 @@ final class RestoreIT {
             files(all).getLast().toString())
         .ok();
     worker.swarm("join", "--rejoin", found.address()).ok();
-    Until.holds("the worker is back", LIMIT, () -> isBack(found));
+    Poller.await("the worker is back", LIMIT, () -> isBack(found));
     found.swarm("restore", "--finish", "--force").ok();
-    Until.holds("the worker stays", LIMIT, () -> isBack(found));
+    Poller.await("the worker stays", LIMIT, () -> isBack(found));
     assertEquals(running, worker.running("sleep"));
   }
 

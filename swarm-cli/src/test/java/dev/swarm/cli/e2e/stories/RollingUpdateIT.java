@@ -3,13 +3,13 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Balancer;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ExternalLoadBalancer;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -35,20 +35,33 @@ final class RollingUpdateIT {
 
   @Test
   void noRequestFailsDuringRollingUpdateOrRollback() throws IOException {
-    try (Lab lab = Lab.open("rolling-update")) {
-      Host manager = lab.host("manager0");
-      Host worker = lab.host("worker0");
-      Host clients = lab.host("clients");
-      Swarms swarm = Swarms.init(manager);
+    try (TestEnvironment testEnvironment = TestEnvironment.open("rolling-update")) {
+      Host manager = testEnvironment.host("manager0");
+      Host worker = testEnvironment.host("worker0");
+      Host clients = testEnvironment.host("clients");
+      SwarmDriver swarm = SwarmDriver.init(manager);
       swarm.join(worker);
-      lab.journal().step("ten replicas");
+      testEnvironment.journal().step("ten replicas");
       create(manager);
       swarm.awaitReplicas("web", REPLICAS);
-      try (Balancer balancer = new Balancer(manager, clients, "web")) {
-        assertEquals(Set.of("v1"), balancer.servedMore().pages().keySet());
-        update(lab, manager, balancer);
-        rollBack(lab, manager, balancer, "an image that is not there", "--image", "does-not-exist");
-        rollBack(lab, manager, balancer, "a program that fails", "--args", "sh -c 'exit 1'");
+      try (ExternalLoadBalancer externalLoadBalancer =
+          new ExternalLoadBalancer(manager, clients, "web")) {
+        assertEquals(Set.of("v1"), externalLoadBalancer.servedMore().pages().keySet());
+        update(testEnvironment, manager, externalLoadBalancer);
+        rollBack(
+            testEnvironment,
+            manager,
+            externalLoadBalancer,
+            "an image that is not there",
+            "--image",
+            "does-not-exist");
+        rollBack(
+            testEnvironment,
+            manager,
+            externalLoadBalancer,
+            "a program that fails",
+            "--args",
+            "sh -c 'exit 1'");
       }
     }
   }
@@ -88,38 +101,45 @@ final class RollingUpdateIT {
         .ok();
   }
 
-  private static void update(Lab lab, Host manager, Balancer balancer) throws IOException {
-    lab.journal().step("an update");
+  private static void update(
+      TestEnvironment testEnvironment, Host manager, ExternalLoadBalancer externalLoadBalancer)
+      throws IOException {
+    testEnvironment.journal().step("an update");
     manager.swarm("service", "update", "-d", "--env-add", "VERSION=v2", "web").ok();
     awaitState(manager, "completed", "");
-    Balancer.Served during = balancer.served();
-    lab.journal().step("clients saw " + during);
+    ExternalLoadBalancer.ResponseCounts during = externalLoadBalancer.served();
+    testEnvironment.journal().step("clients saw " + during);
     assertEquals(Set.of("v1", "v2"), during.pages().keySet());
     assertTrue(during.fewestServers() >= REPLICAS, during::toString);
-    Balancer.Served after = balancer.servedMore();
+    ExternalLoadBalancer.ResponseCounts after = externalLoadBalancer.servedMore();
     assertEquals(Set.of("v2"), after.pages().keySet());
   }
 
   private static void rollBack(
-      Lab lab, Host manager, Balancer balancer, String what, String flag, String broken)
+      TestEnvironment testEnvironment,
+      Host manager,
+      ExternalLoadBalancer externalLoadBalancer,
+      String what,
+      String flag,
+      String broken)
       throws IOException {
-    lab.journal().step("an update to " + what);
+    testEnvironment.journal().step("an update to " + what);
     String before = updateStarted(manager);
-    Output update = manager.swarm("service", "update", flag, broken, "web");
+    CommandResult update = manager.swarm("service", "update", flag, broken, "web");
     assertEquals(1, update.code(), update::toString);
     assertTrue(update.err().contains("was rolled back: task web."), update::toString);
     awaitState(manager, "rollback_completed", before);
-    Balancer.Served during = balancer.served();
-    lab.journal().step("clients saw " + during);
+    ExternalLoadBalancer.ResponseCounts during = externalLoadBalancer.served();
+    testEnvironment.journal().step("clients saw " + during);
     assertEquals(Set.of("v2"), during.pages().keySet());
     assertEquals(REPLICAS, during.fewestServers(), "old replicas ran all the time");
     assertEquals("busybox:latest", inspect(manager, "{{.Spec.TaskTemplate.ContainerSpec.Image}}"));
-    assertEquals(Set.of("v2"), balancer.servedMore().pages().keySet());
-    assertEquals(REPLICAS, Swarms.of(manager).placement("web").size());
+    assertEquals(Set.of("v2"), externalLoadBalancer.servedMore().pages().keySet());
+    assertEquals(REPLICAS, SwarmDriver.of(manager).placement("web").size());
   }
 
   private static void awaitState(Host manager, String state, String notStarted) {
-    Until.holds(
+    Poller.await(
         "the update is " + state,
         UPDATE_LIMIT,
         () ->

@@ -3,12 +3,12 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Journal;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.ConfigWriter;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NextVersion;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Until;
-import dev.swarm.cli.e2e.lab.Writer;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,8 +45,8 @@ final class UpgradeIT {
 
   @TempDir Path directory;
   private final Map<String, LoopbackNode> nodes = new TreeMap<>();
-  private final Journal journal =
-      Journal.of(
+  private final ScenarioLog scenarioLog =
+      ScenarioLog.of(
           "upgrade",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("upgrade"));
 
@@ -59,7 +59,7 @@ final class UpgradeIT {
   }
 
   private LoopbackNode start(String name) {
-    LoopbackNode node = new LoopbackNode(name, directory, journal);
+    LoopbackNode node = new LoopbackNode(name, directory, scenarioLog);
     nodes.put(name, node);
     return node;
   }
@@ -72,7 +72,7 @@ final class UpgradeIT {
     LoopbackNode node = start(name);
     String token = manager.swarm("join-token", "-q", role).line();
     node.swarm("join", "--token", token, manager.address());
-    Until.holds(name + " is in the swarm", LIMIT, node::isMember);
+    Poller.await(name + " is in the swarm", LIMIT, node::isMember);
   }
 
   /** Returns the start time of each task's process, by PID. */
@@ -95,8 +95,8 @@ final class UpgradeIT {
     join("m3", first, "manager");
     join("w1", first, "worker");
     // The next version starts without the AOT cache, too slowly for the default heartbeat timeout.
-    insist("update", "--dispatcher-heartbeat", "30s", "--feature-level", "" + LEVEL);
-    insist(
+    runWithRetry("update", "--dispatcher-heartbeat", "30s", "--feature-level", "" + LEVEL);
+    runWithRetry(
         "service",
         "create",
         "-d",
@@ -108,13 +108,14 @@ final class UpgradeIT {
         "process",
         "sleep",
         SECONDS);
-    Until.holds("its tasks run", LIMIT, () -> tasks().size() == 4);
+    Poller.await("its tasks run", LIMIT, () -> tasks().size() == 4);
     Map<Long, Instant> running = tasks();
 
     Set<String> acknowledged;
-    try (Writer writer =
-        new Writer(List.of("m1", "m2", "m3").stream().map(n -> node(n).endpoint()).toList())) {
-      journal.step("there, in the order that 'node upgrade-order' says");
+    try (ConfigWriter configWriter =
+        new ConfigWriter(
+            List.of("m1", "m2", "m3").stream().map(n -> node(n).endpoint()).toList())) {
+      scenarioLog.step("there, in the order that 'node upgrade-order' says");
       List<String> order = new ArrayList<>();
       while (order.size() < nodes.size()) {
         order.add(next());
@@ -125,21 +126,21 @@ final class UpgradeIT {
       assertEquals("w1", next());
       assertEquals(LEVEL, level());
 
-      journal.step("back, as far as one likes");
+      scenarioLog.step("back, as far as one likes");
       replace(order.get(1), THIS_VERSION);
       replace(order.get(3), THIS_VERSION);
       assertEquals(LEVEL, level());
       replace(order.get(1), nextVersion);
-      insist("update", "--feature-level", "newest");
-      Until.stays(
+      runWithRetry("update", "--feature-level", "newest");
+      Poller.assertStaysTrue(
           "one manager holds the others back", Duration.ofSeconds(6), () -> level() == LEVEL);
 
-      journal.step("there for good");
+      scenarioLog.step("there for good");
       replace(order.get(3), nextVersion);
-      Until.holds("the level is raised", LIMIT, () -> level() == LEVEL + 1);
-      int before = writer.acknowledged().size();
-      Until.holds("it writes on", LIMIT, () -> writer.acknowledged().size() > before + 20);
-      acknowledged = writer.acknowledged();
+      Poller.await("the level is raised", LIMIT, () -> level() == LEVEL + 1);
+      int before = configWriter.acknowledged().size();
+      Poller.await("it writes on", LIMIT, () -> configWriter.acknowledged().size() > before + 20);
+      acknowledged = configWriter.acknowledged();
     }
     assertEquals(running, tasks());
     Set<String> stored =
@@ -149,26 +150,26 @@ final class UpgradeIT {
             .lines()
             .collect(Collectors.toSet());
     assertTrue(stored.containsAll(acknowledged), acknowledged.size() + " were acknowledged");
-    journal.step(acknowledged.size() + " writes were acknowledged, and all are there");
+    scenarioLog.step(acknowledged.size() + " writes were acknowledged, and all are there");
 
-    journal.step("the older program is refused");
-    node("m3").replaceProgram(THIS_VERSION);
-    Until.holds(
+    scenarioLog.step("the older program is refused");
+    node("m3").restartAsVersion(THIS_VERSION);
+    Poller.await(
         "m3 says why it is no manager",
         LIMIT,
         () -> node("m3").ask("info").at("/Swarm/Error").asText().contains(TOO_NEW));
-    Output lowered = first.swarm("update", "--feature-level", "" + LEVEL);
+    CommandResult lowered = first.swarm("update", "--feature-level", "" + LEVEL);
     assertTrue(lowered.err().contains("cannot be lowered"), lowered.toString());
     replace("m3", nextVersion);
     assertEquals(running, tasks());
   }
 
   private void replace(String name, Map<String, String> program) {
-    journal.step(name + " gets " + (program.isEmpty() ? "this version" : "the next version"));
-    node(name).replaceProgram(program);
+    scenarioLog.step(name + " gets " + (program.isEmpty() ? "this version" : "the next version"));
+    node(name).restartAsVersion(program);
     LoopbackNode asked = node(name.equals("w1") ? "m1" : name);
     int level = program.isEmpty() ? LEVEL : LEVEL + 1;
-    Until.holds(
+    Poller.await(
         "all is well after " + name,
         LIMIT,
         () ->
@@ -177,12 +178,12 @@ final class UpgradeIT {
   }
 
   /** Retries a command until it takes effect, because the leader may change at any time. */
-  private void insist(String... command) {
-    Until.holds(
+  private void runWithRetry(String... command) {
+    Poller.await(
         String.join(" ", command),
         LIMIT,
         () -> {
-          Output said = node("m1").swarm(command);
+          CommandResult said = node("m1").swarm(command);
           return said.succeeded() || said.err().contains("already exists");
         });
   }

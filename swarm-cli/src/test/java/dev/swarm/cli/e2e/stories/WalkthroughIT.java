@@ -1,20 +1,20 @@
 package dev.swarm.cli.e2e.stories;
 
-import static dev.swarm.cli.e2e.lab.Swarms.LIMIT;
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.BusyboxImage;
+import dev.swarm.cli.e2e.lab.CliTable;
+import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.e2e.lab.Image;
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Output;
-import dev.swarm.cli.e2e.lab.Swarms;
-import dev.swarm.cli.e2e.lab.Table;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,24 +39,24 @@ final class WalkthroughIT {
       List.of("ID", "NAME", "IMAGE", "NODE", "DESIRED STATE", "CURRENT STATE", "ERROR", "PORTS");
 
   private final EngineKind engines;
-  private final Lab lab;
+  private final TestEnvironment testEnvironment;
   private final Host manager;
   private final Host worker0;
   private final Host worker1;
-  private final Swarms swarm;
+  private final SwarmDriver swarm;
 
   WalkthroughIT(EngineKind engines) {
     this.engines = engines;
-    lab = Lab.open("walkthrough-" + engines);
-    manager = lab.host("manager0");
-    worker0 = lab.host("worker0");
-    worker1 = lab.host("worker1");
-    swarm = Swarms.of(manager);
+    testEnvironment = TestEnvironment.open("walkthrough-" + engines);
+    manager = testEnvironment.host("manager0");
+    worker0 = testEnvironment.host("worker0");
+    worker1 = testEnvironment.host("worker1");
+    swarm = SwarmDriver.of(manager);
   }
 
   @AfterEach
   void takeDown() {
-    lab.close();
+    testEnvironment.close();
   }
 
   @Test
@@ -82,8 +82,8 @@ final class WalkthroughIT {
   }
 
   private void initialize() {
-    lab.journal().step("1. init");
-    manager.swarm("node", "ls").refused("This node is not a swarm manager.");
+    testEnvironment.journal().step("1. init");
+    manager.swarm("node", "ls").assertRejected("This node is not a swarm manager.");
     String text = manager.swarm("init", "--advertise-addr", manager.address()).ok();
     Matcher matcher =
         Pattern.compile(
@@ -102,26 +102,28 @@ final class WalkthroughIT {
     String managers = manager.swarm("join-token", "manager").ok();
     assertTrue(managers.contains("To add a manager to this swarm, run"), managers);
     assertFalse(managers.contains(matcher.group(2)), managers);
-    manager.swarm("init", "--advertise-addr", manager.address()).refused("already part of a swarm");
+    manager
+        .swarm("init", "--advertise-addr", manager.address())
+        .assertRejected("already part of a swarm");
   }
 
   private void wrongJoins() {
-    lab.journal().step("2. joins that are refused");
+    testEnvironment.journal().step("2. joins that are refused");
     String token = swarm.workerToken();
     refusedJoin(altered(token, token.length() - 3), swarm.endpoint(), "valid join token");
     refusedJoin(altered(token, 20), swarm.endpoint(), "fingerprint");
     // The manager may still appear, so the join is retried until 'leave' cancels it.
     worker0
         .swarm("join", "--token", token, "10.89.0.200:2377")
-        .refused("this node has not joined the swarm yet");
+        .assertRejected("this node has not joined the swarm yet");
     worker0.swarm("leave").ok();
     refusedJoin("nonsense", swarm.endpoint(), "token");
     assertEquals(1, manager.swarm("node", "ls").table().rows().size());
   }
 
   private void refusedJoin(String token, String address, String why) {
-    worker0.swarm("join", "--token", token, address).refused(why);
-    worker0.swarm("leave").refused("not part of a swarm");
+    worker0.swarm("join", "--token", token, address).assertRejected(why);
+    worker0.swarm("leave").assertRejected("not part of a swarm");
   }
 
   /** Returns the token with the character at {@code index} changed. */
@@ -131,53 +133,53 @@ final class WalkthroughIT {
   }
 
   private void join() {
-    lab.journal().step("2. join");
+    testEnvironment.journal().step("2. join");
     for (Host worker : List.of(worker0, worker1)) {
-      Output joined = worker.swarm("join", "--token", swarm.workerToken(), swarm.endpoint());
+      CommandResult joined = worker.swarm("join", "--token", swarm.workerToken(), swarm.endpoint());
       assertEquals("This node joined a swarm as a worker.", joined.line());
     }
     worker1
         .swarm("join", "--token", swarm.workerToken(), swarm.endpoint())
-        .refused("already part of a swarm");
-    worker1.swarm("node", "ls").refused("not a swarm manager");
+        .assertRejected("already part of a swarm");
+    worker1.swarm("node", "ls").assertRejected("not a swarm manager");
   }
 
   private void listNodes() {
-    lab.journal().step("3. node ls");
+    testEnvironment.journal().step("3. node ls");
     swarm.awaitReady(worker0);
     swarm.awaitReady(worker1);
-    Output output = manager.swarm("node", "ls");
-    Table nodes = output.table();
+    CommandResult commandResult = manager.swarm("node", "ls");
+    CliTable nodes = commandResult.table();
     assertEquals(NODE_HEADS, nodes.heads());
     assertEquals(List.of("manager0", "worker0", "worker1"), nodes.column("HOSTNAME"));
     assertEquals(List.of("Ready", "Ready", "Ready"), nodes.column("STATUS"));
     assertEquals(List.of("Active", "Active", "Active"), nodes.column("AVAILABILITY"));
     assertEquals(List.of("Leader", "", ""), nodes.column("MANAGER STATUS"));
     List<String> ids = nodes.column("ID");
-    assertTrue(ids.getFirst().matches("\\w{25} \\*"), output::toString);
-    assertTrue(ids.get(1).matches("\\w{25}"), output::toString);
-    assertFalse(nodes.column("ENGINE VERSION").contains(""), output::toString);
+    assertTrue(ids.getFirst().matches("\\w{25} \\*"), commandResult::toString);
+    assertTrue(ids.get(1).matches("\\w{25}"), commandResult::toString);
+    assertFalse(nodes.column("ENGINE VERSION").contains(""), commandResult::toString);
   }
 
   private void drainTheManager() {
-    lab.journal().step("4. drain the manager");
+    testEnvironment.journal().step("4. drain the manager");
     swarm.createIdle("early", 3);
-    Until.holds("a task on each node", LIMIT, () -> swarm.count("early", manager) == 1);
+    Poller.await("a task on each node", LIMIT, () -> swarm.count("early", manager) == 1);
     swarm.availability(manager, "drain");
     assertEquals(
         "Drain", manager.swarm("node", "ls").table().cell("HOSTNAME", "manager0", "AVAILABILITY"));
-    Until.holds(
+    Poller.await(
         "the manager is empty and all tasks run",
         LIMIT,
         () -> swarm.count("early", manager) == 0 && swarm.placement("early").size() == 3);
-    Swarms.awaitContainers(Map.of(manager, 0));
+    SwarmDriver.awaitContainers(Map.of(manager, 0));
     assertEquals("early", manager.swarm("service", "rm", "early").line());
-    Swarms.awaitContainers(Map.of(worker0, 0, worker1, 0));
+    SwarmDriver.awaitContainers(Map.of(worker0, 0, worker1, 0));
   }
 
   private void createTheWebserver() {
-    lab.journal().step("5. service create");
-    Output created =
+    testEnvironment.journal().step("5. service create");
+    CommandResult created =
         manager.swarm(
             "service",
             "create",
@@ -202,31 +204,32 @@ final class WalkthroughIT {
     assertTrue(created.out().contains("converged"), created::toString);
     manager
         .swarm("service", "create", "--name", "webserver", "busybox")
-        .refused("name conflicts with an existing object");
-    manager.swarm("service", "create", "--name", "bad name", "busybox").refused("name");
-    manager.swarm("service", "create", "--replicas", "-1", "busybox").misused("-1");
+        .assertRejected("name conflicts with an existing object");
+    manager.swarm("service", "create", "--name", "bad name", "busybox").assertRejected("name");
+    manager.swarm("service", "create", "--replicas", "-1", "busybox").assertUsageError("-1");
   }
 
   /** Checks the service and task listings, and returns the host that runs the only task. */
   private Host listTheService() {
-    lab.journal().step("6. service ls and ps");
-    Table services = manager.swarm("service", "ls").table();
+    testEnvironment.journal().step("6. service ls and ps");
+    CliTable services = manager.swarm("service", "ls").table();
     assertEquals(List.of("ID", "NAME", "MODE", "REPLICAS", "IMAGE", "PORTS"), services.heads());
     Map<String, String> service = services.row("NAME", "webserver");
     assertEquals("replicated", service.get("MODE"));
     assertEquals("1/1", service.get("REPLICAS"));
     assertEquals("busybox:latest", service.get("IMAGE"));
     assertEquals("*:80->80/tcp", service.get("PORTS"));
-    Output output = manager.swarm("service", "ps", "webserver");
-    Table tasks = output.table();
+    CommandResult commandResult = manager.swarm("service", "ps", "webserver");
+    CliTable tasks = commandResult.table();
     assertEquals(TASK_HEADS, tasks.heads());
     assertEquals(List.of("webserver.1"), tasks.column("NAME"));
     Map<String, String> task = tasks.rows().getFirst();
-    assertTrue(String.valueOf(task.get("ID")).matches("\\w{12}"), output::toString);
+    assertTrue(String.valueOf(task.get("ID")).matches("\\w{12}"), commandResult::toString);
     assertEquals("busybox:latest", task.get("IMAGE"));
     assertEquals("Running", task.get("DESIRED STATE"));
     assertTrue(
-        String.valueOf(task.get("CURRENT STATE")).matches("Running .* ago"), output::toString);
+        String.valueOf(task.get("CURRENT STATE")).matches("Running .* ago"),
+        commandResult::toString);
     String node = String.valueOf(task.get("NODE"));
     assertNotEquals("manager0", node);
     Host busy = node.equals("worker0") ? worker0 : worker1;
@@ -235,11 +238,12 @@ final class WalkthroughIT {
   }
 
   private static void awaitPage(Host reader, Host server) {
-    Until.holds("a page of " + server, LIMIT, () -> reader.page(server, 80).equals(Image.PAGE));
+    Poller.await(
+        "a page of " + server, LIMIT, () -> reader.page(server, 80).equals(BusyboxImage.PAGE));
   }
 
   private void passThrough(Host busy) {
-    lab.journal().step("6. what the engine answers itself");
+    testEnvironment.journal().step("6. what the engine answers itself");
     assertEquals("hi", busy.daemon().docker("run", "--rm", "busybox", "echo", "hi").line());
     String container = busy.daemon().docker("ps", "-q", "--no-trunc").line();
     assertEquals("there", busy.daemon().docker("exec", container, "echo", "there").line());
@@ -249,20 +253,23 @@ final class WalkthroughIT {
   }
 
   private void losePower(Host busy, Host other) {
-    lab.journal().step("7. " + busy + " loses power");
+    testEnvironment.journal().step("7. " + busy + " loses power");
     long start = System.nanoTime();
     busy.powerOff();
     swarm.awaitStatus(busy, "Down");
-    lab.journal().figure("power cut to Down", since(start), Duration.ofSeconds(3));
+    testEnvironment.journal().measurement("power cut to Down", since(start), Duration.ofSeconds(3));
     List<String> moved = List.of("webserver.1 " + other);
-    Until.holds("a replacement runs", LIMIT, () -> swarm.placement("webserver").equals(moved));
-    lab.journal().figure("power cut to replacement Running", since(start), Duration.ofSeconds(5));
-    Output output = manager.swarm("service", "ps", "webserver");
-    Table tasks = output.table();
+    Poller.await("a replacement runs", LIMIT, () -> swarm.placement("webserver").equals(moved));
+    testEnvironment
+        .journal()
+        .measurement("power cut to replacement Running", since(start), Duration.ofSeconds(5));
+    CommandResult commandResult = manager.swarm("service", "ps", "webserver");
+    CliTable tasks = commandResult.table();
     assertEquals(List.of("webserver.1", "\\_ webserver.1"), tasks.column("NAME"));
     assertEquals(List.of(other.name(), busy.name()), tasks.column("NODE"));
     assertEquals(List.of("Running", "Shutdown"), tasks.column("DESIRED STATE"));
-    assertTrue(tasks.column("CURRENT STATE").getLast().startsWith("Running "), output::toString);
+    assertTrue(
+        tasks.column("CURRENT STATE").getLast().startsWith("Running "), commandResult::toString);
     assertEquals("1/1", swarm.replicas("webserver"));
     awaitPage(manager, other);
   }
@@ -272,28 +279,28 @@ final class WalkthroughIT {
   }
 
   private void comeBack(Host busy, Host other) {
-    lab.journal().step("8. " + busy + " comes back");
+    testEnvironment.journal().step("8. " + busy + " comes back");
     busy.powerOn();
     busy.engine().start();
     busy.daemon().start();
     swarm.awaitReady(busy);
-    Output updated = manager.swarm("service", "update", "--replicas", "2", "webserver");
+    CommandResult updated = manager.swarm("service", "update", "--replicas", "2", "webserver");
     assertTrue(updated.ok().contains("overall progress: 2 out of 2 tasks"), updated::toString);
     assertEquals(
         List.of("webserver.1 " + other, "webserver.2 " + busy), swarm.placement("webserver"));
     awaitPage(manager, busy);
-    Swarms.awaitContainers(Map.of(manager, 0, worker0, 1, worker1, 1));
-    Until.holds(
+    SwarmDriver.awaitContainers(Map.of(manager, 0, worker0, 1, worker1, 1));
+    Poller.await(
         "the lost task is reported as ended", LIMIT, () -> !lostTask(busy).startsWith("Running "));
-    Output scaled = manager.swarm("service", "scale", "webserver=1");
+    CommandResult scaled = manager.swarm("service", "scale", "webserver=1");
     assertTrue(scaled.ok().contains("webserver scaled to 1"), scaled::toString);
-    Swarms.awaitContainers(Map.of(other, 1, busy, 0));
+    SwarmDriver.awaitContainers(Map.of(other, 1, busy, 0));
     swarm.scale("webserver", 2);
   }
 
   /** Returns the current state of the task that was lost in the power failure. */
   private String lostTask(Host busy) {
-    Table tasks = manager.swarm("service", "ps", "webserver").table();
+    CliTable tasks = manager.swarm("service", "ps", "webserver").table();
     return tasks.rows().stream()
         .filter(row -> "\\_ webserver.1".equals(row.get("NAME")))
         .filter(row -> busy.name().equals(row.get("NODE")))
@@ -303,28 +310,30 @@ final class WalkthroughIT {
   }
 
   private void killTheManager() {
-    lab.journal().step("10. kill -9 of the manager's daemon");
+    testEnvironment.journal().step("10. kill -9 of the manager's daemon");
     swarm.availability(manager, "active");
     swarm.scale("webserver", 3);
-    Swarms.awaitContainers(Map.of(manager, 1, worker0, 1, worker1, 1));
+    SwarmDriver.awaitContainers(Map.of(manager, 1, worker0, 1, worker1, 1));
     List<List<String>> containers = containers();
     String nodes = manager.swarm("node", "ls", "-q").ok();
     String services = manager.swarm("service", "inspect", "webserver").ok();
     String tasks = manager.swarm("service", "ps", "-q", "webserver").ok();
     String token = swarm.workerToken();
     manager.daemon().kill();
-    Output silent = manager.swarm("node", "ls");
+    CommandResult silent = manager.swarm("node", "ls");
     assertEquals(1, silent.code(), silent::toString);
     long start = System.nanoTime();
     manager.daemon().start();
-    Until.holds("the CLI answers", LIMIT, () -> manager.swarm("node", "ls").succeeded());
-    lab.journal().figure("manager's restart to node ls", since(start), Duration.ofSeconds(10));
+    Poller.await("the CLI answers", LIMIT, () -> manager.swarm("node", "ls").succeeded());
+    testEnvironment
+        .journal()
+        .measurement("manager's restart to node ls", since(start), Duration.ofSeconds(10));
     for (Host node : List.of(manager, worker0, worker1)) {
       swarm.awaitReady(node);
     }
     swarm.awaitReplicas("webserver", 3);
     // Longer than a worker's reconnect backoff plus one heartbeat period.
-    Until.stays(
+    Poller.assertStaysTrue(
         "no container is restarted",
         Duration.ofSeconds(12),
         () -> {
@@ -342,7 +351,7 @@ final class WalkthroughIT {
   }
 
   private void pause() {
-    lab.journal().step("9. pause");
+    testEnvironment.journal().step("9. pause");
     swarm.scale("webserver", 1);
     swarm.availability(manager, "pause");
     swarm.availability(worker0, "pause");
@@ -354,20 +363,20 @@ final class WalkthroughIT {
   }
 
   private void removeAndLeave() {
-    lab.journal().step("9. service rm, node rm, leave");
+    testEnvironment.journal().step("9. service rm, node rm, leave");
     assertEquals("webserver\nlate\n", manager.swarm("service", "rm", "webserver", "late").ok());
     assertEquals("", manager.swarm("service", "ls", "-q").line());
-    Swarms.awaitContainers(Map.of(manager, 0, worker0, 0, worker1, 0));
-    manager.swarm("service", "rm", "webserver").refused("webserver");
-    manager.swarm("node", "rm", "worker0").refused("is not down and can't be removed");
-    manager.swarm("node", "rm", "nobody").refused("nobody");
+    SwarmDriver.awaitContainers(Map.of(manager, 0, worker0, 0, worker1, 0));
+    manager.swarm("service", "rm", "webserver").assertRejected("webserver");
+    manager.swarm("node", "rm", "worker0").assertRejected("is not down and can't be removed");
+    manager.swarm("node", "rm", "nobody").assertRejected("nobody");
     assertEquals("Node left the swarm.", worker0.swarm("leave").line());
     swarm.awaitStatus(worker0, "Down");
     assertEquals("worker0", manager.swarm("node", "rm", "worker0").line());
     assertEquals("worker1", manager.swarm("node", "rm", "--force", "worker1").line());
     assertEquals(List.of("manager0"), manager.swarm("node", "ls").table().column("HOSTNAME"));
-    manager.swarm("leave").refused("--force");
+    manager.swarm("leave").assertRejected("--force");
     assertEquals("Node left the swarm.", manager.swarm("leave", "--force").line());
-    manager.swarm("node", "ls").refused("not a swarm manager");
+    manager.swarm("node", "ls").assertRejected("not a swarm manager");
   }
 }

@@ -6,130 +6,130 @@ import java.time.Duration;
 enum Fault {
   KILL("kill -9 of the daemon", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().daemon().kill();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().daemon().kill();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.start();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.start();
     }
   },
   POWER_OFF("a loss of power", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().powerOff();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().powerOff();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().powerOn();
-      machine.start();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().powerOn();
+      faultTestNode.start();
     }
   },
   CUT("a cut", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().cut();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().partition();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().heal();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().heal();
     }
   },
   DEAF("a cut of what comes in", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().loseWhatComes();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().dropIncoming();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().loseNothing();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().stopDropping();
     }
   },
   MUTE("a cut of what goes out", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().loseWhatGoes();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().dropOutgoing();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().loseNothing();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().stopDropping();
     }
   },
   FROZEN("SIGSTOP of the daemon", true) {
     @Override
-    void strike(Machine machine) {
-      machine.host().daemon().freeze();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().daemon().freeze();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().daemon().thaw();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().daemon().thaw();
     }
   },
   DELAY("a delay of 300 ms each way", false) {
     @Override
-    void strike(Machine machine) {
-      machine.host().delay(Duration.ofMillis(300));
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.host().delay(Duration.ofMillis(300));
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.host().heal();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.host().heal();
     }
   },
   CLOCK("a clock that jumps a day ahead, and back", false) {
     @Override
-    void strike(Machine machine) {
-      machine.setClock(Duration.ofDays(1));
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.setClock(Duration.ofDays(1));
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.setClock(Duration.ZERO);
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.setClock(Duration.ZERO);
     }
   },
   FULL_DISK("a full disk", false) {
     @Override
-    void strike(Machine machine) {
-      machine.fillDisk();
+    void inject(FaultTestNode faultTestNode) {
+      faultTestNode.fillDisk();
     }
 
     @Override
-    void heal(Machine machine) {
-      machine.freeDisk();
+    void heal(FaultTestNode faultTestNode) {
+      faultTestNode.freeDisk();
     }
   };
 
   private final String words;
-  private final boolean silences;
+  private final boolean forcesElection;
 
-  Fault(String words, boolean silences) {
+  Fault(String words, boolean forcesElection) {
     this.words = words;
-    this.silences = silences;
+    this.forcesElection = forcesElection;
   }
 
-  abstract void strike(Machine machine);
+  abstract void inject(FaultTestNode faultTestNode);
 
-  abstract void heal(Machine machine);
+  abstract void heal(FaultTestNode faultTestNode);
 
   /** Returns whether this fault forces an election if it hits the leader. */
-  boolean silences() {
-    return silences;
+  boolean forcesElection() {
+    return forcesElection;
   }
 
   /**
    * Returns whether the fault applies. Only the small disk is filled, and its node is never powered
    * off, because that disk is a tmpfs.
    */
-  boolean canHit(Machine machine) {
+  boolean canHit(FaultTestNode faultTestNode) {
     return switch (this) {
-      case POWER_OFF -> !machine.hasSmallDisk();
-      case FULL_DISK -> machine.hasSmallDisk();
+      case POWER_OFF -> !faultTestNode.hasSmallDisk();
+      case FULL_DISK -> faultTestNode.hasSmallDisk();
       case KILL, CUT, DEAF, MUTE, FROZEN, DELAY, CLOCK -> true;
     };
   }

@@ -2,9 +2,9 @@ package dev.swarm.cli.e2e.torture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Until;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "\\d+")
 final class SoakIT {
   /** The warm-up: long enough to load classes, fill caches and take a Raft snapshot. */
-  private static final Duration AT_FIRST = Duration.ofMinutes(2);
+  private static final Duration WARM_UP = Duration.ofMinutes(2);
 
   private final Random random = new Random(Long.getLong("torture.seed", 1));
   private int made;
@@ -33,45 +33,49 @@ final class SoakIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void resourceUsageReturnsToBaselineAfterChurn() {
-    try (Lab lab = Lab.open("soak")) {
-      Cluster cluster = Cluster.start(lab);
-      churn(cluster, AT_FIRST);
-      Map<Machine, Held> before = held(lab, cluster);
-      churn(cluster, Duration.ofMinutes(Long.getLong("soak.minutes", 10)));
-      Map<Machine, Held> after = held(lab, cluster);
+    try (TestEnvironment testEnvironment = TestEnvironment.open("soak")) {
+      FaultTestCluster faultTestCluster = FaultTestCluster.start(testEnvironment);
+      churn(faultTestCluster, WARM_UP);
+      Map<FaultTestNode, ResourceUsage> before = held(testEnvironment, faultTestCluster);
+      churn(faultTestCluster, Duration.ofMinutes(Long.getLong("soak.minutes", 10)));
+      Map<FaultTestNode, ResourceUsage> after = held(testEnvironment, faultTestCluster);
       Map<String, List<String>> grown = new TreeMap<>();
       after.forEach(
-          (machine, now) -> {
-            List<String> more = now.grownSince(Objects.requireNonNull(before.get(machine)));
+          (faultTestNode, now) -> {
+            List<String> more = now.grownSince(Objects.requireNonNull(before.get(faultTestNode)));
             if (!more.isEmpty()) {
-              grown.put(machine.toString(), more);
+              grown.put(faultTestNode.toString(), more);
             }
           });
       assertEquals(Map.of(), grown);
     }
   }
 
-  private void churn(Cluster cluster, Duration length) {
+  private void churn(FaultTestCluster faultTestCluster, Duration length) {
     long end = System.nanoTime() + length.toNanos();
     while (System.nanoTime() < end) {
       String service = "service-" + made++;
-      cluster.create(service, 2 + random.nextInt(6));
-      Machine hit = cluster.machines().get(random.nextInt(cluster.machines().size()));
-      hit.host().cut();
-      Until.pause(Duration.ofMillis(500 + random.nextInt(5000)));
+      faultTestCluster.create(service, 2 + random.nextInt(6));
+      FaultTestNode hit =
+          faultTestCluster.machines().get(random.nextInt(faultTestCluster.machines().size()));
+      hit.host().partition();
+      Poller.pause(Duration.ofMillis(500 + random.nextInt(5000)));
       hit.host().heal();
-      cluster.scale(service, 1 + random.nextInt(8));
-      cluster.awaitRest();
-      cluster.remove(service);
+      faultTestCluster.scale(service, 1 + random.nextInt(8));
+      faultTestCluster.awaitConvergence();
+      faultTestCluster.remove(service);
     }
-    cluster.awaitRest();
+    faultTestCluster.awaitConvergence();
   }
 
-  private static Map<Machine, Held> held(Lab lab, Cluster cluster) {
-    Until.pause(Duration.ofSeconds(20)); // lets idle threads and connections expire
-    Map<Machine, Held> held = new LinkedHashMap<>();
-    cluster.machines().forEach(machine -> held.put(machine, Held.by(machine)));
-    lab.journal().step("held: " + held);
+  private static Map<FaultTestNode, ResourceUsage> held(
+      TestEnvironment testEnvironment, FaultTestCluster faultTestCluster) {
+    Poller.pause(Duration.ofSeconds(20)); // lets idle threads and connections expire
+    Map<FaultTestNode, ResourceUsage> held = new LinkedHashMap<>();
+    faultTestCluster
+        .machines()
+        .forEach(faultTestNode -> held.put(faultTestNode, ResourceUsage.by(faultTestNode)));
+    testEnvironment.journal().step("held: " + held);
     return held;
   }
 }

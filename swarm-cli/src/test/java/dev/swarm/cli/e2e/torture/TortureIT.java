@@ -3,10 +3,10 @@ package dev.swarm.cli.e2e.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.e2e.lab.Lab;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.Until;
-import dev.swarm.cli.history.History;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.history.OperationHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,7 +28,7 @@ final class TortureIT {
   private static final Duration WORST_GAP = Duration.ofSeconds(3);
 
   /** The hard limit on a write outage, which must hold even on a busy machine. */
-  private static final Duration CONSEQUENCES = Duration.ofSeconds(15);
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final int WRITES_BETWEEN = 20;
@@ -36,8 +36,8 @@ final class TortureIT {
   private final long seed = Long.getLong("torture.seed", 1);
   private final int faults = Integer.getInteger("torture.faults", Fault.values().length);
   private final Random random = new Random(seed);
-  private final History history = new History();
-  private final Writes writes = new Writes();
+  private final OperationHistory operationHistory = new OperationHistory();
+  private final AcknowledgedWrites acknowledgedWrites = new AcknowledgedWrites();
 
   /** For each leader failure, the longest gap between acknowledged writes before the next fault. */
   private final List<Duration> losses = new ArrayList<>();
@@ -45,22 +45,24 @@ final class TortureIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noAcknowledgedWriteIsLostUnderFaults() throws InterruptedException {
-    try (Lab lab = Lab.open("torture")) {
-      lab.journal().step("seed " + seed + ", " + faults + " faults");
-      Cluster cluster = Cluster.start(lab);
-      cluster.create("web", 6);
-      cluster.create("worker", 3);
-      try (var _ = new Clients(cluster.managers(), seed, history, writes)) {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("torture")) {
+      testEnvironment.journal().step("seed " + seed + ", " + faults + " faults");
+      FaultTestCluster faultTestCluster = FaultTestCluster.start(testEnvironment);
+      faultTestCluster.create("web", 6);
+      faultTestCluster.create("worker", 3);
+      try (var _ =
+          new WorkloadClients(
+              faultTestCluster.managers(), seed, operationHistory, acknowledgedWrites)) {
         awaitWrites();
         for (int i = 0; i < faults; i++) {
-          trouble(lab, cluster, kind(i));
+          injectFault(testEnvironment, faultTestCluster, kind(i));
         }
-        lab.journal().step("all has healed");
-        cluster.awaitRest();
+        testEnvironment.journal().step("all has healed");
+        faultTestCluster.awaitConvergence();
       }
-      lab.journal().step(writes.count() + " writes were acknowledged");
-      assertEquals(List.of(), history.violations());
-      tell(lab);
+      testEnvironment.journal().step(acknowledgedWrites.count() + " writes were acknowledged");
+      assertEquals(List.of(), operationHistory.violations());
+      reportOutages(testEnvironment);
     }
   }
 
@@ -77,42 +79,44 @@ final class TortureIT {
   }
 
   /** Injects one fault, usually into the leader, then reverts it and waits for writes to resume. */
-  private void trouble(Lab lab, Cluster cluster, Fault fault) {
-    cluster.scale("web", 2 + random.nextInt(7));
-    Machine leader = cluster.leader();
+  private void injectFault(
+      TestEnvironment testEnvironment, FaultTestCluster faultTestCluster, Fault fault) {
+    faultTestCluster.scale("web", 2 + random.nextInt(7));
+    FaultTestNode leader = faultTestCluster.leader();
     boolean hitsLeader = fault.canHit(leader) && random.nextInt(3) > 0;
-    Machine hit = hitsLeader ? leader : any(cluster.machines(), fault, leader);
-    lab.journal().step(fault + " of " + hit + (hit == leader ? ", which leads" : ""));
+    FaultTestNode hit = hitsLeader ? leader : any(faultTestCluster.machines(), fault, leader);
+    testEnvironment.journal().step(fault + " of " + hit + (hit == leader ? ", which leads" : ""));
     long struck = System.nanoTime();
-    fault.strike(hit);
-    Until.pause(Duration.ofMillis(3000 + random.nextInt(3000)));
+    fault.inject(hit);
+    Poller.pause(Duration.ofMillis(3000 + random.nextInt(3000)));
     fault.heal(hit);
     awaitWrites();
-    if (hit == leader && fault.silences()) {
-      losses.add(writes.longestGapSince(struck));
-      lab.journal().step("no write for " + losses.getLast().toMillis() + " ms");
+    if (hit == leader && fault.forcesElection()) {
+      losses.add(acknowledgedWrites.longestGapSince(struck));
+      testEnvironment.journal().step("no write for " + losses.getLast().toMillis() + " ms");
     }
   }
 
-  private Machine any(List<Machine> machines, Fault fault, Machine except) {
-    List<Machine> able =
+  private FaultTestNode any(List<FaultTestNode> machines, Fault fault, FaultTestNode except) {
+    List<FaultTestNode> able =
         machines.stream().filter(one -> one != except && fault.canHit(one)).toList();
     return able.isEmpty() ? except : able.get(random.nextInt(able.size()));
   }
 
   private void awaitWrites() {
-    int before = writes.count();
-    Until.holds("clients write", LIMIT, () -> writes.count() > before + WRITES_BETWEEN);
+    int before = acknowledgedWrites.count();
+    Poller.await(
+        "clients write", LIMIT, () -> acknowledgedWrites.count() > before + WRITES_BETWEEN);
   }
 
-  private void tell(Lab lab) {
+  private void reportOutages(TestEnvironment testEnvironment) {
     List<Duration> gaps = losses.stream().sorted().toList();
     if (!gaps.isEmpty()) {
       Duration median = gaps.get(gaps.size() / 2);
       String of = "no write acknowledged after a leader's loss, of " + gaps.size() + ": ";
-      lab.journal().figure(of + "median", median, MEDIAN_GAP);
-      lab.journal().figure(of + "longest", gaps.getLast(), WORST_GAP);
-      assertTrue(gaps.getLast().compareTo(CONSEQUENCES) < 0, "after " + gaps.getLast());
+      testEnvironment.journal().measurement(of + "median", median, MEDIAN_GAP);
+      testEnvironment.journal().measurement(of + "longest", gaps.getLast(), WORST_GAP);
+      assertTrue(gaps.getLast().compareTo(MAX_OUTAGE) < 0, "after " + gaps.getLast());
     }
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.client.command.NodeCommands;
+import dev.swarm.cli.client.command.DaemonCommandDescriptions;
 import dev.swarm.cli.terminal.Flag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.OptionSpec;
 class NodeCommandTest {
   @Test
   void daemonHelpUsesTheClientHelpFormat() {
-    String page = NodeCommand.page(DaemonCommand.spec(Map.of()));
+    String page = NodeCommand.helpPage(DaemonCommand.spec(Map.of()));
     assertTrue(page.startsWith("Usage:  swarm daemon [OPTIONS]\n\nRun a node of a swarm"), page);
     assertTrue(
         page.contains("      --data-dir DIR  ") && page.contains("(default /var/lib/swarm)"), page);
@@ -92,7 +92,7 @@ class NodeCommandTest {
 
   private static Set<String> known(String command) {
     Set<String> flags = new TreeSet<>();
-    for (Flag flag : NodeCommands.find(command).orElseThrow().flags()) {
+    for (Flag flag : DaemonCommandDescriptions.find(command).orElseThrow().flags()) {
       String letter = flag.letter() == '\0' ? "" : " -" + flag.letter();
       Set<String> names = new TreeSet<>(List.of(("--" + flag.name() + letter).split(" ")));
       flags.add(
@@ -106,7 +106,7 @@ class NodeCommandTest {
 
   @Test
   void demoHelpShowsUsageAndFlags() {
-    String page = NodeCommand.page(new CommandLine(new DemoCommand()).getCommandSpec());
+    String page = NodeCommand.helpPage(new CommandLine(new DemoCommand()).getCommandSpec());
     assertTrue(page.startsWith("Usage:  swarm demo [OPTIONS]\n\nStart a swarm"), page);
     assertTrue(page.contains("      --keep "), page);
   }

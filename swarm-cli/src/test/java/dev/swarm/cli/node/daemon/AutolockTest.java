@@ -1,13 +1,13 @@
 package dev.swarm.cli.node.daemon;
 
-import static dev.swarm.cli.node.daemon.NodesInOneProcess.await;
+import static dev.swarm.cli.node.daemon.InProcessNodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
+import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
@@ -41,10 +41,10 @@ class AutolockTest {
   private static final String AUTOLOCK = "{\"EncryptionConfig\":{\"AutoLockManagers\":%b}}";
 
   private final SecureRandom random = new SecureRandom();
-  private final NodesInOneProcess nodes;
+  private final InProcessNodes nodes;
 
   AutolockTest(@TempDir Path disk) {
-    nodes = new NodesInOneProcess(disk);
+    nodes = new InProcessNodes(disk);
   }
 
   @AfterEach
@@ -52,7 +52,7 @@ class AutolockTest {
     nodes.close();
   }
 
-  private static void initLocked(One node, boolean forceNewCluster) {
+  private static void initLocked(TestNode node, boolean forceNewCluster) {
     var _ =
         node.node()
             .init(
@@ -69,21 +69,21 @@ class AutolockTest {
                     0));
   }
 
-  private One lockedManager() throws IOException {
-    One first = nodes.node("first");
+  private TestNode lockedManager() throws IOException {
+    TestNode first = nodes.node("first");
     initLocked(first, false);
     return first;
   }
 
-  private NodeDirectory directory(One node) {
+  private NodeDirectory directory(TestNode node) {
     return new NodeDirectory(node.dataDir, random);
   }
 
-  private DataKeysFile logKeys(One node) {
+  private DataKeysFile logKeys(TestNode node) {
     return new DataKeysFile(directory(node).manager().resolve("log-keys"), random);
   }
 
-  private void assertEncrypted(One node, String key) throws IOException, CredentialException {
+  private void assertEncrypted(TestNode node, String key) throws IOException, CredentialException {
     IdentityFiles identity = directory(node).identity();
     assertTrue(identity.isLocked(), "the private key is encrypted");
     assertTrue(logKeys(node).isEncrypted(), "the Raft log's keys are encrypted");
@@ -92,14 +92,14 @@ class AutolockTest {
     var _ = logKeys(node).load(Optional.of(new UnlockKey(UnlockKeyText.parse(key))));
   }
 
-  private void assertClearText(One node) throws IOException {
+  private void assertClearText(TestNode node) throws IOException {
     assertFalse(directory(node).identity().isLocked());
     assertFalse(logKeys(node).isEncrypted());
   }
 
   @Test
   void restartDirectlyAfterInitComesUpLocked() throws Exception {
-    One first = lockedManager();
+    TestNode first = lockedManager();
     String key = first.node().unlockKey();
     assertEncrypted(first, key);
 
@@ -112,7 +112,7 @@ class AutolockTest {
 
   @Test
   void plainInitAfterLeavingALockedSwarmIsNotLocked() throws Exception {
-    One node = lockedManager();
+    TestNode node = lockedManager();
     node.node().leave(true);
     assertFalse(Files.exists(node.dataDir.resolve("swarm")));
 
@@ -126,7 +126,7 @@ class AutolockTest {
 
   @Test
   void joiningManagerEncryptsItsKeysAndJoiningWorkerDoesNot() throws Exception {
-    One first = lockedManager();
+    TestNode first = lockedManager();
 
     assertFalse(directory(nodes.joined("worker", first, NodeRole.WORKER)).identity().isLocked());
     assertEncrypted(nodes.joined("second", first, NodeRole.MANAGER), first.node().unlockKey());
@@ -134,30 +134,30 @@ class AutolockTest {
 
   @Test
   void promotionEncryptsTheNodeKeyAndDemotionDecryptsIt() throws Exception {
-    One first = lockedManager();
-    One second = nodes.joined("second", first, NodeRole.WORKER);
+    TestNode first = lockedManager();
+    TestNode second = nodes.joined("second", first, NodeRole.WORKER);
 
-    first.wishes(second, NodeRole.MANAGER);
+    first.setDesiredRole(second, NodeRole.MANAGER);
     await("the certificate is a manager's", () -> second.node().status().manager());
     assertTrue(directory(second).identity().isLocked());
     await("the Raft log's keys are stored", () -> logKeys(second).exists());
     assertEncrypted(second, first.node().unlockKey());
 
     await("the node is a voter", () -> first.hasManager(second));
-    first.wishes(second, NodeRole.WORKER);
+    first.setDesiredRole(second, NodeRole.WORKER);
     await("the Raft log is deleted", () -> !Files.exists(directory(second).manager()));
     assertFalse(directory(second).identity().isLocked());
   }
 
   @Test
   void restoreOfALockedSwarmEncryptsTheKeys() throws Exception {
-    One lost = lockedManager();
+    TestNode lost = lockedManager();
     String key = lost.node().unlockKey();
     Backup backup = lost.node().backup("");
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     backup.writeTo(file);
     lost.close();
-    One next = nodes.node("next");
+    TestNode next = nodes.node("next");
 
     var _ =
         next.node()
@@ -174,7 +174,7 @@ class AutolockTest {
 
   @Test
   void forceNewClusterWithAutolockEncryptsTheKeys() throws Exception {
-    One node = nodes.founded("first");
+    TestNode node = nodes.initialized("first");
 
     initLocked(node, true);
 
@@ -183,41 +183,41 @@ class AutolockTest {
 
   @Test
   void autolockChangesAreOnDiskBeforeTheManagerResponds() throws Exception {
-    One first = nodes.founded("first");
+    TestNode first = nodes.initialized("first");
     assertLockChangesAreStored(first);
     assertLockChangesAreStored(nodes.joined("second", first, NodeRole.MANAGER));
   }
 
-  private void assertLockChangesAreStored(One manager) throws Exception {
-    try (ServedNode api = new ServedNode(manager)) {
-      assertEquals("", api.updates("", AUTOLOCK.formatted(true)));
+  private void assertLockChangesAreStored(TestNode manager) throws Exception {
+    try (NodeApiFixture api = new NodeApiFixture(manager)) {
+      assertEquals("", api.updateCluster("", AUTOLOCK.formatted(true)));
       String key = manager.node().unlockKey();
       assertEncrypted(manager, key);
 
-      assertEquals("", api.updates("&rotateManagerUnlockKey=true", "{}"));
+      assertEquals("", api.updateCluster("&rotateManagerUnlockKey=true", "{}"));
       assertNotEquals(key, manager.node().unlockKey());
       assertEncrypted(manager, manager.node().unlockKey());
 
-      assertEquals("", api.updates("", AUTOLOCK.formatted(false)));
+      assertEquals("", api.updateCluster("", AUTOLOCK.formatted(false)));
       assertClearText(manager);
     }
   }
 
   @Test
   void lockChangeThatCannotBeStoredIsNotAcknowledged() throws Exception {
-    One node = nodes.founded("first");
+    TestNode node = nodes.initialized("first");
     Path blocker = directory(node).manager().resolve("log-keys.next/blocker");
     Files.createDirectories(blocker);
 
-    try (ServedNode api = new ServedNode(node)) {
-      String reply = api.updates("", AUTOLOCK.formatted(true));
+    try (NodeApiFixture api = new NodeApiFixture(node)) {
+      String reply = api.updateCluster("", AUTOLOCK.formatted(true));
       assertTrue(reply.startsWith("500 the swarm was updated, but this manager did not"), reply);
     }
   }
 
   @Test
   void renewalEncryptsTheKeyOfAManagerThatMissedTheLockChange() throws Exception {
-    One node = nodes.founded("first");
+    TestNode node = nodes.initialized("first");
     node.close();
     NodeIdentity identity = directory(node).identity().load().orElseThrow();
     KeyPassphrase key = new KeyPassphrase(new byte[UnlockKeyText.KEY_BYTES]);
@@ -232,7 +232,7 @@ class AutolockTest {
 
   @Test
   void membershipFilesAreNotWrittenAfterLeaving() throws Exception {
-    One node = nodes.founded("first");
+    TestNode node = nodes.initialized("first");
     NodeDirectory directory = directory(node);
     NodeDirectory.State state = directory.state().orElseThrow();
     MembershipFiles files =

@@ -16,7 +16,7 @@ class DaemonShutdownTest {
 
   /** Shuts down, and returns the exit codes that the main thread and the requesting thread get. */
   private List<Integer> codes(AutoCloseable daemon) throws Exception {
-    CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(end::ask);
+    CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(end::requestAndAwait);
     int code = end.awaitAndClose(daemon, said::add);
     return List.of(code, asked.get(1, TimeUnit.MINUTES));
   }
@@ -33,7 +33,7 @@ class DaemonShutdownTest {
         List.of(new IOException("disk full"), new IllegalStateException("no"))) {
       said.clear();
       DaemonShutdown once = new DaemonShutdown();
-      CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(once::ask);
+      CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(once::requestAndAwait);
       assertEquals(
           1,
           once.awaitAndClose(

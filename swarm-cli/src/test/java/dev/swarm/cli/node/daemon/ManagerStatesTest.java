@@ -1,18 +1,18 @@
 package dev.swarm.cli.node.daemon;
 
-import static dev.swarm.cli.node.daemon.ServedNode.FORCE;
-import static dev.swarm.cli.node.daemon.ServedNode.INIT;
-import static dev.swarm.cli.node.daemon.ServedNode.JOIN;
-import static dev.swarm.cli.node.daemon.ServedNode.LEAVE;
-import static dev.swarm.cli.node.daemon.ServedNode.OF_MANAGERS;
-import static dev.swarm.cli.node.daemon.ServedNode.UNLOCK;
-import static dev.swarm.cli.node.daemon.ServedNode.forced;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.FORCE;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.INIT;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.JOIN;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.LEAVE;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.MANAGER_REQUESTS;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.UNLOCK;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.forced;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
+import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.NodeRole;
@@ -37,7 +37,7 @@ class ManagerStatesTest {
   @TempDir Path disk;
 
   /** Returns the requests that a manager rejects with or without a leader, and their errors. */
-  private static Map<String, String> ofTheNode() {
+  private static Map<String, String> alwaysRejected() {
     Map<String, String> table = new LinkedHashMap<>();
     table.put(INIT, "503 " + MEMBER);
     table.put(JOIN, "503 " + MEMBER);
@@ -60,10 +60,10 @@ class ManagerStatesTest {
 
   @Test
   void invalidRequestsAreRejectedAndChangeNothing() throws IOException {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("manager");
-      try (ServedNode node = new ServedNode(one)) {
-        Map<String, String> table = ofTheNode();
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("manager");
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
+        Map<String, String> table = alwaysRejected();
         table.put("POST /swarm/update?version=1 {\"Name\":\"other\"}", "400 swarm spec must be");
         for (String rotation :
             new String[] {"", "WorkerToken", "ManagerToken", "ManagerUnlockKey"}) {
@@ -72,48 +72,49 @@ class ManagerStatesTest {
         }
         table.put(
             "POST /swarm/update?version=99999 {\"CAConfig\":{\"ForceRotate\":1}}", "500 " + STALE);
-        Cluster before = one.cluster();
-        node.refuses(table);
-        assertEquals(before.getSpec(), one.cluster().getSpec());
-        assertEquals(before.getRootCa(), one.cluster().getRootCa());
+        Cluster before = testNode.cluster();
+        node.assertRejects(table);
+        assertEquals(before.getSpec(), testNode.cluster().getSpec());
+        assertEquals(before.getRootCa(), testNode.cluster().getRootCa());
       }
     }
   }
 
   @Test
   void managerServesReadsRotationsAndForcedLeave() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("manager");
-      try (ServedNode node = new ServedNode(one)) {
-        for (String read : OF_MANAGERS) {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("manager");
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
+        for (String read : MANAGER_REQUESTS) {
           if (read.startsWith("GET") && !read.endsWith("self")) {
-            assertEquals("", node.says(read), read);
+            assertEquals("", node.errorOf(read), read);
           }
         }
-        var tokens = one.cluster().getRootCa().getJoinTokens();
-        assertEquals("", node.updates("&rotateWorkerToken=true", "{}"));
-        var worker = one.cluster().getRootCa().getJoinTokens();
+        var tokens = testNode.cluster().getRootCa().getJoinTokens();
+        assertEquals("", node.updateCluster("&rotateWorkerToken=true", "{}"));
+        var worker = testNode.cluster().getRootCa().getJoinTokens();
         assertNotEquals(tokens.getWorker(), worker.getWorker());
         assertEquals(tokens.getManager(), worker.getManager());
-        assertEquals("", node.updates("&rotateManagerToken=true", "{}"));
-        var manager = one.cluster().getRootCa().getJoinTokens();
+        assertEquals("", node.updateCluster("&rotateManagerToken=true", "{}"));
+        var manager = testNode.cluster().getRootCa().getJoinTokens();
         assertEquals(worker.getWorker(), manager.getWorker());
         assertNotEquals(worker.getManager(), manager.getManager());
 
-        assertEquals("", node.updates("&rotateManagerUnlockKey=true", "{}"));
-        assertEquals("", one.node().unlockKey(), "managers that are not locked have none");
-        assertEquals("", node.updates("", "{\"EncryptionConfig\":{\"AutoLockManagers\":true}}"));
-        String key = one.node().unlockKey();
-        assertEquals("", node.updates("&rotateManagerUnlockKey=true", "{}"));
-        assertNotEquals(key, one.node().unlockKey());
-        assertFalse(one.node().unlockKey().isEmpty());
+        assertEquals("", node.updateCluster("&rotateManagerUnlockKey=true", "{}"));
+        assertEquals("", testNode.node().unlockKey(), "managers that are not locked have none");
+        assertEquals(
+            "", node.updateCluster("", "{\"EncryptionConfig\":{\"AutoLockManagers\":true}}"));
+        String key = testNode.node().unlockKey();
+        assertEquals("", node.updateCluster("&rotateManagerUnlockKey=true", "{}"));
+        assertNotEquals(key, testNode.node().unlockKey());
+        assertFalse(testNode.node().unlockKey().isEmpty());
 
-        var root = one.cluster().getRootCa().getCaCert();
-        assertEquals("", node.updates("", "{\"CAConfig\":{\"ForceRotate\":1}}"));
-        NodesInOneProcess.await(
-            "the root is another", () -> !one.cluster().getRootCa().getCaCert().equals(root));
-        assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNodeStatus.inactive(), one.node().status());
+        var root = testNode.cluster().getRootCa().getCaCert();
+        assertEquals("", node.updateCluster("", "{\"CAConfig\":{\"ForceRotate\":1}}"));
+        InProcessNodes.await(
+            "the root is another", () -> !testNode.cluster().getRootCa().getCaCert().equals(root));
+        assertEquals("", node.errorOf(LEAVE + "?force=true"));
+        assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
       }
     }
   }
@@ -121,39 +122,39 @@ class ManagerStatesTest {
   /** The request is allowed even on a working leader. */
   @Test
   void forceNewClusterOnTheLeaderAppliesAllOptionsAndKeepsWorkers() throws IOException {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("manager");
-      One other = nodes.joined("other", one, NodeRole.WORKER);
-      String id = one.id();
-      try (ServedNode node = new ServedNode(one)) {
-        forcedWithEverything(node, one.address());
-        assertEquals(id, one.id());
-        NodesInOneProcess.await("its worker finds back", () -> isReady(one, other));
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("manager");
+      TestNode other = nodes.joined("other", testNode, NodeRole.WORKER);
+      String id = testNode.id();
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
+        forcedWithEverything(node, testNode.address());
+        assertEquals(id, testNode.id());
+        InProcessNodes.await("its worker finds back", () -> isReady(testNode, other));
       }
     }
   }
 
-  private static boolean isReady(One asked, One node) {
+  private static boolean isReady(TestNode asked, TestNode node) {
     return asked.node(node).getStatus().getState() == docker.swarmkit.v1.NodeStatus.State.READY;
   }
 
   @Test
   void withoutQuorumRequestsFailUntilForceNewCluster() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("survivor");
-      One lost = nodes.joined("lost", one, NodeRole.MANAGER);
-      NodesInOneProcess.await("both manage", () -> one.hasManager(lost));
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("survivor");
+      TestNode lost = nodes.joined("lost", testNode, NodeRole.MANAGER);
+      InProcessNodes.await("both manage", () -> testNode.hasManager(lost));
       String lostId = lost.id();
       lost.close();
-      try (ServedNode node = new ServedNode(one)) {
-        NodesInOneProcess.await("nobody leads", () -> node.says("GET /nodes").contains(NO_LEADER));
-        node.refuses(ofTheNode());
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
+        InProcessNodes.await("nobody leads", () -> node.errorOf("GET /nodes").contains(NO_LEADER));
+        node.assertRejects(alwaysRejected());
         Map<String, String> table = new LinkedHashMap<>();
-        OF_MANAGERS.forEach(command -> table.put(command, "503 " + NO_LEADER));
-        node.refusesAtOnce(table);
+        MANAGER_REQUESTS.forEach(command -> table.put(command, "503 " + NO_LEADER));
+        node.assertRejectsConcurrently(table);
 
-        forcedWithEverything(node, NodesInOneProcess.freeAddress());
-        var listed = one.nodes().stream().filter(n -> n.getId().equals(lostId)).findFirst();
+        forcedWithEverything(node, InProcessNodes.freeAddress());
+        var listed = testNode.nodes().stream().filter(n -> n.getId().equals(lostId)).findFirst();
         assertEquals(NodeRole.WORKER, listed.orElseThrow().getSpec().getDesiredRole());
       }
     }
@@ -161,22 +162,22 @@ class ManagerStatesTest {
 
   @Test
   void managerWithoutQuorumCanLeaveWithForce() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("survivor");
-      One lost = nodes.joined("lost", one, NodeRole.MANAGER);
-      NodesInOneProcess.await("both manage", () -> one.hasManager(lost));
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("survivor");
+      TestNode lost = nodes.joined("lost", testNode, NodeRole.MANAGER);
+      InProcessNodes.await("both manage", () -> testNode.hasManager(lost));
       lost.close();
-      try (ServedNode node = new ServedNode(one)) {
-        NodesInOneProcess.await("nobody leads", () -> node.says("GET /nodes").contains(NO_LEADER));
-        assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNodeStatus.inactive(), one.node().status());
-        assertEquals("", node.says(FORCE), "outside it is an ordinary init");
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
+        InProcessNodes.await("nobody leads", () -> node.errorOf("GET /nodes").contains(NO_LEADER));
+        assertEquals("", node.errorOf(LEAVE + "?force=true"));
+        assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
+        assertEquals("", node.errorOf(FORCE), "outside it is an ordinary init");
       }
     }
   }
 
-  private static void forcedWithEverything(ServedNode node, String address) throws IOException {
-    One one = node.one;
+  private static void forcedWithEverything(NodeApiFixture node, String address) throws IOException {
+    TestNode testNode = node.one;
     String request =
         forced(
             """
@@ -193,8 +194,8 @@ class ManagerStatesTest {
             """
                 .formatted(address)
                 .replace("\n", " "));
-    assertEquals("", node.says(request));
-    Cluster cluster = one.cluster();
+    assertEquals("", node.errorOf(request));
+    Cluster cluster = testNode.cluster();
     var spec = cluster.getSpec();
     assertEquals(2, spec.getOrchestration().getTaskHistoryRetentionLimit());
     assertEquals(4321, spec.getRaft().getSnapshotInterval());
@@ -204,11 +205,11 @@ class ManagerStatesTest {
     assertEquals("none", spec.getTaskDefaults().getLogDriver().getName());
     assertEquals(Map.of("forced", "yes"), spec.getAnnotations().getLabelsMap());
     assertTrue(spec.getEncryptionConfig().getAutoLockManagers());
-    assertFalse(one.node().unlockKey().isEmpty());
+    assertFalse(testNode.node().unlockKey().isEmpty());
     assertEquals("10.77.0.0/16", cluster.getDefaultAddressPool(0));
     assertEquals(25, cluster.getSubnetSize());
     assertEquals(7777, cluster.getVXLANUDPPort());
-    assertEquals(address, one.node(one).getManagerStatus().getAddr());
-    assertEquals(NodeSpec.Availability.DRAIN, one.node(one).getSpec().getAvailability());
+    assertEquals(address, testNode.node(testNode).getManagerStatus().getAddr());
+    assertEquals(NodeSpec.Availability.DRAIN, testNode.node(testNode).getSpec().getAvailability());
   }
 }

@@ -1,15 +1,15 @@
 package dev.swarm.cli.node.daemon;
 
-import static dev.swarm.cli.node.daemon.ServedNode.FORCE;
-import static dev.swarm.cli.node.daemon.ServedNode.INIT;
-import static dev.swarm.cli.node.daemon.ServedNode.JOIN;
-import static dev.swarm.cli.node.daemon.ServedNode.LEAVE;
-import static dev.swarm.cli.node.daemon.ServedNode.OF_MANAGERS;
-import static dev.swarm.cli.node.daemon.ServedNode.UNLOCK;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.FORCE;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.INIT;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.JOIN;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.LEAVE;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.MANAGER_REQUESTS;
+import static dev.swarm.cli.node.daemon.NodeApiFixture.UNLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.http.OwnWords;
-import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
+import dev.swarm.cli.http.DockerCommandRewriter;
+import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeStatesTest {
   private static final String OUTSIDE = "This node is not part of a swarm";
   private static final String JOIN_FIRST =
-      OwnWords.of(
+      DockerCommandRewriter.of(
           "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
               + " connect this node to swarm and try again.");
   private static final String WORKER =
@@ -49,7 +49,7 @@ class NodeStatesTest {
 
   private static Map<String, String> table(String ofManagers) {
     Map<String, String> table = new LinkedHashMap<>();
-    OF_MANAGERS.forEach(command -> table.put(command, "503 " + ofManagers));
+    MANAGER_REQUESTS.forEach(command -> table.put(command, "503 " + ofManagers));
     table.put("GET /swarm/health", "503 " + ofManagers);
     table.put("POST /swarm/backup", "503 " + ofManagers);
     table.put("GET /swarm/restore", "503 " + ofManagers);
@@ -58,32 +58,32 @@ class NodeStatesTest {
 
   @Test
   void nodeOutsideASwarmRejectsSwarmRequests() throws IOException {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk);
-        ServedNode node = new ServedNode(nodes.node("inactive"))) {
+    try (InProcessNodes nodes = new InProcessNodes(disk);
+        NodeApiFixture node = new NodeApiFixture(nodes.node("inactive"))) {
       Map<String, String> table = table(JOIN_FIRST);
       table.put(LEAVE, "503 " + OUTSIDE);
       table.put(LEAVE + "?force=true", "503 " + OUTSIDE);
       table.put(UNLOCK, "503 " + JOIN_FIRST);
-      node.refuses(table);
+      node.assertRejects(table);
     }
   }
 
   @Test
   void joiningNodeRejectsSwarmRequestsButCanLeave() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.node("pending");
-      one.attemptsToJoinNobody();
-      try (ServedNode node = new ServedNode(one)) {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.node("pending");
+      testNode.startJoinToUnreachableManager();
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         Map<String, String> table = table(JOINING);
         table.put(INIT, "503 " + MEMBER);
         table.put(FORCE, "503 " + JOINING);
         table.put(JOIN, "503 " + MEMBER);
         table.put(UNLOCK, "503 " + JOINING);
-        NodesInOneProcess.await(
-            "it says why", () -> one.node().status().error().contains("cannot be reached"));
-        node.refuses(table);
-        assertEquals("", node.says(LEAVE));
-        assertEquals(LocalNodeStatus.inactive(), one.node().status());
+        InProcessNodes.await(
+            "it says why", () -> testNode.node().status().error().contains("cannot be reached"));
+        node.assertRejects(table);
+        assertEquals("", node.errorOf(LEAVE));
+        assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
         assertEquals(List.of(), node.files());
       }
     }
@@ -91,30 +91,30 @@ class NodeStatesTest {
 
   @Test
   void workerRejectsManagerRequestsButCanLeave() throws IOException {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.joined("worker", nodes.founded("manager"), NodeRole.WORKER);
-      try (ServedNode node = new ServedNode(one)) {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.joined("worker", nodes.initialized("manager"), NodeRole.WORKER);
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         Map<String, String> table = table(WORKER);
         table.put(INIT, "503 " + MEMBER);
         table.put(FORCE, "503 " + WORKER);
         table.put(JOIN, "503 " + MEMBER);
         table.put(UNLOCK, "503 " + WORKER);
-        node.refuses(table);
-        assertEquals("", node.says(LEAVE));
-        assertEquals(LocalNodeStatus.inactive(), one.node().status());
+        node.assertRejects(table);
+        assertEquals("", node.errorOf(LEAVE));
+        assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
       }
     }
   }
 
   @Test
   void lockedManagerRejectsRequestsUntilUnlocked() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.node("locked");
-      String id = one.init();
-      one.locks();
-      String key = one.node().unlockKey();
-      one.restart();
-      try (ServedNode node = new ServedNode(one)) {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.node("locked");
+      String id = testNode.init();
+      testNode.enableAutolock();
+      String key = testNode.node().unlockKey();
+      testNode.restart();
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         Map<String, String> table = table(LOCKED);
         table.put(INIT, "503 " + MEMBER);
         table.put(FORCE, "503 " + LOCKED);
@@ -122,40 +122,40 @@ class NodeStatesTest {
         table.put(UNLOCK, "401 swarm could not be unlocked: invalid key provided");
         table.put("POST /swarm/unlock {\"UnlockKey\":\"nonsense\"}", "400 ");
         table.put(LEAVE, "503 Swarm is encrypted and locked.");
-        node.refuses(table);
+        node.assertRejects(table);
 
-        assertEquals("", node.says("POST /swarm/unlock {\"UnlockKey\":\"" + key + "\"}"));
-        assertEquals("", node.says("GET /nodes"));
+        assertEquals("", node.errorOf("POST /swarm/unlock {\"UnlockKey\":\"" + key + "\"}"));
+        assertEquals("", node.errorOf("GET /nodes"));
         // --force-new-cluster also works with encrypted keys.
-        assertEquals("", node.says(FORCE));
-        assertEquals("", node.says("GET /nodes"));
-        assertEquals(id, one.id());
-        assertEquals(key, one.node().unlockKey());
+        assertEquals("", node.errorOf(FORCE));
+        assertEquals("", node.errorOf("GET /nodes"));
+        assertEquals(id, testNode.id());
+        assertEquals(key, testNode.node().unlockKey());
       }
-      one.restart();
-      assertEquals(LocalNodeStatus.State.LOCKED, one.node().status().state());
-      one.node().leave(true);
-      assertEquals(LocalNodeStatus.inactive(), one.node().status());
+      testNode.restart();
+      assertEquals(LocalNodeStatus.State.LOCKED, testNode.node().status().state());
+      testNode.node().leave(true);
+      assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
     }
   }
 
   @Test
   void nodeWithCorruptCertificateAllowsOnlyForcedLeave() throws Exception {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk)) {
-      One one = nodes.founded("broken");
-      one.close();
-      Files.writeString(one.dataDir.resolve("swarm/certificates/swarm-node.crt"), "nonsense");
-      one.restart();
-      try (ServedNode node = new ServedNode(one)) {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode testNode = nodes.initialized("broken");
+      testNode.close();
+      Files.writeString(testNode.dataDir.resolve("swarm/certificates/swarm-node.crt"), "nonsense");
+      testNode.restart();
+      try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         Map<String, String> table = table(BROKEN);
         table.put(INIT, "503 " + MEMBER);
         table.put(FORCE, "503 " + BROKEN);
         table.put(JOIN, "503 " + MEMBER);
         table.put(UNLOCK, "503 " + BROKEN);
         table.put(LEAVE, "503 this node's certificate cannot be used");
-        node.refuses(table);
-        assertEquals("", node.says(LEAVE + "?force=true"));
-        assertEquals(LocalNodeStatus.inactive(), one.node().status());
+        node.assertRejects(table);
+        assertEquals("", node.errorOf(LEAVE + "?force=true"));
+        assertEquals(LocalNodeStatus.inactive(), testNode.node().status());
       }
     }
   }
@@ -163,10 +163,10 @@ class NodeStatesTest {
   /** As on Docker Engine, so that a script can always pass the flag. */
   @Test
   void forceNewClusterOutsideASwarmIsAnOrdinaryInit() throws IOException {
-    try (NodesInOneProcess nodes = new NodesInOneProcess(disk);
-        ServedNode node = new ServedNode(nodes.node("fresh"))) {
-      assertEquals("", node.says(FORCE));
-      assertEquals("", node.says("GET /nodes"));
+    try (InProcessNodes nodes = new InProcessNodes(disk);
+        NodeApiFixture node = new NodeApiFixture(nodes.node("fresh"))) {
+      assertEquals("", node.errorOf(FORCE));
+      assertEquals("", node.errorOf("GET /nodes"));
     }
   }
 }

@@ -1,13 +1,13 @@
 package dev.swarm.cli.node.daemon;
 
-import static dev.swarm.cli.node.daemon.NodesInOneProcess.await;
+import static dev.swarm.cli.node.daemon.InProcessNodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.daemon.NodesInOneProcess.One;
+import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.node.Backup;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.FinishRestoreRequest;
@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring a swarm from a backup after its managers are lost. */
 class RestoreTest {
-  private final NodesInOneProcess nodes;
+  private final InProcessNodes nodes;
 
   RestoreTest(@TempDir Path disk) {
-    nodes = new NodesInOneProcess(disk);
+    nodes = new InProcessNodes(disk);
   }
 
   @AfterEach
@@ -41,26 +41,26 @@ class RestoreTest {
     nodes.close();
   }
 
-  private record Kept(String key, byte[] file) {
-    static Kept of(One manager) throws IOException {
+  private record SavedBackup(String key, byte[] file) {
+    static SavedBackup of(TestNode manager) throws IOException {
       Backup backup = manager.node().backup("");
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       backup.writeTo(file);
-      return new Kept(backup.key(), file.toByteArray());
+      return new SavedBackup(backup.key(), file.toByteArray());
     }
 
-    RestoreRequest at(One node) {
+    RestoreRequest at(TestNode node) {
       return new RestoreRequest("", node.address(), "", key, new ByteArrayInputStream(file));
     }
   }
 
-  private static boolean isReady(One asked, String id) {
+  private static boolean isReady(TestNode asked, String id) {
     return asked.nodes().stream()
         .filter(node -> node.getId().equals(id))
         .anyMatch(node -> node.getStatus().getState() == NodeStatus.State.READY);
   }
 
-  private static void finish(One manager) {
+  private static void finish(TestNode manager) {
     var _ =
         RecoveryGrpc.newBlockingStub(manager.node().channel())
             .finishRestore(FinishRestoreRequest.getDefaultInstance());
@@ -68,15 +68,15 @@ class RestoreTest {
 
   @Test
   void workersReconnectAfterARestoreAtTheLostManagersAddress() throws IOException {
-    One lost = nodes.founded("lost");
-    One worker = nodes.joined("worker", lost, NodeRole.WORKER);
+    TestNode lost = nodes.initialized("lost");
+    TestNode worker = nodes.joined("worker", lost, NodeRole.WORKER);
     Cluster before = lost.cluster();
-    Kept backup = Kept.of(lost);
-    One late = nodes.joined("late", lost, NodeRole.WORKER);
+    SavedBackup backup = SavedBackup.of(lost);
+    TestNode late = nodes.joined("late", lost, NodeRole.WORKER);
     String workerId = worker.id();
     lost.close();
 
-    One found = nodes.node("found", lost.address());
+    TestNode found = nodes.node("found", lost.address());
     String id = found.node().restore(backup.at(found));
     Cluster after = found.cluster();
     assertEquals(id, found.id());
@@ -90,7 +90,7 @@ class RestoreTest {
     assertFalse(found.cluster().getHoldsStill());
 
     // A manager that joins later receives the restored state.
-    One second = nodes.joined("second", found, NodeRole.MANAGER);
+    TestNode second = nodes.joined("second", found, NodeRole.MANAGER);
     await("there are two managers", () -> found.hasManager(second));
     int all = found.nodes().size();
     await(
@@ -100,11 +100,11 @@ class RestoreTest {
 
   @Test
   void followerCreatesBackupsOnlyWhileThereIsALeader() throws IOException {
-    One first = nodes.founded("first");
-    One second = nodes.joined("second", first, NodeRole.MANAGER);
+    TestNode first = nodes.initialized("first");
+    TestNode second = nodes.joined("second", first, NodeRole.MANAGER);
     await("there are two managers", () -> first.hasManager(second));
     long version = first.cluster().getMeta().getVersion().getIndex();
-    Kept backup = Kept.of(second);
+    SavedBackup backup = SavedBackup.of(second);
     first.close();
     SwarmException refused =
         assertThrows(UnavailableException.class, () -> second.node().backup(""));
@@ -112,7 +112,7 @@ class RestoreTest {
         String.valueOf(refused.getMessage()).contains("without a leader"),
         String.valueOf(refused.getMessage()));
     second.close();
-    One found = nodes.node("found");
+    TestNode found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
     assertTrue(found.cluster().getMeta().getVersion().getIndex() > version);
     assertEquals(3, found.nodes().size());
@@ -120,10 +120,10 @@ class RestoreTest {
 
   @Test
   void restoredManagerKeepsItsStateAcrossARestart() throws IOException {
-    One lost = nodes.founded("lost");
-    Kept backup = Kept.of(lost);
+    TestNode lost = nodes.initialized("lost");
+    SavedBackup backup = SavedBackup.of(lost);
     lost.close();
-    One found = nodes.node("found");
+    TestNode found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
     finish(found);
     long version = found.cluster().getMeta().getVersion().getIndex();
@@ -133,11 +133,11 @@ class RestoreTest {
 
   @Test
   void workerRejoinsTheRestoredManagerAndRejectsTheOldOne() throws IOException {
-    One lost = nodes.founded("lost");
-    One worker = nodes.joined("worker", lost, NodeRole.WORKER);
-    Kept backup = Kept.of(lost);
+    TestNode lost = nodes.initialized("lost");
+    TestNode worker = nodes.joined("worker", lost, NodeRole.WORKER);
+    SavedBackup backup = SavedBackup.of(lost);
     lost.close();
-    One found = nodes.node("found");
+    TestNode found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
     worker.node().rejoin(List.of(found.address()), "");
     await("the worker is back", () -> isReady(found, worker.id()));
@@ -157,12 +157,12 @@ class RestoreTest {
 
   @Test
   void restoreKeepsAutolockAndTheUnlockKey() throws IOException {
-    One lost = nodes.founded("lost");
-    lost.locks();
+    TestNode lost = nodes.initialized("lost");
+    lost.enableAutolock();
     String unlock = lost.node().unlockKey();
-    Kept backup = Kept.of(lost);
+    SavedBackup backup = SavedBackup.of(lost);
     lost.close();
-    One found = nodes.node("found");
+    TestNode found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
     assertEquals(unlock, found.node().unlockKey());
     await(
@@ -179,23 +179,24 @@ class RestoreTest {
 
   @Test
   void invalidRestoreIsRejectedWithAReason() throws IOException {
-    One manager = nodes.founded("manager");
-    Kept backup = Kept.of(manager);
+    TestNode manager = nodes.initialized("manager");
+    SavedBackup backup = SavedBackup.of(manager);
     assertTrue(refusal(manager, backup).contains("already part of a swarm"));
 
-    One outside = nodes.node("outside");
-    String other = Kept.of(manager).key();
-    assertTrue(refusal(outside, new Kept(other, backup.file())).contains("not the key"));
-    assertTrue(refusal(outside, new Kept("", backup.file())).contains("SWMBKP-1-"));
-    assertTrue(refusal(outside, new Kept(other, new byte[100])).contains("not a swarm backup"));
+    TestNode outside = nodes.node("outside");
+    String other = SavedBackup.of(manager).key();
+    assertTrue(refusal(outside, new SavedBackup(other, backup.file())).contains("not the key"));
+    assertTrue(refusal(outside, new SavedBackup("", backup.file())).contains("SWMBKP-1-"));
+    assertTrue(
+        refusal(outside, new SavedBackup(other, new byte[100])).contains("not a swarm backup"));
     byte[] damaged = backup.file().clone();
     damaged[damaged.length / 2]++;
-    assertTrue(refusal(outside, new Kept(backup.key(), damaged)).contains("damaged"));
+    assertTrue(refusal(outside, new SavedBackup(backup.key(), damaged)).contains("damaged"));
     assertThrows(NodeStateException.class, () -> outside.node().backup(""));
     assertEquals("", outside.id());
   }
 
-  private static String refusal(One node, Kept backup) {
+  private static String refusal(TestNode node, SavedBackup backup) {
     return String.valueOf(
         assertThrows(SwarmException.class, () -> node.node().restore(backup.at(node)))
             .getMessage());

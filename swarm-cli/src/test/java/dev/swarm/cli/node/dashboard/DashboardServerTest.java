@@ -69,8 +69,8 @@ class DashboardServerTest {
     exchange.close();
   }
 
-  private Visitor stranger() {
-    return Visitor.stranger(server.port());
+  private DashboardTestClient anonymous() {
+    return DashboardTestClient.anonymous(server.port());
   }
 
   private String link() {
@@ -79,9 +79,11 @@ class DashboardServerTest {
   }
 
   /** Returns a signed-in client that sends the dashboard's anti-CSRF header. */
-  private Visitor guest() throws IOException {
-    String cookie = stranger().get(link()).header("Set-Cookie").orElseThrow();
-    return stranger().with("Cookie", cookie.split(";", 2)[0]).with(Gate.OWN_HEADER, "1");
+  private DashboardTestClient signedIn() throws IOException {
+    String cookie = anonymous().get(link()).header("Set-Cookie").orElseThrow();
+    return anonymous()
+        .with("Cookie", cookie.split(";", 2)[0])
+        .with(SecurityFilter.CSRF_HEADER, "1");
   }
 
   private String origin() {
@@ -91,27 +93,27 @@ class DashboardServerTest {
   @Test
   void signInLinkWorksOnlyOnce() throws IOException {
     String link = link();
-    Visitor.Reply first = stranger().get(link);
+    DashboardTestClient.Reply first = anonymous().get(link);
     assertEquals(200, first.status());
     String cookie = first.header("Set-Cookie").orElseThrow();
     assertTrue(cookie.contains("HttpOnly"), cookie);
     assertTrue(cookie.contains("SameSite=Strict"), cookie);
     assertFalse(first.body().contains("key="), "the page it leads to has the key in its address");
-    assertEquals(403, stranger().get(link).status());
+    assertEquals(403, anonymous().get(link).status());
   }
 
   @Test
   void newSignInLinkInvalidatesThePreviousOne() throws IOException {
     String before = link();
     String now = link();
-    assertEquals(403, stranger().get(before).status());
-    assertEquals(200, stranger().get(now).status());
+    assertEquals(403, anonymous().get(before).status());
+    assertEquals(200, anonymous().get(now).status());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"/api/nodes", "/api/services/x/logs"})
   void unauthenticatedApiRequestsAreRejected(String path) throws IOException {
-    Visitor stranger = stranger().with(Gate.OWN_HEADER, "1");
+    DashboardTestClient stranger = anonymous().with(SecurityFilter.CSRF_HEADER, "1");
     assertEquals(401, stranger.get(path).status());
     assertEquals(401, stranger.with("Cookie", "swarm-dashboard=x").get(path).status());
     assertFalse(stranger.get("/").body().contains("dashboard.js"));
@@ -120,7 +122,7 @@ class DashboardServerTest {
 
   @Test
   void signOutInvalidatesTheSession() throws IOException {
-    Visitor guest = guest();
+    DashboardTestClient guest = signedIn();
     assertEquals(200, guest.get("/api/nodes").status());
     assertEquals(204, guest.with("Origin", origin()).send("POST", "/sign-out", "").status());
     assertEquals(401, guest.get("/api/nodes").status());
@@ -128,9 +130,10 @@ class DashboardServerTest {
 
   @Test
   void crossSiteRequestsAreRejected() throws IOException {
-    Visitor guest = guest();
-    Visitor elsewhere = guest.with("Origin", "http://127.0.0.1:1");
-    for (Visitor other : List.of(elsewhere, guest.without(Gate.OWN_HEADER))) {
+    DashboardTestClient guest = signedIn();
+    DashboardTestClient elsewhere = guest.with("Origin", "http://127.0.0.1:1");
+    for (DashboardTestClient other :
+        List.of(elsewhere, guest.without(SecurityFilter.CSRF_HEADER))) {
       assertEquals(403, other.get("/api/nodes").status());
       assertEquals(403, other.send("DELETE", "/api/services/x", "").status());
       assertEquals(403, other.send("POST", "/sign-out", "").status());
@@ -141,7 +144,7 @@ class DashboardServerTest {
 
   @Test
   void unknownHostHeaderIsRejected() throws IOException {
-    Visitor rebound = guest().with("Host", "evil.example:" + server.port());
+    DashboardTestClient rebound = signedIn().with("Host", "evil.example:" + server.port());
     assertEquals(421, rebound.get("/api/nodes").status());
     assertEquals(421, rebound.get("/").status());
     assertEquals(List.of(), asked);
@@ -163,15 +166,15 @@ class DashboardServerTest {
     "DELETE, secrets/x",
   })
   void requestsOutsideTheAllowlistAreNotProxied(String method, String path) throws IOException {
-    int status = guest().with("Origin", origin()).send(method, "/api/" + path, "").status();
+    int status = signedIn().with("Origin", origin()).send(method, "/api/" + path, "").status();
     assertTrue(status == 404 || status == 400, () -> "status " + status);
     assertEquals(List.of(), asked);
   }
 
   @Test
   void requestsAndErrorsAreProxiedUnchanged() throws IOException {
-    Visitor.Reply reply =
-        guest()
+    DashboardTestClient.Reply reply =
+        signedIn()
             .with("Origin", origin())
             .send("POST", "/api/nodes/x/update?version=7", "{\"Role\":\"worker\"}");
     assertEquals(404, reply.status());
@@ -181,9 +184,9 @@ class DashboardServerTest {
 
   @Test
   void contentSecurityPolicyAllowsOnlySameOriginScripts() throws IOException {
-    Visitor guest = guest();
-    for (Visitor.Reply reply :
-        List.of(guest.get("/"), stranger().get("/"), guest.get("/none"), guest.get("/api/x"))) {
+    DashboardTestClient guest = signedIn();
+    for (DashboardTestClient.Reply reply :
+        List.of(guest.get("/"), anonymous().get("/"), guest.get("/none"), guest.get("/api/x"))) {
       String policy = reply.header("Content-Security-Policy").orElseThrow();
       assertTrue(policy.startsWith("default-src 'none'; script-src 'self';"), policy);
       assertFalse(policy.contains("unsafe") || policy.contains("http"), policy);

@@ -49,32 +49,32 @@ class ApiFuzzProperties {
 
   private static final FakeNode NODE = new FakeNode();
   private static final Path DIRECTORY;
-  private static final RealLeader LEADER;
+  private static final InProcessLeader LEADER;
   private static final EngineApiServer SERVER;
-  private static final RawClient CLIENT;
-  private static final Front FRONT;
-  private static final Traces BEFORE;
+  private static final RawHttpClient CLIENT;
+  private static final ApiServerFixture FRONT;
+  private static final SocketAndThreadCounts BEFORE;
 
   static {
     try {
       DIRECTORY = Files.createTempDirectory("swarm-fuzz");
-      LEADER = new RealLeader(DIRECTORY.toString());
-      CLIENT = new RawClient(DIRECTORY.resolve("api.sock"));
+      LEADER = new InProcessLeader(DIRECTORY.toString());
+      CLIENT = new RawHttpClient(DIRECTORY.resolve("api.sock"));
       SERVER =
           EngineApiServer.start(
-              new EngineApiServer.Listen(List.of(CLIENT.socket()), List.of()),
+              new EngineApiServer.ListenAddresses(List.of(CLIENT.socket()), List.of()),
               new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
               NODE,
               LEADER::channel,
               () -> "abcdefghijklmnopqrstuvwxy",
               new SystemClock(),
               Optional.empty());
-      FRONT = new Front(Files.createDirectory(DIRECTORY.resolve("front")));
-      FRONT.engine.hangsUp = true;
+      FRONT = new ApiServerFixture(Files.createDirectory(DIRECTORY.resolve("front")));
+      FRONT.engine.honoursConnectionClose = true;
       Thread.ofVirtual().start(ApiFuzzProperties::answerForTheEngine);
       requireServing(CLIENT);
       requireServing(FRONT.client);
-      BEFORE = Traces.now(DIRECTORY);
+      BEFORE = SocketAndThreadCounts.now(DIRECTORY);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -97,16 +97,16 @@ class ApiFuzzProperties {
     try (var _ = SERVER;
         var _ = LEADER;
         var _ = FRONT) {
-      Traces after = Traces.now(DIRECTORY);
+      SocketAndThreadCounts after = SocketAndThreadCounts.now(DIRECTORY);
       for (int i = 0; i < SETTLING_PINGS_MAX && after.exceed(BEFORE); i++) {
         // The server releases a closed connection only when it next has work.
         requireServing();
         requireServing(FRONT.client);
-        after = Traces.now(DIRECTORY);
+        after = SocketAndThreadCounts.now(DIRECTORY);
       }
       assertFalse(after.exceed(BEFORE), BEFORE + " became " + after);
     } finally {
-      Traces.forget(DIRECTORY);
+      SocketAndThreadCounts.deleteThreadDump(DIRECTORY);
       Files.deleteIfExists(DIRECTORY.resolve("front/engine.sock"));
       Files.deleteIfExists(DIRECTORY.resolve("front"));
       Files.deleteIfExists(DIRECTORY);
@@ -117,14 +117,14 @@ class ApiFuzzProperties {
     requireServing(CLIENT);
   }
 
-  private static void requireServing(RawClient client) throws IOException {
+  private static void requireServing(RawHttpClient client) throws IOException {
     assertEquals("OK", client.get("/_ping").text());
   }
 
   @Property(tries = 400)
   void fuzzedBodyIsAcceptedOrRejectedWithACause(@ForAll long seed) throws IOException {
     FuzzedBody body = FuzzedBody.draw(new Random(seed));
-    RawClient.Reply reply =
+    RawHttpClient.Reply reply =
         CLIENT.send(
             "POST",
             body.target().replace("NODE", LEADER.nodeId()),
@@ -173,12 +173,12 @@ class ApiFuzzProperties {
    * Sends the request, half-closes and returns the whole response. Disconnects after a timeout,
    * because the response may be an endless stream.
    */
-  private static String reply(RawClient client, byte[] request) throws IOException {
+  private static String reply(RawHttpClient client, byte[] request) throws IOException {
     try (SocketChannel channel = client.open()) {
       Thread hangUp = Thread.ofVirtual().start(() -> closeLater(channel));
-      RawClient.writeAll(channel, request);
+      RawHttpClient.writeAll(channel, request);
       channel.shutdownOutput();
-      String text = new String(RawClient.readAll(channel), StandardCharsets.UTF_8);
+      String text = new String(RawHttpClient.readAll(channel), StandardCharsets.UTF_8);
       hangUp.interrupt();
       return text;
     }

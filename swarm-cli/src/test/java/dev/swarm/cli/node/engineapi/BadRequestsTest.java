@@ -35,7 +35,7 @@ class BadRequestsTest {
    * Columns: operation, path, body, expected status and part of the message. An operation without
    * input is called with an unsupported API version.
    */
-  private static final String OURS =
+  private static final String SWARM_REQUESTS =
       """
       GET /swarm | /v1.9/swarm | | 400 | client version 1.9 is too old
       GET /swarm/health | /v1.9/swarm/health | | 400 | client version 1.9 is too old
@@ -115,7 +115,7 @@ class BadRequestsTest {
       """;
 
   /** Invalid requests that are proxied, so that the engine rejects them. */
-  private static final String THE_ENGINES =
+  private static final String PROXIED_REQUESTS =
       """
       POST /networks/{id}/connect | /networks/nope/connect | {"Container":7}
       POST /networks/{id}/disconnect | /networks/nope/disconnect | {"Container":7}
@@ -155,17 +155,17 @@ class BadRequestsTest {
 
   @TempDir Path directory;
   private final FakeNode node = new FakeNode();
-  private RealLeader leader;
+  private InProcessLeader leader;
   private EngineApiServer server;
-  private RawClient client;
+  private RawHttpClient client;
 
   @BeforeEach
   void start() throws IOException {
-    leader = new RealLeader(directory.toString());
-    client = new RawClient(directory.resolve("api.sock"));
+    leader = new InProcessLeader(directory.toString());
+    client = new RawHttpClient(directory.resolve("api.sock"));
     server =
         EngineApiServer.start(
-            new EngineApiServer.Listen(List.of(client.socket()), List.of()),
+            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
             new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
             node,
             leader::channel,
@@ -182,11 +182,11 @@ class BadRequestsTest {
   }
 
   static Stream<Row> ours() {
-    return OURS.lines().map(Row::of);
+    return SWARM_REQUESTS.lines().map(Row::of);
   }
 
   static Stream<Row> theEngines() {
-    return THE_ENGINES.lines().map(Row::of);
+    return PROXIED_REQUESTS.lines().map(Row::of);
   }
 
   @ParameterizedTest
@@ -197,7 +197,8 @@ class BadRequestsTest {
     byte[] body = row.body().getBytes(StandardCharsets.UTF_8);
     String type = body.length == 0 ? "" : "Content-Type: application/json\r\n";
     String id = leader.nodeId();
-    RawClient.Reply reply = client.send(row.method(), row.path().replace("NODE", id), type, body);
+    RawHttpClient.Reply reply =
+        client.send(row.method(), row.path().replace("NODE", id), type, body);
     assertEquals(row.status(), reply.status(), reply::text);
     assertEquals("application/json", reply.headers().get("content-type"));
     assertEquals(Set.of("message"), names(reply));
@@ -208,7 +209,7 @@ class BadRequestsTest {
     assertTrue(node.requests.isEmpty(), "nothing has happened");
   }
 
-  private static Set<String> names(RawClient.Reply reply) {
+  private static Set<String> names(RawHttpClient.Reply reply) {
     Set<String> names = new TreeSet<>();
     reply.json().fieldNames().forEachRemaining(names::add);
     return names;
@@ -218,16 +219,16 @@ class BadRequestsTest {
   @MethodSource("theEngines")
   void engineErrorIsForwardedUnchanged(Row row) throws Exception {
     Path place = Files.createDirectory(directory.resolve("front"));
-    try (Front front = new Front(place);
+    try (ApiServerFixture apiServerFixture = new ApiServerFixture(place);
         SocketChannel asking =
-            front.send(
+            apiServerFixture.send(
                 row.method()
                     + " "
                     + row.path()
                     + " HTTP/1.1\nHost: docker\nContent-Type: application/json\nContent-Length: "
                     + row.body().length())) {
-      Front.write(asking, row.body());
-      try (FakeEngine.Call call = front.engine.next()) {
+      ApiServerFixture.write(asking, row.body());
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         assertTrue(call.head().startsWith(row.method() + " " + row.path() + " "), call.head());
         assertEquals(row.body(), call.read(row.body().length()));
         String refusal =

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
-import dev.swarm.cli.node.engineapi.http.Body;
+import dev.swarm.cli.node.engineapi.http.HttpBodies;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.InitRequest;
@@ -57,18 +57,18 @@ class EngineApiServerTest {
   private final FakeNode node = new FakeNode();
   private FakeLeader leader;
   private EngineApiServer server;
-  private RawClient client;
+  private RawHttpClient client;
 
   @BeforeEach
   void start() throws IOException {
     leader = new FakeLeader(directory.toString());
-    client = new RawClient(directory.resolve("api.sock"));
+    client = new RawHttpClient(directory.resolve("api.sock"));
     server = startOn(client.socket());
   }
 
   private EngineApiServer startOn(Path... sockets) throws IOException {
     return EngineApiServer.start(
-        new EngineApiServer.Listen(List.of(sockets), List.of()),
+        new EngineApiServer.ListenAddresses(List.of(sockets), List.of()),
         IDENTITY,
         node,
         leader::channel,
@@ -85,7 +85,7 @@ class EngineApiServerTest {
 
   @Test
   void pingReturnsVersionAndSwarmStatusHeaders() throws IOException {
-    RawClient.Reply reply = client.get("/_ping");
+    RawHttpClient.Reply reply = client.get("/_ping");
     assertEquals(200, reply.status());
     assertEquals("OK", reply.text());
     assertEquals("1.47", reply.headers().get("api-version"));
@@ -94,7 +94,7 @@ class EngineApiServerTest {
     assertEquals("active/manager", reply.headers().get("swarm"));
     assertEquals("Swarm/0.1.0 (linux)", reply.headers().get("server"));
     node.status = LocalNodeStatus.inactive();
-    RawClient.Reply head = client.send("HEAD", "/v1.30/_ping", "", new byte[0]);
+    RawHttpClient.Reply head = client.send("HEAD", "/v1.30/_ping", "", new byte[0]);
     assertEquals(200, head.status());
     assertEquals("inactive", head.headers().get("swarm"));
     assertEquals("", head.text());
@@ -122,7 +122,7 @@ class EngineApiServerTest {
 
   @Test
   void createdServiceCanBeListedAndInspected() throws IOException {
-    RawClient.Reply created = client.post("/v1.47/services/create", WEB);
+    RawHttpClient.Reply created = client.post("/v1.47/services/create", WEB);
     assertEquals(201, created.status(), created::text);
     assertEquals("id-of-web", created.json().path("ID").textValue());
     var list = client.get("/services?status=true").json();
@@ -154,7 +154,8 @@ class EngineApiServerTest {
 
   @Test
   void unnamedServiceGetsAGeneratedName() throws IOException {
-    RawClient.Reply reply = client.post("/services/create", WEB.replace("\"Name\":\"web\",", ""));
+    RawHttpClient.Reply reply =
+        client.post("/services/create", WEB.replace("\"Name\":\"web\",", ""));
     assertEquals(201, reply.status());
     String name = leader.last(CreateServiceRequest.class).getSpec().getAnnotations().getName();
     assertTrue(name.matches("[a-z]+-[a-z]+-vwxy"), name);
@@ -171,7 +172,7 @@ class EngineApiServerTest {
     assertEquals(
         "net1",
         leader.last(CreateServiceRequest.class).getSpec().getTask().getNetworks(0).getTarget());
-    RawClient.Reply missing = client.post("/services/create", spec.formatted("back"));
+    RawHttpClient.Reply missing = client.post("/services/create", spec.formatted("back"));
     assertEquals(404, missing.status());
     assertEquals("network back not found", missing.message());
     assertEquals("front", client.get("/networks/net1").json().path("Name").textValue());
@@ -188,7 +189,7 @@ class EngineApiServerTest {
     assertEquals(
         201,
         client.send("POST", "/services/create", json + "X-Registry-Auth: abc\r\n", web).status());
-    RawClient.Reply updated = client.post("/services/web/update?version=7", WEB);
+    RawHttpClient.Reply updated = client.post("/services/web/update?version=7", WEB);
     assertEquals(200, updated.status(), updated::text);
     var request = leader.last(UpdateServiceRequest.class);
     assertEquals(
@@ -244,7 +245,7 @@ class EngineApiServerTest {
       })
   void invalidPathOrQueryReturnsDescriptiveError(
       String method, String path, int status, String message) throws IOException {
-    RawClient.Reply reply = client.send(method, path, "", new byte[0]);
+    RawHttpClient.Reply reply = client.send(method, path, "", new byte[0]);
     assertEquals(message, reply.message());
     assertEquals(status, reply.status());
     assertEquals("application/json", reply.headers().get("content-type"));
@@ -288,7 +289,7 @@ class EngineApiServerTest {
       })
   void invalidBodyReturnsDescriptiveError(String path, String body, int status, String message)
       throws IOException {
-    RawClient.Reply reply = client.post(path, body);
+    RawHttpClient.Reply reply = client.post(path, body);
     assertEquals(message, reply.message());
     assertEquals(status, reply.status());
     assertTrue(node.requests.isEmpty(), "nothing has happened");
@@ -296,7 +297,8 @@ class EngineApiServerTest {
 
   @Test
   void oversizedBodyReturns413() throws IOException {
-    RawClient.Reply reply = client.post("/services/create", " ".repeat(Body.BYTES_MAX + 1));
+    RawHttpClient.Reply reply =
+        client.post("/services/create", " ".repeat(HttpBodies.BYTES_MAX + 1));
     assertEquals(413, reply.status());
     assertTrue(reply.message().startsWith("the request body is larger than 4 MiB"));
     String chunked =
@@ -311,7 +313,7 @@ class EngineApiServerTest {
   @Test
   void invalidUtf8OrContentTypeIsRejected() throws IOException {
     byte[] latin = "{\"Name\":\"caf\u00e9\"}".getBytes(StandardCharsets.ISO_8859_1);
-    RawClient.Reply reply =
+    RawHttpClient.Reply reply =
         client.send("POST", "/services/create", "Content-Type: application/json\r\n", latin);
     assertEquals(400, reply.status());
     assertEquals("invalid JSON: the request body is not valid UTF-8 at byte 12", reply.message());
@@ -329,7 +331,7 @@ class EngineApiServerTest {
   @ParameterizedTest
   @CsvSource({"GARBAGE", "GET /%zz HTTP/1.0", "GET /a/%2e%2e/b HTTP/1.0", "GET / HTTP/9.9"})
   void malformedHttpGetsAJsonErrorMessage(String line) throws IOException {
-    RawClient.Reply reply =
+    RawHttpClient.Reply reply =
         client.exchange((line + "\r\nHost: x\r\n\r\n").getBytes(StandardCharsets.UTF_8));
     assertTrue(reply.status() >= 400 && reply.status() <= 505, reply::text);
     assertTrue(reply.json().path("message").isTextual(), reply::text);
@@ -339,10 +341,10 @@ class EngineApiServerTest {
   @Test
   void leaderErrorsAreMappedToHttpStatuses() throws IOException {
     assertEquals(201, client.post("/services/create", WEB).status());
-    RawClient.Reply twice = client.post("/services/create", WEB);
+    RawHttpClient.Reply twice = client.post("/services/create", WEB);
     assertEquals(409, twice.status());
     assertEquals("service web already exists", twice.message());
-    RawClient.Reply stale = client.post("/services/web/update?version=6", WEB);
+    RawHttpClient.Reply stale = client.post("/services/web/update?version=6", WEB);
     assertEquals(500, stale.status());
     assertEquals("update out of sequence", stale.message());
     leader.close();
@@ -352,7 +354,7 @@ class EngineApiServerTest {
   @Test
   void nonManagerReturnsDockersNotAManagerError() throws IOException {
     node.status = FakeNode.WORKER;
-    RawClient.Reply worker = client.get("/nodes");
+    RawHttpClient.Reply worker = client.get("/nodes");
     assertEquals(503, worker.status());
     assertTrue(worker.message().startsWith("This node is not a swarm manager. Worker nodes can't"));
     node.status = LocalNodeStatus.inactive();
@@ -366,7 +368,7 @@ class EngineApiServerTest {
   @Test
   void initPassesRequestedSettingsToTheNode() throws IOException {
     node.status = LocalNodeStatus.inactive();
-    RawClient.Reply reply =
+    RawHttpClient.Reply reply =
         client.post(
             "/swarm/init",
             "{\"ListenAddr\":\"0.0.0.0:2377\",\"AdvertiseAddr\":\"[::1]:2377\","
@@ -431,7 +433,8 @@ class EngineApiServerTest {
     worker.getDescriptionBuilder().setHostname("alpha");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
     leader.nodes.put("w1", worker.build());
-    RawClient.Reply list = client.get("/nodes?filters=%7B%22role%22:%7B%22manager%22:true%7D%7D");
+    RawHttpClient.Reply list =
+        client.get("/nodes?filters=%7B%22role%22:%7B%22manager%22:true%7D%7D");
     assertEquals("alpha", list.json().at("/0/Description/Hostname").textValue());
     assertEquals(
         List.of(NodeRole.MANAGER), leader.last(ListNodesRequest.class).getFilters().getRolesList());
@@ -440,7 +443,8 @@ class EngineApiServerTest {
   @Test
   void serviceLogsUseMultiplexedFrames() throws IOException {
     assertEquals(201, client.post("/services/create", WEB).status());
-    RawClient.Reply reply = client.get("/services/web/logs?stdout=1&stderr=1&tail=5&since=12.5");
+    RawHttpClient.Reply reply =
+        client.get("/services/web/logs?stdout=1&stderr=1&tail=5&since=12.5");
     assertEquals("application/vnd.docker.multiplexed-stream", reply.headers().get("content-type"));
     ByteBuffer expected = ByteBuffer.allocate(8 + 6 + 8 + 5);
     expected
@@ -470,7 +474,7 @@ class EngineApiServerTest {
   void clientDisconnectCancelsLogSubscription() throws Exception {
     assertEquals(201, client.post("/services/create", WEB).status());
     SocketChannel channel = client.open();
-    RawClient.writeAll(
+    RawHttpClient.writeAll(
         channel,
         "GET /services/web/logs?stdout=1&follow=1 HTTP/1.1\r\nHost: x\r\n\r\n"
             .getBytes(StandardCharsets.UTF_8));
@@ -498,8 +502,8 @@ class EngineApiServerTest {
     Path second = directory.resolve("deeper/second.sock");
     try (EngineApiServer other = startOn(stale, second)) {
       assertTrue(other.tcpPorts().isEmpty());
-      assertEquals(200, new RawClient(stale).get("/_ping").status());
-      assertEquals(200, new RawClient(second).get("/_ping").status());
+      assertEquals(200, new RawHttpClient(stale).get("/_ping").status());
+      assertEquals(200, new RawHttpClient(second).get("/_ping").status());
     }
     assertFalse(Files.exists(second));
     Path file = Files.writeString(directory.resolve("file"), "precious");
@@ -512,7 +516,7 @@ class EngineApiServerTest {
     Node.Builder worker = Node.newBuilder().setId("w1");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
     leader.nodes.put("w1", worker.build());
-    RawClient.Reply reply =
+    RawHttpClient.Reply reply =
         client.post(
             "/nodes/w1/update?version=3", "{\"Role\":\"worker\",\"Availability\":\"drain\"}");
     assertEquals(200, reply.status(), reply::text);

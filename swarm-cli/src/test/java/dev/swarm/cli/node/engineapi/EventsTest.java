@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Timestamp;
-import dev.swarm.cli.node.engineapi.http.Body;
-import dev.swarm.cli.node.engineapi.routes.SwarmEvents;
+import dev.swarm.cli.node.engineapi.http.HttpBodies;
+import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.Object;
@@ -38,18 +38,18 @@ class EventsTest {
       "{\"Type\":\"container\",\"Action\":\"start\",\"time\":2,\"timeNano\":2000000000}\n";
 
   @TempDir Path directory;
-  private Front front;
+  private ApiServerFixture apiServerFixture;
   private StreamObserver<WatchMessage> leader;
 
   @BeforeEach
   void start() throws Exception {
-    front = new Front(directory);
-    leader = front.leader.watchers.take();
+    apiServerFixture = new ApiServerFixture(directory);
+    leader = apiServerFixture.leader.watchers.take();
   }
 
   @AfterEach
   void stop() throws IOException {
-    front.close();
+    apiServerFixture.close();
   }
 
   private static Service.Builder service(String name, long replicas, long updatedAt) {
@@ -96,12 +96,13 @@ class EventsTest {
   /** Requests past events. The fake engine returns {@code engine} as its history. */
   private List<JsonNode> past(String query, String engine) throws Exception {
     try (SocketChannel client =
-        front.send("GET /v1.41/events?since=0&until=100&" + query + " HTTP/1.0\nHost: x")) {
-      try (FakeEngine.Call call = front.engine.next()) {
+        apiServerFixture.send(
+            "GET /v1.41/events?since=0&until=100&" + query + " HTTP/1.0\nHost: x")) {
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         call.write("HTTP/1.1 200 OK\r\nContent-Length: " + engine.length() + "\r\n\r\n" + engine);
       }
       assertTrue(FakeEngine.head(client).startsWith("HTTP/1.1 200 OK"));
-      return FakeEngine.readAll(client).lines().map(Body::parse).toList();
+      return FakeEngine.readAll(client).lines().map(HttpBodies::parse).toList();
     }
   }
 
@@ -150,15 +151,15 @@ class EventsTest {
     String query = "filters=" + URLEncoder.encode(filters, StandardCharsets.UTF_8);
     assertEquals(count, past(query, "").size());
     assertTrue(
-        front.engine.heads.stream()
+        apiServerFixture.engine.heads.stream()
             .anyMatch(h -> h.contains("since=0.000000000&") && h.contains(query)),
         "the engine filters its own");
   }
 
   @Test
   void liveStreamIncludesEngineAndSwarmEvents() throws Exception {
-    try (SocketChannel client = front.send("GET /events HTTP/1.0\nHost: x")) {
-      FakeEngine.Call call = front.engine.next();
+    try (SocketChannel client = apiServerFixture.send("GET /events HTTP/1.0\nHost: x")) {
+      FakeEngine.Call call = apiServerFixture.engine.next();
       call.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
       assertTrue(FakeEngine.head(client).contains("Content-Type: application/json"));
       call.write(Integer.toHexString(CONTAINER_AT_2.length()) + "\r\n" + CONTAINER_AT_2 + "\r\n");
@@ -176,8 +177,8 @@ class EventsTest {
 
   @Test
   void clientDisconnectClosesTheEngineEventStream() throws Exception {
-    SocketChannel client = front.send("GET /events HTTP/1.0\nHost: x");
-    try (FakeEngine.Call call = front.engine.next()) {
+    SocketChannel client = apiServerFixture.send("GET /events HTTP/1.0\nHost: x");
+    try (FakeEngine.Call call = apiServerFixture.engine.next()) {
       call.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
       assertFalse(FakeEngine.head(client).isEmpty());
       client.close();
@@ -187,11 +188,11 @@ class EventsTest {
 
   @Test
   void invalidQueryReturns400AndStoppedEngineReturns503() throws Exception {
-    assertEquals(400, front.client.get("/events?since=yesterday").status());
-    assertEquals(400, front.client.get("/events?since=20&until=10").status());
-    assertEquals(400, front.client.get("/events?filters=x").status());
-    front.stopEngine();
-    assertEquals(503, front.client.get("/events").status());
+    assertEquals(400, apiServerFixture.client.get("/events?since=yesterday").status());
+    assertEquals(400, apiServerFixture.client.get("/events?since=20&until=10").status());
+    assertEquals(400, apiServerFixture.client.get("/events?filters=x").status());
+    apiServerFixture.stopEngine();
+    assertEquals(503, apiServerFixture.client.get("/events").status());
   }
 
   @Test
@@ -241,20 +242,20 @@ class EventsTest {
   void taskEventsDoNotEvictServiceEvents() throws Exception {
     happen(created(service("web", 1, 1)));
     Task.Builder task = Task.newBuilder().setId("t1");
-    for (int i = 0; i < 2 * SwarmEvents.KEPT_MAX; i++) {
+    for (int i = 0; i < 2 * SwarmEventWatcher.HISTORY_SIZE; i++) {
       happen(
           event(
               WatchActionKind.WATCH_ACTION_CREATE,
               Object.newBuilder().setTask(task),
               Object.newBuilder()));
     }
-    assertEquals(1 + SwarmEvents.KEPT_MAX, past("", "").size());
+    assertEquals(1 + SwarmEventWatcher.HISTORY_SIZE, past("", "").size());
   }
 
   @Test
   void failedLeaderWatchIsRestarted() throws Exception {
     leader.onError(Status.RESOURCE_EXHAUSTED.asRuntimeException());
-    leader = front.leader.watchers.take();
+    leader = apiServerFixture.leader.watchers.take();
     happen(created(service("web", 1, 1)));
     assertEquals(1, past("", "").size());
   }

@@ -28,9 +28,9 @@ public final class FakeEngine implements AutoCloseable {
   final List<String> heads = new CopyOnWriteArrayList<>();
 
   /** Idle connections that the API server has closed. */
-  final BlockingQueue<SocketChannel> letGo = new LinkedBlockingQueue<>();
+  final BlockingQueue<SocketChannel> closedIdleConnections = new LinkedBlockingQueue<>();
 
-  volatile boolean hangsUp;
+  volatile boolean honoursConnectionClose;
 
   private final List<SocketChannel> accepted = new CopyOnWriteArrayList<>();
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
@@ -48,7 +48,7 @@ public final class FakeEngine implements AutoCloseable {
     }
 
     void write(String text) {
-      RawClient.writeAll(channel, text.getBytes(StandardCharsets.UTF_8));
+      RawHttpClient.writeAll(channel, text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class FakeEngine implements AutoCloseable {
           return;
         }
         String body = reply.get().getValue();
-        RawClient.writeAll(
+        RawHttpClient.writeAll(
             channel,
             ("HTTP/1.1 200 OK\r\nBuilder-Version: 1\r\nDocker-Experimental: true\r\n"
                     + "Content-Type: application/json\r\nContent-Length: "
@@ -113,12 +113,13 @@ public final class FakeEngine implements AutoCloseable {
                     + "\r\n\r\n"
                     + body)
                 .getBytes(StandardCharsets.UTF_8));
-        if (hangsUp && head.toLowerCase(Locale.ROOT).contains("\r\nconnection: close\r\n")) {
+        if (honoursConnectionClose
+            && head.toLowerCase(Locale.ROOT).contains("\r\nconnection: close\r\n")) {
           channel.close();
           return;
         }
       }
-      letGo.add(channel);
+      closedIdleConnections.add(channel);
     } catch (IOException gone) {
       // The API server disconnected.
     }

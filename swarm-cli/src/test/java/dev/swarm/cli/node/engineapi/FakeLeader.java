@@ -75,7 +75,7 @@ final class FakeLeader implements AutoCloseable {
   final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   final BlockingQueue<StreamObserver<WatchMessage>> watchers = new LinkedBlockingQueue<>();
   final CountDownLatch followerLeft = new CountDownLatch(1);
-  volatile List<String> setAside = List.of();
+  volatile List<String> quarantined = List.of();
   volatile Cluster cluster = Cluster.newBuilder().setId("c1").build();
 
   private final Server server;
@@ -276,7 +276,10 @@ final class FakeLeader implements AutoCloseable {
     public void listClusters(ListClustersRequest request, StreamObserver<ListClustersResponse> to) {
       answer(
           to,
-          ListClustersResponse.newBuilder().addClusters(cluster).addAllSetAside(setAside).build());
+          ListClustersResponse.newBuilder()
+              .addClusters(cluster)
+              .addAllSetAside(quarantined)
+              .build());
     }
 
     @Override

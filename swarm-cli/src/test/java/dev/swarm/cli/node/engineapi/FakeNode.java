@@ -100,7 +100,7 @@ final class FakeNode implements LocalMembership {
   }
 
   @Override
-  public void move(String advertise, String listen) {
+  public void changeAddress(String advertise, String listen) {
     requests.add(advertise + " " + listen);
   }
 
@@ -112,11 +112,11 @@ final class FakeNode implements LocalMembership {
   /** The only swarm network on which this fake grants attachments. */
   static final String ATTACHABLE = "attachable";
 
-  final BlockingQueue<AttachmentRequest> asked = new LinkedBlockingQueue<>();
+  final BlockingQueue<AttachmentRequest> attachmentRequests = new LinkedBlockingQueue<>();
 
   @Override
-  public Optional<ContainerAttachment> takePlace(AttachmentRequest request) {
-    asked.add(request);
+  public Optional<ContainerAttachment> attachContainer(AttachmentRequest request) {
+    attachmentRequests.add(request);
     return request.network().equals(ATTACHABLE)
         ? Optional.of(
             new ContainerAttachment(
@@ -127,11 +127,11 @@ final class FakeNode implements LocalMembership {
         : Optional.empty();
   }
 
-  final BlockingQueue<ContainerAttachment> returned = new LinkedBlockingQueue<>();
+  final BlockingQueue<ContainerAttachment> releasedAttachments = new LinkedBlockingQueue<>();
 
   @Override
-  public void returnPlace(ContainerAttachment place) {
-    returned.add(place);
+  public void releaseAttachment(ContainerAttachment place) {
+    releasedAttachments.add(place);
   }
 
   @Override

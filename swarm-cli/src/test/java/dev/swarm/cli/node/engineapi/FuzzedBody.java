@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.json.RandomMessages;
-import dev.swarm.cli.node.engineapi.json.ServiceShapes;
+import dev.swarm.cli.node.engineapi.json.ServiceJsonMappings;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -118,7 +118,7 @@ record FuzzedBody(String target, byte[] bytes) {
       target = random.nextInt(4) == 0 ? "/services/x/update?version=1" : "/services/create";
       double density = random.nextInt(3) == 0 ? 0.05 : random.nextDouble();
       json =
-          ServiceShapes.SERVICE_SPEC.write(
+          ServiceJsonMappings.SERVICE_SPEC.write(
               new RandomMessages(random.nextLong(), density).serviceSpec());
     } else {
       List<String> good = GOOD.get(random.nextInt(GOOD.size()));

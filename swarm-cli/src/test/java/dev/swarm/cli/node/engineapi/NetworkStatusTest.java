@@ -17,17 +17,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the IP address usage that network inspect reports. */
 class NetworkStatusTest {
   @TempDir Path directory;
-  private RealLeader leader;
+  private InProcessLeader leader;
   private EngineApiServer server;
-  private RawClient client;
+  private RawHttpClient client;
 
   @BeforeEach
   void start() throws IOException {
-    leader = new RealLeader(directory.toString());
-    client = new RawClient(directory.resolve("api.sock"));
+    leader = new InProcessLeader(directory.toString());
+    client = new RawHttpClient(directory.resolve("api.sock"));
     server =
         EngineApiServer.start(
-            new EngineApiServer.Listen(List.of(client.socket()), List.of()),
+            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
             new ServerIdentity("0.1.0", 24, 52, "host", "amd64", 2, 1 << 30),
             new FakeNode(),
             leader::channel,
@@ -43,7 +43,7 @@ class NetworkStatusTest {
   }
 
   private void create(String path, String json) throws IOException {
-    RawClient.Reply reply = client.post(path, json.replace('\'', '"'));
+    RawHttpClient.Reply reply = client.post(path, json.replace('\'', '"'));
     assertEquals(201, reply.status(), reply::text);
   }
 

@@ -18,17 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that service create and update warn about node-local volumes. */
 class ServiceWarningsTest {
   @TempDir Path directory;
-  private RealLeader leader;
+  private InProcessLeader leader;
   private EngineApiServer server;
-  private RawClient client;
+  private RawHttpClient client;
 
   @BeforeEach
   void start() throws IOException {
-    leader = new RealLeader(directory.toString());
-    client = new RawClient(directory.resolve("api.sock"));
+    leader = new InProcessLeader(directory.toString());
+    client = new RawHttpClient(directory.resolve("api.sock"));
     server =
         EngineApiServer.start(
-            new EngineApiServer.Listen(List.of(client.socket()), List.of()),
+            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
             new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
             new FakeNode(),
             leader::channel,

@@ -34,11 +34,11 @@ final class TaskSocketRoutesTest {
 
   @Test
   void taskSocketServesDockerSwarmRoutes() throws IOException {
-    try (Front front = new Front(directory)) {
+    try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory)) {
       for (String path : List.of("/services", "/tasks", "/nodes")) {
-        RawClient.Reply reply = front.task.get("/v1.41" + path);
+        RawHttpClient.Reply reply = apiServerFixture.task.get("/v1.41" + path);
         assertEquals(200, reply.status(), reply.text());
-        assertEquals(front.client.get("/v1.41" + path).text(), reply.text());
+        assertEquals(apiServerFixture.client.get("/v1.41" + path).text(), reply.text());
       }
     }
   }
@@ -47,18 +47,18 @@ final class TaskSocketRoutesTest {
   void taskSocketProxiesExtensionRoutesEvenOnAReusedConnection() throws Exception {
     Set<String> extensions = documentedExtensions();
     assertTrue(extensions.contains("POST /swarm/backup"), extensions::toString);
-    try (Front front = new Front(directory);
-        SocketChannel task = front.task.open()) {
-      assertEquals(extensions, new TreeSet<>(front.server.extensions()));
+    try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory);
+        SocketChannel task = apiServerFixture.task.open()) {
+      assertEquals(extensions, new TreeSet<>(apiServerFixture.server.extensions()));
       for (String operation : extensions) {
         String request = operation.replace(" /", " /v1.41/").replace("{id}", "x") + " HTTP/1.1";
-        Front.write(task, request + "\r\nHost: docker\r\nContent-Length: 0\r\n\r\n");
-        FakeEngine.Call call = front.engine.next();
+        ApiServerFixture.write(task, request + "\r\nHost: docker\r\nContent-Length: 0\r\n\r\n");
+        FakeEngine.Call call = apiServerFixture.engine.next();
         assertTrue(call.head().startsWith(request), call.head());
         call.write(NOT_FOUND);
         assertEquals(NOT_FOUND, FakeEngine.read(task, NOT_FOUND.length()));
       }
-      assertEquals(List.of(), List.copyOf(front.node.requests));
+      assertEquals(List.of(), List.copyOf(apiServerFixture.node.requests));
     }
   }
 }

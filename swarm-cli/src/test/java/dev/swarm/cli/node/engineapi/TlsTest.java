@@ -47,8 +47,8 @@ class TlsTest {
         Files.write(directory.resolve(name + "-key.pem"), PrivateKeys.encode(identity.key())));
   }
 
-  private static EngineApiServer.Tcp loopback(TlsFiles files) {
-    return new EngineApiServer.Tcp(
+  private static EngineApiServer.TcpListenAddress loopback(TlsFiles files) {
+    return new EngineApiServer.TcpListenAddress(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.of(files));
   }
 
@@ -72,10 +72,11 @@ class TlsTest {
   @Test
   void hijackedTlsConnectionSupportsHalfClose() throws Exception {
     TlsFiles files = files("own");
-    try (Front front = new Front(directory, List.of(loopback(files)));
-        SSLSocket client = connect(files, front.server.tcpPorts().getFirst())) {
+    try (ApiServerFixture apiServerFixture =
+            new ApiServerFixture(directory, List.of(loopback(files)));
+        SSLSocket client = connect(files, apiServerFixture.server.tcpPorts().getFirst())) {
       write(client, "POST /containers/x/attach HTTP/1.1\r\nHost: x\r\n\r\n");
-      try (FakeEngine.Call call = front.engine.next()) {
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         write(client, "input");
         assertEquals("input", call.read(5));
         client.shutdownOutput();
@@ -92,13 +93,14 @@ class TlsTest {
   void tlsConnectionIsReusableAfterAProxiedRequest() throws Exception {
     TlsFiles files = files("own");
     String reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
-    try (Front front = new Front(directory, List.of(loopback(files)));
-        SSLSocket client = connect(files, front.server.tcpPorts().getFirst())) {
+    try (ApiServerFixture apiServerFixture =
+            new ApiServerFixture(directory, List.of(loopback(files)));
+        SSLSocket client = connect(files, apiServerFixture.server.tcpPorts().getFirst())) {
       for (int i = 0; i < 2; i++) {
         // The second request arrives in the same TLS record as the first, or after its response.
         String ping = "GET /_ping HTTP/1.1\r\nHost: x\r\n\r\n";
         write(client, "GET /volumes HTTP/1.1\r\nHost: x\r\n\r\n" + (i == 0 ? ping : ""));
-        try (FakeEngine.Call call = front.engine.next()) {
+        try (FakeEngine.Call call = apiServerFixture.engine.next()) {
           call.write(reply);
           assertEquals(reply, read(client, reply.length()));
           assertEquals("", call.readAll());
@@ -124,8 +126,9 @@ class TlsTest {
     TlsFiles files = files("own");
     TlsFiles others = files("other");
     TlsFiles stranger = new TlsFiles(files.ca(), others.cert(), others.key());
-    try (Front front = new Front(directory, List.of(loopback(files)));
-        SSLSocket client = connect(stranger, front.server.tcpPorts().getFirst())) {
+    try (ApiServerFixture apiServerFixture =
+            new ApiServerFixture(directory, List.of(loopback(files)));
+        SSLSocket client = connect(stranger, apiServerFixture.server.tcpPorts().getFirst())) {
       assertThrows(
           IOException.class,
           () -> {

@@ -35,7 +35,7 @@ public final class MetricSignatures {
   /** Also triggers the metrics that are registered on first use. */
   private static String scrapeAll() {
     try (NodeMetrics metrics = new NodeMetrics()) {
-      metrics.watch(() -> new NodeMetrics.Place("cluster", "node", Optional.empty()));
+      metrics.watch(() -> new NodeMetrics.NodeMembership("cluster", "node", Optional.empty()));
       metrics.pulls().pulled(true, 1);
       metrics.pulls().pulled(false, 1);
       metrics

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeMetricsTest {
   /** The metrics that dashboards for Docker Engine query. */
-  private static final String STOCK =
+  private static final String DOCKER_METRICS =
       """
       swarm_dispatcher_scheduling_delay_seconds histogram
       swarm_manager_configs_total gauge
@@ -52,7 +52,7 @@ class NodeMetricsTest {
 
   private static NodeMetrics metrics() {
     NodeMetrics metrics = new NodeMetrics();
-    metrics.watch(() -> new NodeMetrics.Place("c1", "n1", Optional.empty()));
+    metrics.watch(() -> new NodeMetrics.NodeMembership("c1", "n1", Optional.empty()));
     metrics.pulls().pulled(true, 5);
     return metrics;
   }
@@ -69,7 +69,7 @@ class NodeMetricsTest {
   void dockerEngineMetricNamesAndTypesAreExported() {
     try (NodeMetrics metrics = metrics()) {
       String scraped = metrics.scrape();
-      Set<String> missing = new TreeSet<>(STOCK.lines().toList());
+      Set<String> missing = new TreeSet<>(DOCKER_METRICS.lines().toList());
       missing.removeAll(found(TYPE, scraped));
       assertEquals(Set.of(), missing);
       assertTrue(scraped.contains("swarm_node_info{node_id=\"n1\",swarm_id=\"c1\"} 1"), scraped);

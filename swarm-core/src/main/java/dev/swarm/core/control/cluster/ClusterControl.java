@@ -107,7 +107,7 @@ public final class ClusterControl {
         List.of(new Change.PutCluster(made)),
         snapshot ->
             UpdateClusterResponse.newBuilder()
-                .setCluster(shown(snapshot.cluster().orElseGet(() -> made.withMeta(touched))))
+                .setCluster(redacted(snapshot.cluster().orElseGet(() -> made.withMeta(touched))))
                 .build());
   }
 
@@ -136,7 +136,7 @@ public final class ClusterControl {
 
   public static Verdict<GetClusterResponse> get(Snapshot snapshot, GetClusterRequest request) {
     return find(snapshot, request.getClusterId())
-        .map(cluster -> GetClusterResponse.newBuilder().setCluster(shown(cluster)).build())
+        .map(cluster -> GetClusterResponse.newBuilder().setCluster(redacted(cluster)).build())
         .map(response -> Verdict.accept(List.of(), same -> response))
         .orElseGet(() -> Verdict.reject(Refuse.notFound(KIND, request.getClusterId())));
   }
@@ -156,7 +156,7 @@ public final class ClusterControl {
                     filters.getLabelsMap(),
                     cluster.id(),
                     cluster.object().getSpec().getAnnotations()))
-        .ifPresent(cluster -> response.addClusters(shown(cluster)));
+        .ifPresent(cluster -> response.addClusters(redacted(cluster)));
     return response.build();
   }
 
@@ -165,14 +165,14 @@ public final class ClusterControl {
   }
 
   /** Copies only the fields that clients may see, so that new fields are hidden by default. */
-  private static docker.swarmkit.v1.Cluster shown(Cluster cluster) {
+  private static docker.swarmkit.v1.Cluster redacted(Cluster cluster) {
     docker.swarmkit.v1.Cluster whole = ToWire.cluster(cluster);
     docker.swarmkit.v1.Cluster.Builder shown =
         docker.swarmkit.v1.Cluster.newBuilder()
             .setId(whole.getId())
             .setMeta(whole.getMeta())
             .setSpec(whole.getSpec())
-            .setRootCa(shown(whole.getRootCa()))
+            .setRootCa(redacted(whole.getRootCa()))
             .putAllBlacklistedCertificates(whole.getBlacklistedCertificatesMap())
             .setFips(whole.getFips())
             .addAllDefaultAddressPool(whole.getDefaultAddressPoolList())
@@ -194,7 +194,7 @@ public final class ClusterControl {
     return shown.build();
   }
 
-  private static RootCA shown(RootCA root) {
+  private static RootCA redacted(RootCA root) {
     RootCA.Builder shown = root.toBuilder().clearCaKey();
     if (root.hasRootRotation()) {
       shown.getRootRotationBuilder().clearCaKey();

@@ -26,7 +26,7 @@ import java.util.List;
  * removed.
  */
 public final class RootRotations {
-  private static final int NODES_AN_ENTRY = 200;
+  private static final int NODES_PER_ENTRY = 200;
 
   private RootRotations() {}
 
@@ -59,13 +59,13 @@ public final class RootRotations {
         : rotated(next, () -> secrets.givenRoot(old, cert, key));
   }
 
-  private interface Maker {
+  private interface RotationFactory {
     RootRotation make() throws CredentialException;
   }
 
-  private static Outcome rotated(RootCA.Builder root, Maker maker) {
+  private static Outcome rotated(RootCA.Builder root, RotationFactory rotationFactory) {
     try {
-      return new Outcome.Root(root.setRootRotation(maker.make()).build());
+      return new Outcome.Root(root.setRootRotation(rotationFactory.make()).build());
     } catch (CredentialException e) {
       return refused("the root certificate cannot be rotated: " + e.getMessage());
     }
@@ -106,7 +106,7 @@ public final class RootRotations {
         behind.stream()
             .filter(node -> !isAsked(node) && !hasBeenGiven(node, rotation))
             .sorted(Comparator.comparing(Node::id))
-            .limit(NODES_AN_ENTRY)
+            .limit(NODES_PER_ENTRY)
             .<Change>map(node -> new Change.PutNode(node.askedToRenew()))
             .toList();
     return Verdict.accept(changes, snapshot -> !changes.isEmpty());

@@ -82,7 +82,7 @@ public final class AttachmentControl {
             });
   }
 
-  private static String notToBeHad(String address, Network network, AddressBook book) {
+  private static String addressUnavailable(String address, Network network, AddressBook book) {
     return book.covers(network, address)
         ? "address %s is already in use on network %s".formatted(address, network.name())
         : "address %s is not in any subnet of network %s".formatted(address, network.name());
@@ -123,7 +123,7 @@ public final class AttachmentControl {
           Refuse.precondition(
               config.getAddressesCount() == 0 || address.isPresent()
                   ? "network %s has no address left".formatted(network.name())
-                  : notToBeHad(config.getAddresses(0), network, book)));
+                  : addressUnavailable(config.getAddresses(0), network, book)));
     }
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getAttachmentBuilder().setContainerId(request.getContainerId());

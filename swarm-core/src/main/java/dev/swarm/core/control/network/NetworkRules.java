@@ -55,11 +55,11 @@ final class NetworkRules {
                 Checks.refuseIf(
                     spec.getIngress() && NODE_LOCAL.contains(driver),
                     "an ingress network must use driver overlay"))
-        .or(() -> packets(spec.getDriverConfig().getOptionsOrDefault(Network.MTU_OPTION, "")))
+        .or(() -> checkMtu(spec.getDriverConfig().getOptionsOrDefault(Network.MTU_OPTION, "")))
         .or(() -> ipam(spec.getIpam()));
   }
 
-  private static Optional<Rejection> packets(String bytes) {
+  private static Optional<Rejection> checkMtu(String bytes) {
     return Checks.refuseIf(
         !bytes.isEmpty() && Network.mtu(bytes).isEmpty(),
         "%s '%s' is invalid: specify the MTU in bytes, such as 1400"

@@ -37,7 +37,7 @@ public final class InvitationControl {
   static final int INVITATIONS_MAX = 1000;
 
   /** How long an unusable token is kept, so that errors can say why it is rejected. */
-  static final Duration REMEMBERED = Duration.ofDays(7);
+  static final Duration RETENTION = Duration.ofDays(7);
 
   private static final String KIND = "join token";
   private static final String NEW_ONE =
@@ -120,7 +120,7 @@ public final class InvitationControl {
 
   private static boolean isForgotten(Invitation known, String root, Instant now) {
     Instant ended = known.until().filter(now::isAfter).orElseGet(known.meta()::updatedAt);
-    return known.state(now, root) != Invitation.State.OPEN && ended.plus(REMEMBERED).isBefore(now);
+    return known.state(now, root) != Invitation.State.OPEN && ended.plus(RETENTION).isBefore(now);
   }
 
   /** Lists all stored tokens, oldest first. */

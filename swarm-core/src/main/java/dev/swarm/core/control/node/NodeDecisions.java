@@ -37,7 +37,7 @@ public final class NodeDecisions {
   private NodeDecisions() {}
 
   /** The size limit for the node records that one decision writes to a Raft entry. */
-  private static final int BYTES_A_DECISION = 512 << 10;
+  private static final int BYTES_PER_DECISION = 512 << 10;
 
   /** Caps CPU and memory above any real machine, so that sums cannot overflow. */
   private static final long NANO_CPUS_MAX = 1L << 53;
@@ -51,7 +51,7 @@ public final class NodeDecisions {
     int bytes = 0;
     for (NodeId id : ids) {
       bytes += snapshot.nodes().find(id).map(NodeDecisions::sizeOf).orElse(0);
-      if (bytes > BYTES_A_DECISION && !lot.isEmpty()) {
+      if (bytes > BYTES_PER_DECISION && !lot.isEmpty()) {
         lots.add(List.copyOf(lot));
         lot.clear();
         bytes = snapshot.nodes().find(id).map(NodeDecisions::sizeOf).orElse(0);
@@ -73,7 +73,7 @@ public final class NodeDecisions {
   }
 
   /** Sanitizes a reported description: clamps resources and drops an invalid data path address. */
-  private static NodeDescription plausible(NodeDescription told) {
+  private static NodeDescription sanitized(NodeDescription told) {
     Resources resources = told.getResources();
     long nanoCpus = Math.clamp(resources.getNanoCpus(), 0, NANO_CPUS_MAX);
     long memoryBytes = Math.clamp(resources.getMemoryBytes(), 0, MEMORY_BYTES_MAX);
@@ -93,7 +93,7 @@ public final class NodeDecisions {
 
   /** Marks a registering node Ready and stores its description. */
   public static Decision<Node> register(NodeId id, NodeDescription told, String addr) {
-    NodeDescription description = plausible(told);
+    NodeDescription description = sanitized(told);
     return (draft, context) -> {
       Node known = draft.nodes().get(id);
       if (known == null && !draft.holdsStill()) {

@@ -31,9 +31,9 @@ final class HostAddressRules {
   private HostAddressRules() {}
 
   /** The values that the rules read together. */
-  private record Published(Optional<String> label, List<PortConfig> ports) {
-    static Published of(ServiceSpec spec) {
-      return new Published(
+  private record PublishSettings(Optional<String> label, List<PortConfig> ports) {
+    static PublishSettings of(ServiceSpec spec) {
+      return new PublishSettings(
           Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(HostAddresses.LABEL)),
           spec.getEndpoint().getPortsList());
     }
@@ -42,7 +42,7 @@ final class HostAddressRules {
   static Optional<Rejection> check(SpecField<ServiceSpec> field) {
     ServiceSpec spec = field.requested();
     return field.check(
-        Published::of,
+        PublishSettings::of,
         _ ->
             label(spec)
                 .or(() -> Checks.each(HostAddresses.ports(spec), port -> address(spec, port)))
@@ -150,7 +150,7 @@ final class HostAddressRules {
    *
    * @param stored the ports of the stored spec; none for a new service
    */
-  static ServiceSpec keeping(List<PortConfig> stored, ServiceSpec requested) {
+  static ServiceSpec withStoredAddresses(List<PortConfig> stored, ServiceSpec requested) {
     List<PortConfig> ports = new ArrayList<>(requested.getEndpoint().getPortsList());
     if (!HostAddresses.anyIn(stored) && !HostAddresses.anyIn(ports)) {
       return requested;

@@ -43,7 +43,7 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    ServiceSpec spec = HostAddressRules.keeping(List.of(), request.getSpec());
+    ServiceSpec spec = HostAddressRules.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceRules.check(request.hasSpec(), spec),
         () -> (draft, context) -> create(spec, draft, context));
@@ -57,11 +57,12 @@ public final class ServiceControl {
           Refuse.exists(
               "name conflicts with an existing object: service %s already exists".formatted(name)));
     }
-    Placed placed = place(ServiceId.NONE, spec, List.of(), draft);
-    if (placed.refused().isPresent()) {
-      return Verdict.reject(placed.refused().get());
+    PortAllocation portAllocation = allocatePorts(ServiceId.NONE, spec, List.of(), draft);
+    if (portAllocation.refused().isPresent()) {
+      return Verdict.reject(portAllocation.refused().get());
     }
-    Endpoint endpoint = endpoint(spec, Endpoint.getDefaultInstance(), placed.ports(), draft);
+    Endpoint endpoint =
+        endpoint(spec, Endpoint.getDefaultInstance(), portAllocation.ports(), draft);
     Optional<Rejection> full = withoutAddress(spec, endpoint, draft);
     if (full.isPresent()) {
       return Verdict.reject(full.get());
@@ -99,7 +100,7 @@ public final class ServiceControl {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
       ServiceSpec spec =
-          HostAddressRules.keeping(
+          HostAddressRules.withStoredAddresses(
               stored.map(old -> old.getEndpoint().getPortsList()).orElse(List.of()),
               request.getSpec());
       boolean checked =
@@ -161,11 +162,12 @@ public final class ServiceControl {
       Optional<UpdateStatus> status,
       Snapshot draft,
       Decision.Context context) {
-    Placed placed = place(old.id(), spec, old.endpoint().getPortsList(), draft);
-    if (placed.refused().isPresent()) {
-      return Verdict.reject(placed.refused().get());
+    PortAllocation portAllocation =
+        allocatePorts(old.id(), spec, old.endpoint().getPortsList(), draft);
+    if (portAllocation.refused().isPresent()) {
+      return Verdict.reject(portAllocation.refused().get());
     }
-    Endpoint endpoint = endpoint(spec, old.endpoint(), placed.ports(), draft);
+    Endpoint endpoint = endpoint(spec, old.endpoint(), portAllocation.ports(), draft);
     Optional<Rejection> full = withoutAddress(spec, endpoint, draft);
     if (full.isPresent()) {
       return Verdict.reject(full.get());
@@ -217,19 +219,19 @@ public final class ServiceControl {
   }
 
   /** The ports allocated for a spec, or the rejection if it conflicts with the cluster state. */
-  private record Placed(List<PortConfig> ports, Optional<Rejection> refused) {}
+  private record PortAllocation(List<PortConfig> ports, Optional<Rejection> refused) {}
 
-  private static Placed place(
+  private static PortAllocation allocatePorts(
       ServiceId self, ServiceSpec spec, List<PortConfig> before, Snapshot draft) {
     Optional<Rejection> refused =
         References.check(spec, draft).or(() -> withoutIngress(spec, draft));
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
-      return new Placed(List.of(), refused);
+      return new PortAllocation(List.of(), refused);
     }
     PublishedPorts taken = PublishedPorts.besides(self, draft);
     List<PortConfig> wanted = HostAddresses.ports(spec);
     Optional<List<PortConfig>> ports = taken.assign(wanted, before);
-    return new Placed(
+    return new PortAllocation(
         ports.orElse(List.of()),
         HostAddressRules.supported(wanted, draft)
             .or(() -> HostAddressRules.notOnHostNetwork(spec, draft))

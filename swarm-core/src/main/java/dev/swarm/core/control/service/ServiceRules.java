@@ -38,7 +38,7 @@ final class ServiceRules {
         .or(() -> annotations(spec.at(ServiceSpec::getAnnotations)))
         .or(() -> mode(requested))
         .or(() -> TaskRules.check(spec.at(ServiceSpec::getTask)))
-        .or(() -> spec.check(Templated::of, Templated::check))
+        .or(() -> spec.check(TemplateInputs::of, TemplateInputs::check))
         .or(() -> spec.check(ServiceSpec::getUpdate, config -> update("update", config)))
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
@@ -47,9 +47,9 @@ final class ServiceRules {
   }
 
   /** The fields that template expansion reads. */
-  private record Templated(ContainerSpec container, Annotations service) {
-    static Templated of(ServiceSpec spec) {
-      return new Templated(spec.getTask().getContainer(), spec.getAnnotations());
+  private record TemplateInputs(ContainerSpec container, Annotations service) {
+    static TemplateInputs of(ServiceSpec spec) {
+      return new TemplateInputs(spec.getTask().getContainer(), spec.getAnnotations());
     }
 
     Optional<Rejection> check() {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.plan.Rejection;
@@ -29,13 +29,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClusterControlTest {
-  private final ClusterSecrets secrets = new Numbered();
+  private final ClusterSecrets secrets = new FakeClusterSecrets();
   private int unlockKeys;
-  private final Swarm swarm = new Swarm();
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   @BeforeEach
   void cluster() {
-    swarm.cluster();
+    controlApiFixture.cluster();
   }
 
   @Test
@@ -53,16 +53,16 @@ class ClusterControlTest {
     assertEquals(3, updated.getSpec().getOrchestration().getTaskHistoryRetentionLimit());
     assertNoKeys(updated);
     assertNoKeys(
-        swarm
+        controlApiFixture
             .query(
                 ClusterControl.get(
-                    swarm.snapshot,
+                    controlApiFixture.snapshot,
                     GetClusterRequest.newBuilder().setClusterId("cluster1").build()))
             .getCluster());
     assertNoKeys(
-        ClusterControl.list(swarm.snapshot, ListClustersRequest.getDefaultInstance())
+        ClusterControl.list(controlApiFixture.snapshot, ListClustersRequest.getDefaultInstance())
             .getClusters(0));
-    Cluster stored = swarm.snapshot.cluster().orElseThrow().object();
+    Cluster stored = controlApiFixture.snapshot.cluster().orElseThrow().object();
     assertEquals("the key", stored.getRootCa().getCaKey().toStringUtf8());
     assertEquals(1, stored.getUnlockKeysCount());
     assertEquals(1, stored.getNetworkBootstrapKeysCount());
@@ -154,15 +154,15 @@ class ClusterControlTest {
   }
 
   private Cluster accept(UpdateClusterRequest request) {
-    return swarm.accept(ClusterControl.update(request, secrets)).getCluster();
+    return controlApiFixture.accept(ClusterControl.update(request, secrets)).getCluster();
   }
 
   private Rejection reject(UpdateClusterRequest request) {
-    return swarm.reject(ClusterControl.update(request, secrets));
+    return controlApiFixture.reject(ClusterControl.update(request, secrets));
   }
 
   /** Deterministic fake tokens, keys and certificates. */
-  private final class Numbered implements ClusterSecrets {
+  private final class FakeClusterSecrets implements ClusterSecrets {
     @Override
     public String joinToken(RootCA root) {
       return "new for " + root.getCaCert().toStringUtf8();
@@ -204,7 +204,8 @@ class ClusterControlTest {
     assertEquals("root two", root().getRootRotation().getCaCert().toStringUtf8());
     assertTrue(shown.getSpec().getCaConfig().getSigningCaCert().isEmpty());
     assertTrue(shown.getRootCa().getRootRotation().getCaKey().isEmpty());
-    CAConfig kept = swarm.snapshot.cluster().orElseThrow().object().getSpec().getCaConfig();
+    CAConfig kept =
+        controlApiFixture.snapshot.cluster().orElseThrow().object().getSpec().getCaConfig();
     assertTrue(kept.getSigningCaCert().isEmpty() && kept.getSigningCaKey().isEmpty());
     // Supplying the current root CA cancels the rotation.
     String before = root().getCaCert().toStringUtf8();
@@ -229,7 +230,7 @@ class ClusterControlTest {
   }
 
   private RootCA root() {
-    return swarm.snapshot.cluster().orElseThrow().object().getRootCa();
+    return controlApiFixture.snapshot.cluster().orElseThrow().object().getRootCa();
   }
 
   @Test
@@ -253,18 +254,18 @@ class ClusterControlTest {
   }
 
   private Optional<String> unlockKeyNow() {
-    return UnlockKeys.of(swarm.snapshot.cluster().orElseThrow().object())
+    return UnlockKeys.of(controlApiFixture.snapshot.cluster().orElseThrow().object())
         .map(ByteString::toStringUtf8);
   }
 
   private UpdateClusterRequest request(Consumer<ClusterSpec.Builder> edit) {
-    ClusterSpec.Builder spec = Swarm.clusterSpec().toBuilder();
+    ClusterSpec.Builder spec = ControlApiFixture.clusterSpec().toBuilder();
     edit.accept(spec);
     UpdateClusterRequest.Builder request =
         UpdateClusterRequest.newBuilder().setClusterId("cluster1").setSpec(spec);
     request
         .getClusterVersionBuilder()
-        .setIndex(swarm.snapshot.cluster().orElseThrow().meta().version());
+        .setIndex(controlApiFixture.snapshot.cluster().orElseThrow().meta().version());
     return request.build();
   }
 }

@@ -3,7 +3,7 @@ package dev.swarm.core.control.network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -25,19 +25,20 @@ import org.junit.jupiter.api.Test;
 
 /** Tests attaching standalone containers to swarm networks. */
 class AttachmentControlTest {
-  private final Swarm swarm = new Swarm();
-  private final NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
-  private final NodeId other = swarm.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
+  private final NodeId node = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
+  private final NodeId other =
+      controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
 
   @Test
   void attachedContainerHoldsAddressUntilDetached() {
     Network net = network("open", true);
     TaskId id = attach(request("open"));
-    Task task = swarm.snapshot.tasks().find(id).orElseThrow();
+    Task task = controlApiFixture.snapshot.tasks().find(id).orElseThrow();
     assertEquals(node, task.node());
     assertEquals(TaskState.ASSIGNED, task.state());
     assertTrue(task.isDispatched());
-    docker.swarmkit.v1.Task wire = ToWire.task(task, swarm.snapshot.networks()::find);
+    docker.swarmkit.v1.Task wire = ToWire.task(task, controlApiFixture.snapshot.networks()::find);
     assertEquals("abc", wire.getSpec().getAttachment().getContainerId());
     assertEquals(net, wire.getNetworks(0).getNetwork());
     assertEquals("10.0.0.2/24", wire.getNetworks(0).getAddresses(0));
@@ -46,7 +47,7 @@ class AttachmentControlTest {
             + id
             + ", which is container abc on node host-n1: disconnect or remove the container on that"
             + " node",
-        swarm
+        controlApiFixture
             .reject(
                 NetworkControl.remove(
                     RemoveNetworkRequest.newBuilder().setNetworkId(net.getId()).build()))
@@ -55,11 +56,15 @@ class AttachmentControlTest {
     DetachNetworkRequest detach =
         DetachNetworkRequest.newBuilder().setAttachmentId(id.value()).build();
     assertEquals(
-        Kind.PERMISSION_DENIED, swarm.reject(AttachmentControl.detach(other, detach)).kind());
-    swarm.accept(AttachmentControl.detach(node, detach));
-    assertEquals(Kind.NOT_FOUND, swarm.reject(AttachmentControl.detach(node, detach)).kind());
+        Kind.PERMISSION_DENIED,
+        controlApiFixture.reject(AttachmentControl.detach(other, detach)).kind());
+    controlApiFixture.accept(AttachmentControl.detach(node, detach));
     assertEquals(
-        1, swarm.snapshot.addressesOf(net.getId()).taken().size(), "the node's, for a moment");
+        Kind.NOT_FOUND, controlApiFixture.reject(AttachmentControl.detach(node, detach)).kind());
+    assertEquals(
+        1,
+        controlApiFixture.snapshot.addressesOf(net.getId()).taken().size(),
+        "the node's, for a moment");
   }
 
   @Test
@@ -72,12 +77,12 @@ class AttachmentControlTest {
     assertEquals(
         new Rejection(
             Kind.FAILED_PRECONDITION, "address 10.0.0.77 is already in use on network open"),
-        swarm.reject(AttachmentControl.attach(node, request.build())));
+        controlApiFixture.reject(AttachmentControl.attach(node, request.build())));
     request.getConfigBuilder().setAddresses(0, "10.0.1.1");
     assertEquals(
         new Rejection(
             Kind.FAILED_PRECONDITION, "address 10.0.1.1 is not in any subnet of network open"),
-        swarm.reject(AttachmentControl.attach(node, request.build())));
+        controlApiFixture.reject(AttachmentControl.attach(node, request.build())));
   }
 
   @Test
@@ -85,55 +90,56 @@ class AttachmentControlTest {
     network("closed", false);
     assertEquals(
         "network closed not manually attachable",
-        swarm.reject(AttachmentControl.attach(node, request("closed"))).message());
+        controlApiFixture.reject(AttachmentControl.attach(node, request("closed"))).message());
     assertEquals(
-        Kind.NOT_FOUND, swarm.reject(AttachmentControl.attach(node, request("none"))).kind());
+        Kind.NOT_FOUND,
+        controlApiFixture.reject(AttachmentControl.attach(node, request("none"))).kind());
     assertEquals(
         Kind.INVALID,
-        swarm
+        controlApiFixture
             .reject(AttachmentControl.attach(node, AttachNetworkRequest.getDefaultInstance()))
             .kind());
   }
 
   @Test
   void nativeNodeWithoutGossipCannotAttachToNetworkUsedByDockerNode() {
-    swarm.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
+    controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
     network("open", true);
     TaskId id = attach(request("open"));
     assertEquals(
         "cannot attach to network open: Docker Engine nodes can share a network with 'swarm daemon'"
             + " nodes only if those have network gossip enabled; on each 'swarm daemon' node,"
             + " remove --no-gossip and free port 7946 (see 'swarm info')",
-        swarm.reject(AttachmentControl.attach(other, request("open"))).message());
+        controlApiFixture.reject(AttachmentControl.attach(other, request("open"))).message());
     attach(request("open"));
-    swarm.accept(
+    controlApiFixture.accept(
         AttachmentControl.detach(
             node, DetachNetworkRequest.newBuilder().setAttachmentId(id.value()).build()));
     assertEquals(
         Kind.FAILED_PRECONDITION,
-        swarm.reject(AttachmentControl.attach(other, request("open"))).kind());
+        controlApiFixture.reject(AttachmentControl.attach(other, request("open"))).kind());
   }
 
   @Test
   void nodeWithoutOverlaySupportCannotAttach() {
-    swarm.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
+    controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, "bridge");
     network("open", true);
     assertEquals(
         "cannot attach to network open: overlay networking is not available on this node",
-        swarm.reject(AttachmentControl.attach(other, request("open"))).message());
+        controlApiFixture.reject(AttachmentControl.attach(other, request("open"))).message());
   }
 
   @Test
   void aNodeThatCannotEncryptCannotAttachToAnEncryptedNetwork() {
-    swarm.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
+    controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
     CreateNetworkRequest.Builder create = CreateNetworkRequest.newBuilder();
     create.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("vault");
     create.getSpecBuilder().getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
-    swarm.accept(NetworkControl.create(create.build()));
+    controlApiFixture.accept(NetworkControl.create(create.build()));
     assertEquals(
         "cannot attach to network vault: the network is encrypted, which this node cannot do; run"
             + " 'swarm doctor' for the reason",
-        swarm.reject(AttachmentControl.attach(other, request("vault"))).message());
+        controlApiFixture.reject(AttachmentControl.attach(other, request("vault"))).message());
     attach(request("vault"));
   }
 
@@ -141,14 +147,14 @@ class AttachmentControlTest {
   void containerTaskListExcludesAttachmentTasks() {
     network("open", true);
     attach(request("open"));
-    Snapshot snapshot = swarm.snapshot;
+    Snapshot snapshot = controlApiFixture.snapshot;
     ListTasksRequest.Builder containers = ListTasksRequest.newBuilder();
     containers.getFiltersBuilder().addRuntimes("container");
     assertEquals(0, TaskControl.list(snapshot, containers.build()).getTasksCount());
   }
 
   private String address(TaskId id) {
-    return swarm
+    return controlApiFixture
         .snapshot
         .tasks()
         .find(id)
@@ -160,7 +166,8 @@ class AttachmentControlTest {
   }
 
   private TaskId attach(AttachNetworkRequest request) {
-    return new TaskId(swarm.accept(AttachmentControl.attach(node, request)).getAttachmentId());
+    return new TaskId(
+        controlApiFixture.accept(AttachmentControl.attach(node, request)).getAttachmentId());
   }
 
   private static AttachNetworkRequest request(String target) {
@@ -172,6 +179,6 @@ class AttachmentControlTest {
   private Network network(String name, boolean attachable) {
     CreateNetworkRequest.Builder request = CreateNetworkRequest.newBuilder();
     request.getSpecBuilder().setAttachable(attachable).getAnnotationsBuilder().setName(name);
-    return swarm.accept(NetworkControl.create(request.build())).getNetwork();
+    return controlApiFixture.accept(NetworkControl.create(request.build())).getNetwork();
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.allocator.NetworkPlan;
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Meta;
@@ -36,24 +36,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NetworkControlTest {
-  private final Swarm swarm = new Swarm();
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   @Test
   void networkCanBeRemovedOnlyWhenUnused() {
     Network net = create("back", s -> s.getIpamBuilder().addConfigs(subnet("10.5.0.0/24")));
-    swarm.create(
-        Swarm.spec("web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(net.getId())));
+    controlApiFixture.create(
+        ControlApiFixture.spec(
+            "web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(net.getId())));
     RemoveNetworkRequest remove =
         RemoveNetworkRequest.newBuilder().setNetworkId(net.getId()).build();
 
-    Rejection why = swarm.reject(NetworkControl.remove(remove));
+    Rejection why = controlApiFixture.reject(NetworkControl.remove(remove));
     assertEquals(Kind.FAILED_PRECONDITION, why.kind());
     assertEquals("network 'back' is in use by the following service: web", why.message());
 
-    swarm.accept(
-        ServiceControl.update(swarm.updateRequest("web", s -> s.getTaskBuilder().clearNetworks())));
-    swarm.accept(NetworkControl.remove(remove));
-    assertEquals(Kind.NOT_FOUND, swarm.reject(NetworkControl.remove(remove)).kind());
+    controlApiFixture.accept(
+        ServiceControl.update(
+            controlApiFixture.updateRequest("web", s -> s.getTaskBuilder().clearNetworks())));
+    controlApiFixture.accept(NetworkControl.remove(remove));
+    assertEquals(Kind.NOT_FOUND, controlApiFixture.reject(NetworkControl.remove(remove)).kind());
   }
 
   @Test
@@ -71,11 +73,15 @@ class NetworkControlTest {
           GetNetworkRequest.newBuilder().setNetworkId(net.getId()).build(),
           GetNetworkRequest.newBuilder().setName("back").build()
         }) {
-      assertEquals(net, swarm.query(NetworkControl.get(swarm.snapshot, request)).getNetwork());
+      assertEquals(
+          net,
+          controlApiFixture
+              .query(NetworkControl.get(controlApiFixture.snapshot, request))
+              .getNetwork());
     }
     assertEquals(
         net,
-        NetworkControl.list(swarm.snapshot, ListNetworksRequest.getDefaultInstance())
+        NetworkControl.list(controlApiFixture.snapshot, ListNetworksRequest.getDefaultInstance())
             .getNetworks(0));
   }
 
@@ -84,24 +90,28 @@ class NetworkControlTest {
     Network ingress = create("ingress", s -> s.setIngress(true));
     assertEquals(
         Kind.ALREADY_EXISTS,
-        swarm.reject(NetworkControl.create(request("other", s -> s.setIngress(true)))).kind());
+        controlApiFixture
+            .reject(NetworkControl.create(request("other", s -> s.setIngress(true))))
+            .kind());
     assertEquals(
         Kind.INVALID,
-        swarm
+        controlApiFixture
             .reject(
                 ServiceControl.create(
-                    Swarm.createRequest(
-                        Swarm.spec(
+                    ControlApiFixture.createRequest(
+                        ControlApiFixture.spec(
                             "web",
                             s ->
                                 s.getTaskBuilder()
                                     .addNetworksBuilder()
                                     .setTarget(ingress.getId())))))
             .kind());
-    swarm.create(Swarm.spec("web", s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 80))));
+    controlApiFixture.create(
+        ControlApiFixture.spec(
+            "web", s -> s.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 80))));
     assertEquals(
         Kind.FAILED_PRECONDITION,
-        swarm
+        controlApiFixture
             .reject(
                 NetworkControl.remove(
                     RemoveNetworkRequest.newBuilder().setNetworkId(ingress.getId()).build()))
@@ -111,11 +121,13 @@ class NetworkControlTest {
   @Test
   void ingressCannotBeRemovedUntilItsLastTaskStops() {
     Network ingress = create("ingress", s -> s.setIngress(true));
-    NodeId node = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
-    swarm.create(Swarm.spec("web", s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 80))));
-    ServiceId web = swarm.service("web").id();
+    NodeId node = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
+    controlApiFixture.create(
+        ControlApiFixture.spec(
+            "web", s -> s.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 80))));
+    ServiceId web = controlApiFixture.service("web").id();
     TaskId task = new TaskId("t1");
-    swarm.apply(
+    controlApiFixture.apply(
         new Change.CreateTask(
             task, web, new Slot.Replica(1), NodeId.NONE, TaskState.RUNNING, false),
         new Change.AssignTask(
@@ -129,20 +141,21 @@ class NetworkControlTest {
         RemoveNetworkRequest.newBuilder().setNetworkId(ingress.getId()).build();
     assertEquals(
         "the ingress network cannot be removed because task t1 has not stopped yet",
-        swarm.reject(NetworkControl.remove(remove)).message());
-    swarm.apply(
-        Change.AdvanceTask.report(task, TaskStatus.of(TaskState.SHUTDOWN, swarm.now, "stopped")));
-    swarm.accept(NetworkControl.remove(remove));
+        controlApiFixture.reject(NetworkControl.remove(remove)).message());
+    controlApiFixture.apply(
+        Change.AdvanceTask.report(
+            task, TaskStatus.of(TaskState.SHUTDOWN, controlApiFixture.now, "stopped")));
+    controlApiFixture.accept(NetworkControl.remove(remove));
   }
 
   @Test
   void predefinedNetworkCannotBeRemoved() {
-    swarm.apply(
+    controlApiFixture.apply(
         new Change.PutNetwork(
             new dev.swarm.core.model.Network("h", Meta.NONE, NetworkPlan.predefined("host"))));
     assertEquals(
         "network host (h) is a swarm predefined network and cannot be removed",
-        swarm
+        controlApiFixture
             .reject(
                 NetworkControl.remove(RemoveNetworkRequest.newBuilder().setNetworkId("h").build()))
             .message());
@@ -151,15 +164,16 @@ class NetworkControlTest {
   @ParameterizedTest
   @ValueSource(strings = {"host", "bridge", "none"})
   void serviceCanUseBuiltInNetworkWithoutCreatingIt(String network) {
-    swarm.create(
-        Swarm.spec("web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(network)));
+    controlApiFixture.create(
+        ControlApiFixture.spec(
+            "web", s -> s.getTaskBuilder().addNetworksBuilder().setTarget(network)));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("badSpecs")
   void invalidNetworkSpecIsRejected(String part, Kind kind, Consumer<NetworkSpec.Builder> spoil) {
     create("taken", s -> {});
-    Rejection why = swarm.reject(NetworkControl.create(request("back", spoil)));
+    Rejection why = controlApiFixture.reject(NetworkControl.create(request("back", spoil)));
     assertEquals(kind, why.kind(), why.message());
     assertTrue(why.message().contains(part), why.message());
   }
@@ -215,7 +229,7 @@ class NetworkControlTest {
   }
 
   private Network create(String name, Consumer<NetworkSpec.Builder> edit) {
-    return swarm.accept(NetworkControl.create(request(name, edit))).getNetwork();
+    return controlApiFixture.accept(NetworkControl.create(request(name, edit))).getNetwork();
   }
 
   private static CreateNetworkRequest request(String name, Consumer<NetworkSpec.Builder> edit) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
@@ -30,16 +30,16 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class NodeControlTest {
-  private final Swarm swarm = new Swarm();
-  private final Managers voters = new Managers(true);
-  private final Managers strangers = new Managers(false);
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
+  private final FakeVoters voters = new FakeVoters(true);
+  private final FakeVoters ineligibleVoters = new FakeVoters(false);
 
   /** A fake Raft membership in which all managers vote, and some may be needed for quorum. */
-  private final class Managers implements Voters {
+  private final class FakeVoters implements Voters {
     private final boolean any;
     private Set<NodeId> needed = Set.of();
 
-    private Managers(boolean any) {
+    private FakeVoters(boolean any) {
       this.any = any;
     }
 
@@ -61,18 +61,18 @@ class NodeControlTest {
 
   @Test
   void updateDrainsNodeAndStaleRepeatIsRejected() {
-    NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
+    NodeId id = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     UpdateNodeRequest drain = update(id, s -> s.setAvailability(NodeSpec.Availability.DRAIN));
 
-    swarm.accept(NodeControl.update(drain, voters));
+    controlApiFixture.accept(NodeControl.update(drain, voters));
 
     assertTrue(node(id).isDrained());
-    assertEquals(Rejection.stale(), swarm.reject(NodeControl.update(drain, voters)));
+    assertEquals(Rejection.stale(), controlApiFixture.reject(NodeControl.update(drain, voters)));
   }
 
   @Test
   void invalidNodeUpdateIsRejected() {
-    NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
+    NodeId id = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     List<UpdateNodeRequest> bad =
         List.of(
             update(id, s -> s.setAvailabilityValue(9)),
@@ -83,11 +83,12 @@ class NodeControlTest {
             update(id, s -> {}).toBuilder().clearSpec().build(),
             update(id, s -> {}).toBuilder().clearNodeId().build());
     for (UpdateNodeRequest request : bad) {
-      assertEquals(Kind.INVALID, swarm.reject(NodeControl.update(request, voters)).kind());
+      assertEquals(
+          Kind.INVALID, controlApiFixture.reject(NodeControl.update(request, voters)).kind());
     }
     assertEquals(
         "node nobody not found",
-        swarm
+        controlApiFixture
             .reject(
                 NodeControl.update(
                     update(id, s -> {}).toBuilder().setNodeId("nobody").build(), voters))
@@ -96,113 +97,129 @@ class NodeControlTest {
 
   @Test
   void demotionIsRejectedForLastManagerOrQuorumLoss() {
-    NodeId first = swarm.node("m1", Node.State.READY, NodeRole.MANAGER);
+    NodeId first = controlApiFixture.node("m1", Node.State.READY, NodeRole.MANAGER);
     UpdateNodeRequest demote = update(first, s -> s.setDesiredRole(NodeRole.WORKER));
-    assertEquals(Kind.FAILED_PRECONDITION, swarm.reject(NodeControl.update(demote, voters)).kind());
+    assertEquals(
+        Kind.FAILED_PRECONDITION,
+        controlApiFixture.reject(NodeControl.update(demote, voters)).kind());
 
-    swarm.node("m2", Node.State.READY, NodeRole.MANAGER);
+    controlApiFixture.node("m2", Node.State.READY, NodeRole.MANAGER);
     voters.needed = Set.of(first);
     assertEquals(
         "can't remove member from the raft: this would result in a loss of quorum",
-        swarm.reject(NodeControl.update(demote, voters)).message());
+        controlApiFixture.reject(NodeControl.update(demote, voters)).message());
 
     voters.needed = Set.of();
-    swarm.accept(NodeControl.update(demote, voters));
+    controlApiFixture.accept(NodeControl.update(demote, voters));
     assertEquals(NodeRole.WORKER, node(first).spec().getDesiredRole());
   }
 
   @Test
   void nodeThatCannotJoinRaftCannotBePromoted() {
-    NodeId id = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
+    NodeId id = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     UpdateNodeRequest promote = update(id, s -> s.setDesiredRole(NodeRole.MANAGER));
     assertEquals(
-        Kind.FAILED_PRECONDITION, swarm.reject(NodeControl.update(promote, strangers)).kind());
-    swarm.accept(NodeControl.update(promote, voters));
+        Kind.FAILED_PRECONDITION,
+        controlApiFixture.reject(NodeControl.update(promote, ineligibleVoters)).kind());
+    controlApiFixture.accept(NodeControl.update(promote, voters));
   }
 
   @Test
   void removingDownNodeBlacklistsItAndOrphansItsTasks() {
-    swarm.cluster();
+    controlApiFixture.cluster();
     blacklist("long-gone", Duration.ofDays(-8));
     blacklist("lately-gone", Duration.ofDays(-6));
-    NodeId id = swarm.node("n1", Node.State.DOWN, NodeRole.WORKER);
-    swarm.create(Swarm.spec("web"));
-    TaskId running = swarm.task("web", 1, id, TaskState.RUNNING);
-    TaskId failed = swarm.task("web", 2, id, TaskState.FAILED);
+    NodeId id = controlApiFixture.node("n1", Node.State.DOWN, NodeRole.WORKER);
+    controlApiFixture.create(ControlApiFixture.spec("web"));
+    TaskId running = controlApiFixture.task("web", 1, id, TaskState.RUNNING);
+    TaskId failed = controlApiFixture.task("web", 2, id, TaskState.FAILED);
 
-    swarm.accept(NodeControl.remove(remove(id, false)));
+    controlApiFixture.accept(NodeControl.remove(remove(id, false)));
 
-    assertFalse(swarm.snapshot.nodes().contains(id));
+    assertFalse(controlApiFixture.snapshot.nodes().contains(id));
     assertEquals(
         Set.of("n1", "lately-gone"),
-        swarm.snapshot.cluster().orElseThrow().object().getBlacklistedCertificatesMap().keySet());
-    assertEquals(TaskState.ORPHANED, swarm.snapshot.tasks().find(running).orElseThrow().state());
-    assertEquals(TaskState.FAILED, swarm.snapshot.tasks().find(failed).orElseThrow().state());
+        controlApiFixture
+            .snapshot
+            .cluster()
+            .orElseThrow()
+            .object()
+            .getBlacklistedCertificatesMap()
+            .keySet());
+    assertEquals(
+        TaskState.ORPHANED, controlApiFixture.snapshot.tasks().find(running).orElseThrow().state());
+    assertEquals(
+        TaskState.FAILED, controlApiFixture.snapshot.tasks().find(failed).orElseThrow().state());
   }
 
   @Test
   void aNodeThatMayBeAliveIsRemovedOnlyByForce() {
-    NodeId ready = swarm.node("n1", Node.State.READY, NodeRole.WORKER);
-    NodeId unknown = swarm.node("n2", Node.State.UNKNOWN, NodeRole.WORKER);
+    NodeId ready = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
+    NodeId unknown = controlApiFixture.node("n2", Node.State.UNKNOWN, NodeRole.WORKER);
     for (NodeId id : List.of(ready, unknown)) {
       String name = id.equals(ready) ? "n1" : "n2";
       assertEquals(
           "node host-" + name + " is not down and can't be removed: stop it first, or use --force",
-          swarm.reject(NodeControl.remove(remove(id, false))).message());
-      swarm.accept(NodeControl.remove(remove(id, true)));
+          controlApiFixture.reject(NodeControl.remove(remove(id, false))).message());
+      controlApiFixture.accept(NodeControl.remove(remove(id, true)));
     }
   }
 
   @Test
   void managerCannotBeRemovedEvenWithForce() {
-    NodeId id = swarm.node("m1", Node.State.DOWN, NodeRole.MANAGER);
+    NodeId id = controlApiFixture.node("m1", Node.State.DOWN, NodeRole.MANAGER);
     assertEquals(
-        Kind.FAILED_PRECONDITION, swarm.reject(NodeControl.remove(remove(id, true))).kind());
+        Kind.FAILED_PRECONDITION,
+        controlApiFixture.reject(NodeControl.remove(remove(id, true))).kind());
   }
 
   @Test
   void nodeQueriesIncludeRaftStatusOnlyForManagers() {
-    NodeId id = swarm.node("m1", Node.State.READY, NodeRole.MANAGER);
-    swarm.node("n1", Node.State.READY, NodeRole.WORKER);
+    NodeId id = controlApiFixture.node("m1", Node.State.READY, NodeRole.MANAGER);
+    controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     Map<NodeId, ManagerStatus> members =
         Map.of(id, ManagerStatus.newBuilder().setLeader(true).setAddr("10.0.0.1:2377").build());
     java.util.function.Function<NodeId, Optional<ManagerStatus>> managers =
         node -> Optional.ofNullable(members.get(node));
 
     List<docker.swarmkit.v1.Node> nodes =
-        NodeQueries.list(swarm.snapshot, ListNodesRequest.getDefaultInstance(), managers)
+        NodeQueries.list(
+                controlApiFixture.snapshot, ListNodesRequest.getDefaultInstance(), managers)
             .getNodesList();
     assertTrue(nodes.get(0).getManagerStatus().getLeader());
     assertFalse(nodes.get(1).hasManagerStatus());
     assertEquals(
         nodes.get(0),
-        swarm
+        controlApiFixture
             .query(
                 NodeQueries.get(
-                    swarm.snapshot, GetNodeRequest.newBuilder().setNodeId("m1").build(), managers))
+                    controlApiFixture.snapshot,
+                    GetNodeRequest.newBuilder().setNodeId("m1").build(),
+                    managers))
             .getNode());
   }
 
   private void blacklist(String node, Duration expiry) {
-    swarm
+    controlApiFixture
         .snapshot
         .cluster()
         .ifPresent(
             cluster ->
-                swarm.apply(
+                controlApiFixture.apply(
                     new Change.PutCluster(
                         cluster.withObject(
                             cluster.object().toBuilder()
                                 .putBlacklistedCertificates(
                                     node,
                                     BlacklistedCertificate.newBuilder()
-                                        .setExpiry(Durations.toWire(swarm.now.plus(expiry)))
+                                        .setExpiry(
+                                            Durations.toWire(controlApiFixture.now.plus(expiry)))
                                         .build())
                                 .build()))));
   }
 
   private Node node(NodeId id) {
-    return swarm.snapshot.nodes().find(id).orElseThrow();
+    return controlApiFixture.snapshot.nodes().find(id).orElseThrow();
   }
 
   private UpdateNodeRequest update(NodeId id, Consumer<NodeSpec.Builder> edit) {

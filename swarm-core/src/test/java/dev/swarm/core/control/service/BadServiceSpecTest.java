@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Duration;
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
 import docker.swarmkit.v1.ContainerSpec;
@@ -35,16 +35,23 @@ class BadServiceSpecTest {
   @MethodSource("badSpecs")
   void invalidSpecIsRejectedWithOneLineError(
       String part, Kind kind, Consumer<ServiceSpec.Builder> spoil) {
-    Swarm swarm = new Swarm();
-    swarm.addIngress();
-    swarm.create(Swarm.spec("web", s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 80))));
-    ServiceSpec spec = Swarm.spec("api", spoil);
+    ControlApiFixture controlApiFixture = new ControlApiFixture();
+    controlApiFixture.addIngress();
+    controlApiFixture.create(
+        ControlApiFixture.spec(
+            "web", s -> s.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 80))));
+    ServiceSpec spec = ControlApiFixture.spec("api", spoil);
 
-    Rejection onCreate = swarm.reject(ServiceControl.create(Swarm.createRequest(spec)));
+    Rejection onCreate =
+        controlApiFixture.reject(ServiceControl.create(ControlApiFixture.createRequest(spec)));
 
     check(onCreate, part, kind);
-    swarm.create(Swarm.spec("api"));
-    check(swarm.reject(ServiceControl.update(swarm.updateRequest("api", spoil))), "", null);
+    controlApiFixture.create(ControlApiFixture.spec("api"));
+    check(
+        controlApiFixture.reject(
+            ServiceControl.update(controlApiFixture.updateRequest("api", spoil))),
+        "",
+        null);
   }
 
   private static void check(
@@ -131,7 +138,7 @@ class BadServiceSpecTest {
 
   private static void port(ServiceSpec.Builder spec, PublishMode mode, int published, int target) {
     spec.getEndpointBuilder()
-        .addPorts(Swarm.port(published, target).toBuilder().setPublishMode(mode));
+        .addPorts(ControlApiFixture.port(published, target).toBuilder().setPublishMode(mode));
   }
 
   private static Arguments badProcess(String part, Consumer<ServiceSpec.Builder> spoil) {
@@ -148,9 +155,9 @@ class BadServiceSpecTest {
 
   @Test
   void processWithMatchingHostAndTargetPortIsAccepted() {
-    Swarm swarm = new Swarm();
-    swarm.create(
-        Swarm.spec(
+    ControlApiFixture controlApiFixture = new ControlApiFixture();
+    controlApiFixture.create(
+        ControlApiFixture.spec(
             "web",
             s -> {
               port(process(s), PublishMode.HOST, 8080, 8080);
@@ -159,7 +166,7 @@ class BadServiceSpecTest {
                   .getReservationsBuilder()
                   .setMemoryBytes(64 << 20);
             }));
-    assertEquals(1, swarm.service("web").endpoint().getPortsCount());
+    assertEquals(1, controlApiFixture.service("web").endpoint().getPortsCount());
   }
 
   private static Stream<Arguments> policies() {
@@ -328,18 +335,22 @@ class BadServiceSpecTest {
         badPort("published port", -1, 80),
         bad(
             "published twice",
-            s -> s.getEndpointBuilder().addPorts(Swarm.port(99, 1)).addPorts(Swarm.port(99, 2))),
+            s ->
+                s.getEndpointBuilder()
+                    .addPorts(ControlApiFixture.port(99, 1))
+                    .addPorts(ControlApiFixture.port(99, 2))),
         bad(
             "port '80' is already in use by service 'web'",
             Kind.ALREADY_EXISTS,
-            s -> s.getEndpointBuilder().addPorts(Swarm.port(80, 8080))),
+            s -> s.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 8080))),
         bad(
             "port '80' is already in use by service 'web'",
             Kind.ALREADY_EXISTS,
             s ->
                 s.getEndpointBuilder()
                     .addPorts(
-                        Swarm.port(80, 1).toBuilder().setPublishMode(PortConfig.PublishMode.HOST))),
+                        ControlApiFixture.port(80, 1).toBuilder()
+                            .setPublishMode(PortConfig.PublishMode.HOST))),
         bad(
             "tcp, udp or sctp",
             s -> s.getEndpointBuilder().addPortsBuilder().setTargetPort(1).setProtocolValue(9)),
@@ -351,7 +362,7 @@ class BadServiceSpecTest {
             s ->
                 s.getEndpointBuilder()
                     .setMode(EndpointSpec.ResolutionMode.DNSRR)
-                    .addPorts(Swarm.port(99, 1))));
+                    .addPorts(ControlApiFixture.port(99, 1))));
   }
 
   private static void reserve(ServiceSpec.Builder spec, String kind, long count) {
@@ -377,7 +388,8 @@ class BadServiceSpecTest {
   }
 
   private static Arguments badPort(String part, int published, int target) {
-    return bad(part, s -> s.getEndpointBuilder().addPorts(Swarm.port(published, target)));
+    return bad(
+        part, s -> s.getEndpointBuilder().addPorts(ControlApiFixture.port(published, target)));
   }
 
   private static Mount.Builder mount(String source, String target) {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.allocator.NetworkPlan;
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
@@ -13,8 +13,8 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Test;
 class HostAddressTest {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final Swarm swarm = new Swarm();
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   @BeforeEach
   void createCluster() {
-    Stage stage = new Stage();
-    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
-    swarm.snapshot = stage.snapshot();
-    swarm.addIngress();
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    controlApiFixture.snapshot = clusterFixture.snapshot();
+    controlApiFixture.addIngress();
   }
 
   private static PortConfig port(String address, int published, int target) {
-    return Swarm.port(published, target).toBuilder().setHostIp(address).build();
+    return ControlApiFixture.port(published, target).toBuilder().setHostIp(address).build();
   }
 
   private static PortConfig hostPort(String address) {
@@ -54,17 +54,19 @@ class HostAddressTest {
   }
 
   private void update(Consumer<ServiceSpec.Builder> edit) {
-    swarm.accept(ServiceControl.update(swarm.updateRequest("db", edit)));
+    controlApiFixture.accept(ServiceControl.update(controlApiFixture.updateRequest("db", edit)));
   }
 
   private List<PortConfig> published() {
-    return swarm.service("db").endpoint().getPortsList();
+    return controlApiFixture.service("db").endpoint().getPortsList();
   }
 
   private void assertRefused(String reason, Consumer<ServiceSpec.Builder> edit) {
     String error =
-        swarm
-            .reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("bad", edit))))
+        controlApiFixture
+            .reject(
+                ServiceControl.create(
+                    ControlApiFixture.createRequest(ControlApiFixture.spec("bad", edit))))
             .toString();
     assertTrue(error.contains(reason), error);
   }
@@ -74,20 +76,20 @@ class HostAddressTest {
     PortConfig[] ports = {
       port(LOOPBACK, 5432, 5432), port("192.0.2.1", 5432, 5432), port("", 80, 5432)
     };
-    swarm.create(Swarm.spec("db", ports(ports)));
-    long version = swarm.service("db").specVersion();
+    controlApiFixture.create(ControlApiFixture.spec("db", ports(ports)));
+    long version = controlApiFixture.service("db").specVersion();
 
     update(
         ports(port("", 5432, 5432), port("", 5432, 5432), port("", 80, 5432))
             .andThen(spec -> spec.getReplicatedBuilder().setReplicas(2)));
 
     assertEquals(List.of(ports), published());
-    assertEquals(version, swarm.service("db").specVersion(), "no task is replaced");
+    assertEquals(version, controlApiFixture.service("db").specVersion(), "no task is replaced");
   }
 
   @Test
   void aPortWithANewNumberOrTargetKeepsTheAddress() {
-    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 5432, 5432))));
+    controlApiFixture.create(ControlApiFixture.spec("db", ports(port(LOOPBACK, 5432, 5432))));
     update(ports(port("", 5433, 5432)));
     assertEquals(List.of(port(LOOPBACK, 5433, 5432)), published());
     update(ports(port("", 80, 80), port("", 5433, 6000)));
@@ -96,16 +98,17 @@ class HostAddressTest {
 
   @Test
   void theWildcardAddressOpensThePortOnAllAddresses() {
-    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 5432, 5432))));
+    controlApiFixture.create(ControlApiFixture.spec("db", ports(port(LOOPBACK, 5432, 5432))));
     update(ports(port(HostAddresses.ALL, 5432, 5432)));
     assertEquals(List.of(port("", 5432, 5432)), published());
-    assertEquals(published(), swarm.service("db").spec().getEndpoint().getPortsList());
+    assertEquals(published(), controlApiFixture.service("db").spec().getEndpoint().getPortsList());
   }
 
   @Test
   void theLabelSetsAddressesUntilItIsRemoved() {
     PortConfig[] open = {port("", 5432, 5432), port("", 0, 80)};
-    swarm.create(Swarm.spec("db", ports(open).andThen(label("192.0.2.1, 5432/tcp=127.0.0.1"))));
+    controlApiFixture.create(
+        ControlApiFixture.spec("db", ports(open).andThen(label("192.0.2.1, 5432/tcp=127.0.0.1"))));
     assertEquals(List.of(port(LOOPBACK, 5432, 5432), port("192.0.2.1", 30000, 80)), published());
 
     update(spec -> spec.getAnnotationsBuilder().clearLabels());
@@ -114,8 +117,10 @@ class HostAddressTest {
 
   @Test
   void changingPortWithoutUpdatingAddressLabelIsRejected() {
-    swarm.create(Swarm.spec("db", ports(port("", 5432, 5432)).andThen(label("5432=127.0.0.1"))));
-    swarm.reject(ServiceControl.update(swarm.updateRequest("db", ports(port("", 5433, 5432)))));
+    controlApiFixture.create(
+        ControlApiFixture.spec("db", ports(port("", 5432, 5432)).andThen(label("5432=127.0.0.1"))));
+    controlApiFixture.reject(
+        ServiceControl.update(controlApiFixture.updateRequest("db", ports(port("", 5433, 5432)))));
     assertEquals(List.of(port(LOOPBACK, 5432, 5432)), published());
   }
 
@@ -128,13 +133,13 @@ class HostAddressTest {
     assertRefused("names port 81", ports(port("", 80, 80)).andThen(label("81=127.0.0.1")));
     assertRefused("published twice", ports(port("", 80, 80), port(LOOPBACK, 80, 80)));
     assertRefused("published twice", ports(port("192.0.2.1", 80, 81), port(LOOPBACK, 80, 80)));
-    swarm.create(Swarm.spec("db", ports(port(LOOPBACK, 80, 80))));
+    controlApiFixture.create(ControlApiFixture.spec("db", ports(port(LOOPBACK, 80, 80))));
     assertRefused("already in use", ports(port("192.0.2.1", 80, 80)));
   }
 
   @Test
   void aServiceOnTheHostNetworkCannotHaveAnAddress() {
-    swarm.apply(
+    controlApiFixture.apply(
         new Change.PutNetwork(new Network("hostid", Meta.NONE, NetworkPlan.predefined("host"))));
     assertRefused(
         "on the host network",
@@ -144,55 +149,60 @@ class HostAddressTest {
 
   @Test
   void aClusterWithOlderManagersRefusesAnAddress() {
-    Stage old = new Stage();
+    ClusterFixture old = new ClusterFixture();
     old.cluster(FeatureLevel.HOST_ADDRESSES - 1, 5);
-    swarm.snapshot = old.snapshot();
+    controlApiFixture.snapshot = old.snapshot();
     assertRefused("requires feature level 6", ports(hostPort(LOOPBACK)));
     assertRefused("requires feature level 6", ports(hostPort("")).andThen(label(LOOPBACK)));
   }
 
   @Test
   void tasksRunOnlyOnNodesThatSupportHostAddresses() {
-    Stage stage = new Stage();
-    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
-    stage.stock(stage.node("docker"));
-    node(stage, "released", FeatureLevel.HOST_ADDRESSES - 1);
-    ServiceId id = create(stage, "db", LOOPBACK);
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    clusterFixture.makeDockerEngineNode(clusterFixture.node("docker"));
+    node(clusterFixture, "released", FeatureLevel.HOST_ADDRESSES - 1);
+    ServiceId id = create(clusterFixture, "db", LOOPBACK);
     assertEquals(
         "no suitable node (publishing on one host address is not supported by Docker Engine or the"
             + " older Swarm version on 2 nodes)",
-        stage.only(stage.wanted(id)).status().err());
+        clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
 
-    NodeId current = node(stage, "current", FeatureLevel.HOST_ADDRESSES);
-    stage.settle();
-    assertEquals(current, stage.only(stage.wanted(id)).node());
+    NodeId current = node(clusterFixture, "current", FeatureLevel.HOST_ADDRESSES);
+    clusterFixture.settle();
+    assertEquals(current, clusterFixture.only(clusterFixture.liveTasks(id)).node());
   }
 
   @Test
   void hostModePortsOnDifferentAddressesShareANode() {
-    Stage stage = new Stage();
-    stage.cluster(FeatureLevel.HOST_ADDRESSES, 5);
-    node(stage, "a", FeatureLevel.HOST_ADDRESSES);
-    assertTrue(isPlaced(stage, create(stage, "first", LOOPBACK)));
-    assertTrue(isPlaced(stage, create(stage, "second", "::1")));
-    assertFalse(isPlaced(stage, create(stage, "same", LOOPBACK)));
-    assertFalse(isPlaced(stage, create(stage, "all", "")));
+    ClusterFixture clusterFixture = new ClusterFixture();
+    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    node(clusterFixture, "a", FeatureLevel.HOST_ADDRESSES);
+    assertTrue(isPlaced(clusterFixture, create(clusterFixture, "first", LOOPBACK)));
+    assertTrue(isPlaced(clusterFixture, create(clusterFixture, "second", "::1")));
+    assertFalse(isPlaced(clusterFixture, create(clusterFixture, "same", LOOPBACK)));
+    assertFalse(isPlaced(clusterFixture, create(clusterFixture, "all", "")));
   }
 
-  private static boolean isPlaced(Stage stage, ServiceId id) {
-    return !stage.only(stage.wanted(id)).node().isNone();
+  private static boolean isPlaced(ClusterFixture clusterFixture, ServiceId id) {
+    return !clusterFixture.only(clusterFixture.liveTasks(id)).node().isNone();
   }
 
-  private static ServiceId create(Stage stage, String name, String address) {
-    ServiceSpec spec = Specs.with(Specs.replicated(name, 1), ports(hostPort(address)));
-    String id = stage.accept(ServiceControl.create(Swarm.createRequest(spec))).getService().getId();
-    stage.settle();
+  private static ServiceId create(ClusterFixture clusterFixture, String name, String address) {
+    ServiceSpec spec =
+        ServiceSpecFixtures.with(ServiceSpecFixtures.replicated(name, 1), ports(hostPort(address)));
+    String id =
+        clusterFixture
+            .accept(ServiceControl.create(ControlApiFixture.createRequest(spec)))
+            .getService()
+            .getId();
+    clusterFixture.settle();
     return new ServiceId(id);
   }
 
-  private static NodeId node(Stage stage, String name, int level) {
-    Node node = stage.node(stage.node(name));
-    stage.apply(
+  private static NodeId node(ClusterFixture clusterFixture, String name, int level) {
+    Node node = clusterFixture.node(clusterFixture.node(name));
+    clusterFixture.apply(
         new Change.PutNode(
             node.withDescription(node.description().toBuilder().setFeatureLevel(level).build())));
     return node.id();

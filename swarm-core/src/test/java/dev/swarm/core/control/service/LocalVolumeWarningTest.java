@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.stage.Specs;
-import dev.swarm.core.stage.Stage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the warning that a service could be rescheduled away from its node-local volume. */
 class LocalVolumeWarningTest {
-  private static final ServiceSpec DB = Specs.volume(Specs.replicated("db", 1), "pgdata");
+  private static final ServiceSpec DB =
+      ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "pgdata");
 
-  private final Stage stage = new Stage();
+  private final ClusterFixture clusterFixture = new ClusterFixture();
   private final List<Node> nodes =
-      Stream.of("a", "b").map(id -> stage.node(stage.node(id))).toList();
+      Stream.of("a", "b").map(id -> clusterFixture.node(clusterFixture.node(id))).toList();
 
   private Optional<String> warning(ServiceSpec spec) {
     return LocalVolumeWarning.of(spec, () -> nodes);
@@ -39,14 +40,19 @@ class LocalVolumeWarningTest {
   @ParameterizedTest
   @CsvSource({"node.hostname==a,false", "node.labels.db==true,false", "node.role==worker,true"})
   void constraintSilencesTheWarningIfAtMostOneNodeMeetsIt(String constraint, boolean warns) {
-    assertEquals(warns, warning(Specs.constraint(DB, constraint)).isPresent());
+    assertEquals(warns, warning(ServiceSpecFixtures.constraint(DB, constraint)).isPresent());
   }
 
   @Test
   void neverRescheduledScaledGlobalOrBindServiceGetsNoWarning() {
-    assertEquals(Optional.empty(), warning(Specs.label(DB, RescheduleDelay.LABEL, "never")));
-    assertEquals(Optional.empty(), warning(Specs.replicas(DB, 3)));
-    assertEquals(Optional.empty(), warning(Specs.volume(Specs.global("agent"), "state")));
-    assertEquals(Optional.empty(), warning(Specs.bind(Specs.replicated("db", 1), "/srv")));
+    assertEquals(
+        Optional.empty(), warning(ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "never")));
+    assertEquals(Optional.empty(), warning(ServiceSpecFixtures.replicas(DB, 3)));
+    assertEquals(
+        Optional.empty(),
+        warning(ServiceSpecFixtures.volume(ServiceSpecFixtures.global("agent"), "state")));
+    assertEquals(
+        Optional.empty(),
+        warning(ServiceSpecFixtures.bind(ServiceSpecFixtures.replicated("db", 1), "/srv")));
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
-import dev.swarm.core.control.Swarm;
+import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.OnDisconnect;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * unchanged.
  */
 class StoredSpecValidationTest {
-  private final Swarm swarm = new Swarm();
+  private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   static Stream<Named<Consumer<ServiceSpec.Builder>>> specsThatAreInvalidToday() {
     return Stream.of(
@@ -54,7 +54,9 @@ class StoredSpecValidationTest {
   @MethodSource("specsThatAreInvalidToday")
   void updatesOfOtherFieldsAreAccepted(Consumer<ServiceSpec.Builder> edit) {
     store(edit);
-    swarm.reject(ServiceControl.create(Swarm.createRequest(Swarm.spec("copy", edit))));
+    controlApiFixture.reject(
+        ServiceControl.create(
+            ControlApiFixture.createRequest(ControlApiFixture.spec("copy", edit))));
 
     accept(s -> s.getReplicatedBuilder().setReplicas(0));
     accept(s -> s.getAnnotationsBuilder().putLabels("team", "db"));
@@ -66,7 +68,7 @@ class StoredSpecValidationTest {
                 .getReservationsBuilder()
                 .setMemoryBytes(8 << 20));
 
-    assertEquals(new ServiceMode.Replicated(0), swarm.service("old").mode());
+    assertEquals(new ServiceMode.Replicated(0), controlApiFixture.service("old").mode());
   }
 
   @Test
@@ -98,20 +100,22 @@ class StoredSpecValidationTest {
 
   /** Stores a spec without validation, as an earlier release with fewer rules did. */
   private void store(Consumer<ServiceSpec.Builder> edit) {
-    swarm.addIngress();
-    ServiceSpec spec = Swarm.spec("old", edit);
-    swarm.apply(
+    controlApiFixture.addIngress();
+    ServiceSpec spec = ControlApiFixture.spec("old", edit);
+    controlApiFixture.apply(
         new Change.PutService(
             Service.create(new ServiceId("old"), spec, Endpoint.getDefaultInstance(), 1)));
   }
 
   private void accept(Consumer<ServiceSpec.Builder> edit) {
-    swarm.accept(ServiceControl.update(swarm.updateRequest("old", edit)));
+    controlApiFixture.accept(ServiceControl.update(controlApiFixture.updateRequest("old", edit)));
   }
 
   private void reject(String cause, Consumer<ServiceSpec.Builder> edit) {
     String message =
-        swarm.reject(ServiceControl.update(swarm.updateRequest("old", edit))).message();
+        controlApiFixture
+            .reject(ServiceControl.update(controlApiFixture.updateRequest("old", edit)))
+            .message();
     assertTrue(message.contains(cause), message);
   }
 
@@ -124,7 +128,7 @@ class StoredSpecValidationTest {
   }
 
   private static ServiceSpec.Builder publish(ServiceSpec.Builder spec, int port) {
-    spec.getEndpointBuilder().addPorts(Swarm.port(port, port));
+    spec.getEndpointBuilder().addPorts(ControlApiFixture.port(port, port));
     return spec;
   }
 

@@ -37,10 +37,10 @@ public final class SnapshotFetch {
     long term = piece.getTerm();
     long index = piece.getIndex();
     long size = piece.getSize();
-    try (Snapshots.Incoming incoming = snapshots.receive(term, index)) {
+    try (Snapshots.IncomingSnapshot incomingSnapshot = snapshots.receive(term, index)) {
       long offset = 0;
       while (true) {
-        incoming.append(piece.getData().toByteArray());
+        incomingSnapshot.append(piece.getData().toByteArray());
         offset += piece.getData().size();
         if (offset >= size) {
           break;
@@ -51,7 +51,7 @@ public final class SnapshotFetch {
               "the Raft snapshot download ended early, after " + offset + " of " + size + " bytes");
         }
       }
-      Snapshots.Stored stored = incoming.finish();
+      Snapshots.Stored stored = incomingSnapshot.finish();
       LOG.info(
           "fetched the Raft snapshot at entry {} from manager {}: {} bytes",
           index,

@@ -126,18 +126,18 @@ public final class Snapshots {
   }
 
   /** Starts receiving a snapshot from another replica. Only one may be received at a time. */
-  Incoming receive(long term, long index) throws IOException {
-    return new Incoming(term, index);
+  IncomingSnapshot receive(long term, long index) throws IOException {
+    return new IncomingSnapshot(term, index);
   }
 
   /** A snapshot download in a temporary file, which is not used until {@link #finish}. */
-  final class Incoming implements AutoCloseable {
+  final class IncomingSnapshot implements AutoCloseable {
     private final long term;
     private final long index;
     private final Path temporary;
     private final FileChannel channel;
 
-    private Incoming(long term, long index) throws IOException {
+    private IncomingSnapshot(long term, long index) throws IOException {
       this.term = term;
       this.index = index;
       this.temporary = temporary("received", term, index);

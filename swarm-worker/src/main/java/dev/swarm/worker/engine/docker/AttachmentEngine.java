@@ -44,11 +44,11 @@ public final class AttachmentEngine implements Engine {
   private final Optional<Latecomers> latecomers;
   private final ExecutorService executor;
   private final EventStream events;
-  private final ConcurrentHashMap<String, Held> held = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, AttachmentState> held = new ConcurrentHashMap<>();
   private volatile List<String> legacyBridges = List.of();
 
   /** The state of one attachment until it is released. */
-  private static final class Held {
+  private static final class AttachmentState {
     private final CompletableFuture<ContainerNetwork> ready = new CompletableFuture<>();
     private final CompletableFuture<Exit> over = new CompletableFuture<>();
     private volatile Optional<Task> awaited = Optional.empty();
@@ -65,7 +65,7 @@ public final class AttachmentEngine implements Engine {
     this.networks = networks;
     this.latecomers = latecomers;
     this.executor = executor;
-    events = new EventStream(api, FILTERS, this::checkAll, () -> {}, this::heard);
+    events = new EventStream(api, FILTERS, this::checkAll, () -> {}, this::onEvent);
     events.start(executor);
   }
 
@@ -74,8 +74,8 @@ public final class AttachmentEngine implements Engine {
     return held(id).ready;
   }
 
-  private Held held(String taskId) {
-    return held.computeIfAbsent(taskId, id -> new Held());
+  private AttachmentState held(String taskId) {
+    return held.computeIfAbsent(taskId, id -> new AttachmentState());
   }
 
   @Override
@@ -105,14 +105,14 @@ public final class AttachmentEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    Held mine = held(task.getId());
-    CompletableFuture<ContainerNetwork> made = async(() -> networks.promise(task));
+    AttachmentState mine = held(task.getId());
+    CompletableFuture<ContainerNetwork> made = async(() -> networks.reserve(task));
     var _ =
         made.whenComplete(
             (place, error) -> {
               if (error == null) {
                 mine.ready.complete(place);
-              } else if (!Calls.isAway(error)) {
+              } else if (!EngineCallRunner.isAway(error)) {
                 mine.ready.completeExceptionally(error);
               }
             });
@@ -126,7 +126,7 @@ public final class AttachmentEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
-    Held mine = held(task.getId());
+    AttachmentState mine = held(task.getId());
     mine.awaited = Optional.of(task);
     executor.execute(() -> check(mine, task));
     CompletableFuture.delayedExecutor(CLAIMED_WITHIN.toMillis(), TimeUnit.MILLISECONDS, executor)
@@ -138,7 +138,7 @@ public final class AttachmentEngine implements Engine {
     return mine.over;
   }
 
-  private void heard(JsonNode event) {
+  private void onEvent(JsonNode event) {
     JsonNode about = event.at("/Actor/Attributes");
     if (!event.path("Action").asText().equals("connect")) {
       checkAll();
@@ -164,23 +164,24 @@ public final class AttachmentEngine implements Engine {
         .forEach(each -> each.awaited.ifPresent(task -> executor.execute(() -> check(each, task))));
   }
 
-  private void check(Held mine, Task task) {
+  private void check(AttachmentState mine, Task task) {
     if (mine.over.isDone()) {
       return;
     }
     // Read the flags first: a list that predates the container does not prove that it is gone.
     boolean due = mine.claimed || mine.expired;
     try {
-      ContainerNetwork place = networks.places(task).getFirst();
+      ContainerNetwork place = networks.attachments(task).getFirst();
       Optional<String> holder = holder(place);
       if (holder.isPresent()) {
         mine.claimed = true;
-        networks.fulfilled(task.getId());
+        networks.endReservation(task.getId());
         synchronized (mine) { // keeps notifications in the order of the inspections
-          latecomers.ifPresent(late -> tell(late, task, place, inspect(holder.get())));
+          latecomers.ifPresent(
+              late -> notifyLateContainer(late, task, place, inspect(holder.get())));
         }
       } else if (due) {
-        networks.fulfilled(task.getId());
+        networks.endReservation(task.getId());
         latecomers.ifPresent(late -> late.isGone(task.getId()));
         mine.over.complete(Exit.of(Unit.NONE, ""));
       } else if (mine.claimed) {
@@ -191,7 +192,8 @@ public final class AttachmentEngine implements Engine {
     }
   }
 
-  private static void tell(Latecomers late, Task task, ContainerNetwork place, JsonNode container) {
+  private static void notifyLateContainer(
+      Latecomers late, Task task, ContainerNetwork place, JsonNode container) {
     long pid = container.at("/State/Pid").asLong();
     List<String> asked =
         container.at("/HostConfig/Dns").valueStream().map(JsonNode::asText).toList();
@@ -217,7 +219,7 @@ public final class AttachmentEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
-    networks.fulfilled(task.getId());
+    networks.endReservation(task.getId());
     return async(
         () -> {
           findPlace(task)
@@ -229,7 +231,7 @@ public final class AttachmentEngine implements Engine {
 
   private Optional<ContainerNetwork> findPlace(Task task) {
     try {
-      return networks.places(task).stream().findFirst();
+      return networks.attachments(task).stream().findFirst();
     } catch (EngineException impossible) {
       return Optional.empty();
     }
@@ -249,14 +251,14 @@ public final class AttachmentEngine implements Engine {
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
-    networks.fulfilled(taskId);
+    networks.endReservation(taskId);
     latecomers.ifPresent(late -> late.isGone(taskId));
-    Held known = held.remove(taskId);
+    AttachmentState known = held.remove(taskId);
     return known == null
         ? CompletableFuture.completedFuture(null)
         : async(
             () -> {
-              networks.sweep();
+              networks.removeUnused();
               return null;
             });
   }
@@ -272,6 +274,6 @@ public final class AttachmentEngine implements Engine {
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
-    return new Calls(executor).run(call);
+    return new EngineCallRunner(executor).run(call);
   }
 }

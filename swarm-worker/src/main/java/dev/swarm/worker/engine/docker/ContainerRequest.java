@@ -49,7 +49,7 @@ final class ContainerRequest {
     body.set("Labels", object(labels(task)));
     strings(body, "Entrypoint", spec.getCommandList());
     strings(body, "Cmd", spec.getArgsList());
-    strings(body, "Env", Environment.of(task));
+    strings(body, "Env", ContainerEnvironment.of(task));
     text(body, "WorkingDir", spec.getDir());
     text(body, "User", spec.getUser());
     text(body, "Hostname", spec.getHostname());
@@ -76,7 +76,7 @@ final class ContainerRequest {
                     .putObject("EndpointsConfig")
                     .set(place.network(), place.endpoint()));
     if (main.isEmpty() || !main.get().network().equals("host")) {
-      Ports.publish(task, body, host);
+      PortBindings.publish(task, body, host);
     }
     body.set("HostConfig", host);
     return body;
@@ -120,7 +120,7 @@ final class ContainerRequest {
     strings(host, "ExtraHosts", extraHosts(spec.getHostsList()));
     strings(host, "SecurityOpt", SecurityOptions.of(spec.getPrivileges()));
     resources(host, task.getSpec().getResources(), spec);
-    ArrayNode mounts = Mounts.of(spec.getMountsList(), files);
+    ArrayNode mounts = MountConverter.of(spec.getMountsList(), files);
     if (!mounts.isEmpty()) {
       host.set("Mounts", mounts);
     }

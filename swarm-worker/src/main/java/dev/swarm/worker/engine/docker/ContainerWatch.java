@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ContainerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerWatch.class);
-  static final Duration ROUND = Duration.ofSeconds(10);
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
   // The label filter needs the "=": not every engine matches a bare label key.
   private static final String FILTERS =
@@ -35,12 +35,12 @@ final class ContainerWatch implements AutoCloseable {
 
   private static final class Waiter {
     private final String containerId;
-    private final Predicate<Container> reached;
-    private final CompletableFuture<Container> future = new CompletableFuture<>();
+    private final Predicate<InspectedContainer> reached;
+    private final CompletableFuture<InspectedContainer> future = new CompletableFuture<>();
     // Engines report health differently in container lists, so such containers are inspected.
     private volatile boolean hasHealth;
 
-    Waiter(String containerId, Predicate<Container> reached) {
+    Waiter(String containerId, Predicate<InspectedContainer> reached) {
       this.containerId = containerId;
       this.reached = reached;
     }
@@ -68,13 +68,13 @@ final class ContainerWatch implements AutoCloseable {
 
   void start() {
     events.start(executor);
-    executor.execute(this::goRound);
+    executor.execute(this::pollPeriodically);
   }
 
-  private void goRound() {
+  private void pollPeriodically() {
     while (!closed) {
       try {
-        Thread.sleep(ROUND);
+        Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) {
         return;
       }
@@ -115,7 +115,8 @@ final class ContainerWatch implements AutoCloseable {
    * Completes with the container's state as soon as {@code reached} accepts it. Fails with an
    * {@link EngineException} if the container no longer exists.
    */
-  CompletableFuture<Container> until(String containerId, Predicate<Container> reached) {
+  CompletableFuture<InspectedContainer> until(
+      String containerId, Predicate<InspectedContainer> reached) {
     Waiter waiter = new Waiter(containerId, reached);
     waiters.add(waiter);
     checkSoon(waiter);
@@ -128,10 +129,10 @@ final class ContainerWatch implements AutoCloseable {
 
   private void check(Waiter waiter) {
     try {
-      Container container = containers.inspect(waiter.containerId);
-      waiter.hasHealth = container.hasHealth();
-      if (waiter.reached.test(container) && waiters.remove(waiter)) {
-        waiter.future.complete(container);
+      InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
+      waiter.hasHealth = inspectedContainer.hasHealth();
+      if (waiter.reached.test(inspectedContainer) && waiters.remove(waiter)) {
+        waiter.future.complete(inspectedContainer);
       }
     } catch (ApiException e) {
       if (e.status() == 404 && waiters.remove(waiter)) {

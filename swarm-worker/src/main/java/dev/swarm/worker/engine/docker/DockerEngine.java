@@ -52,23 +52,23 @@ public final class DockerEngine implements Engine {
   private final EngineApi api;
   private final Supplier<String> nodeId;
   private final TaskFiles files;
-  private final VolumeDrift volumes;
-  private final EngineDisk disk = new EngineDisk();
+  private final VolumeOptionsCheck volumes;
+  private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
-  private final Calls calls;
-  private final EngineAvailability presence;
+  private final EngineCallRunner engineCallRunner;
+  private final EngineAvailability availability;
   private final TaskContainers containers;
   private final NodeNetworks networks;
   private final boolean spansNodes;
   private final ContainerWatch watch;
   private final ImagePuller puller;
-  private final ConcurrentHashMap<String, Handle> handles = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
 
   /**
    * The in-memory state of one task. Its lock is held only for short calls, never while waiting.
    */
-  private static final class Handle {
+  private static final class TaskHandle {
     private final ReentrantLock lock = new ReentrantLock();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     // Set if this daemon run created the container, which saves a lookup.
@@ -124,15 +124,15 @@ public final class DockerEngine implements Engine {
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
     this.files = new TaskFiles(api, secrets);
-    this.volumes = new VolumeDrift(api);
+    this.volumes = new VolumeOptionsCheck(api);
     this.executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("docker-engine-", 0).factory());
-    this.calls = new Calls(executor);
-    this.presence = new EngineAvailability(clock);
+    this.engineCallRunner = new EngineCallRunner(executor);
+    this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainers(api);
     this.spansNodes = addresses.isPresent();
     this.networks = new NodeNetworks(api, nodeId, addresses.orElse(network -> Optional.empty()));
-    this.watch = new ContainerWatch(api, containers, presence, executor);
+    this.watch = new ContainerWatch(api, containers, availability, executor);
     this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls, nodeCredentials);
     watch.start();
   }
@@ -166,13 +166,13 @@ public final class DockerEngine implements Engine {
   /** Falls back to the last description, marked unavailable, during an engine outage. */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {
-      presence.answered();
+      availability.answered();
       known = Optional.of(offer);
       return offer;
     }
-    if (error instanceof TimeoutException || (error != null && Calls.isAway(error))) {
-      presence.unanswered();
-      if (presence.isAway()) {
+    if (error instanceof TimeoutException || (error != null && EngineCallRunner.isAway(error))) {
+      availability.unanswered();
+      if (availability.isAway()) {
         return known.orElseGet(DockerEngine::unknown).away();
       }
     }
@@ -187,52 +187,54 @@ public final class DockerEngine implements Engine {
 
   @Override
   public void whenOfferChanges(Runnable changed) {
-    presence.whenChanged(changed);
+    availability.whenChanged(changed);
   }
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    Handle handle = handles.computeIfAbsent(task.getId(), id -> new Handle());
+    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
     return async(
         () -> {
           // Reject an invalid spec before pulling any image.
-          ContainerRequest.of(task, List.of(), TaskPlaces.of(task));
+          ContainerRequest.of(task, List.of(), TaskNetworkMapper.of(task));
           CompletableFuture<TaskImages> pulled = puller.pull(task);
-          CompletableFuture.anyOf(pulled, handle.cancelled).join();
+          CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
           TaskImages images = pulled.getNow(TaskImages.AS_SPECIFIED);
           List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
           warnings.addAll(networks.warnings(task));
-          TaskFiles.Written written = create(images.applyTo(task), dependencies, handle);
+          TaskFiles.WrittenFiles writtenFiles =
+              create(images.applyTo(task), dependencies, taskHandle);
           String id = need(task);
-          files.relabel(written, id).ifPresent(warnings::add);
+          files.relabel(writtenFiles, id).ifPresent(warnings::add);
           warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
           // The puller has already logged its warnings, once for all tasks.
           warnings.addAll(images.warnings());
-          handle.warnings = List.copyOf(warnings);
+          taskHandle.warnings = List.copyOf(warnings);
           return new Unit(
               ContainerStatus.newBuilder().setContainerId(id).build(), List.of(), warnings);
         });
   }
 
-  private TaskFiles.Written create(Task task, Dependencies dependencies, Handle handle) {
-    handle.lock.lock();
+  private TaskFiles.WrittenFiles create(
+      Task task, Dependencies dependencies, TaskHandle taskHandle) {
+    taskHandle.lock.lock();
     try {
-      if (handle.cancelled.isDone()) {
+      if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
       }
-      TaskFiles.Written written = files.write(task, dependencies);
-      createOrAdopt(task, written.mounts(), handle);
-      return written;
+      TaskFiles.WrittenFiles writtenFiles = files.write(task, dependencies);
+      createOrAdopt(task, writtenFiles.mounts(), taskHandle);
+      return writtenFiles;
     } finally {
-      handle.lock.unlock();
+      taskHandle.lock.unlock();
     }
   }
 
-  private void createOrAdopt(Task task, List<FileMount> mounts, Handle handle) {
+  private void createOrAdopt(Task task, List<FileMount> mounts, TaskHandle taskHandle) {
     try {
-      handle.containerId =
+      taskHandle.containerId =
           networks.joining(task, places -> containers.create(task, mounts, places));
-      handle.fresh = true;
+      taskHandle.fresh = true;
     } catch (ApiException e) {
       // A name conflict can mean that the container was created before a daemon restart.
       Optional<String> earlier = e.status() == 409 ? find(task.getId()) : Optional.empty();
@@ -251,23 +253,24 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> start(Task task) {
-    Handle handle = handles.computeIfAbsent(task.getId(), id -> new Handle());
-    CompletableFuture<Container> settled =
-        async(() -> startNow(task, handle))
+    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
+    CompletableFuture<InspectedContainer> settled =
+        async(() -> startNow(task, taskHandle))
             .thenCompose(id -> watch.until(id, c -> !c.isRunning() || c.isSettled()));
-    return calls.then(settled, container -> started(task, container, handle.warnings));
+    return engineCallRunner.then(
+        settled, inspectedContainer -> started(task, inspectedContainer, taskHandle.warnings));
   }
 
-  private String startNow(Task task, Handle handle) {
-    handle.lock.lock();
+  private String startNow(Task task, TaskHandle taskHandle) {
+    taskHandle.lock.lock();
     try {
-      if (handle.cancelled.isDone()) {
+      if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
       }
       String id = need(task);
       // Never start a container twice, even if the first start request got no response.
-      boolean fresh = handle.fresh;
-      handle.fresh = false;
+      boolean fresh = taskHandle.fresh;
+      taskHandle.fresh = false;
       if (fresh || containers.inspect(id).isNew()) {
         try {
           containers.start(id);
@@ -280,18 +283,18 @@ public final class DockerEngine implements Engine {
       }
       return id;
     } finally {
-      handle.lock.unlock();
+      taskHandle.lock.unlock();
     }
   }
 
-  private Unit started(Task task, Container container, List<String> warnings) {
-    if (container.isUnhealthy()) {
-      Exit exit = Exit.of(containers.end(task, container), UNHEALTHY);
+  private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
+    if (inspectedContainer.isUnhealthy()) {
+      Exit exit = Exit.of(containers.end(task, inspectedContainer), UNHEALTHY);
       throw new EngineException(exit.failure(), exit.unit().container());
     }
-    Unit unit = container.unit(task);
-    if (!container.isRunning() && container.hasHealth()) {
-      Exit exit = container.exit(task);
+    Unit unit = inspectedContainer.unit(task);
+    if (!inspectedContainer.isRunning() && inspectedContainer.hasHealth()) {
+      Exit exit = inspectedContainer.exit(task);
       if (!exit.failure().isEmpty()) {
         throw new EngineException(exit.failure(), unit.container());
       }
@@ -301,61 +304,61 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
-    CompletableFuture<Container> over =
+    CompletableFuture<InspectedContainer> over =
         async(() -> need(task))
             .thenCompose(id -> watch.until(id, c -> !c.isRunning() || c.isUnhealthy()));
-    return calls.then(over, container -> ended(task, container));
+    return engineCallRunner.then(over, inspectedContainer -> ended(task, inspectedContainer));
   }
 
-  private Exit ended(Task task, Container container) {
+  private Exit ended(Task task, InspectedContainer inspectedContainer) {
     Exit exit =
-        container.isRunning()
-            ? Exit.of(containers.end(task, container), UNHEALTHY)
-            : container.exit(task);
+        inspectedContainer.isRunning()
+            ? Exit.of(containers.end(task, inspectedContainer), UNHEALTHY)
+            : inspectedContainer.exit(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
     // cleanup fails, the task's removal repeats it.
-    var _ = CompletableFuture.runAsync(networks::sweep, executor);
+    var _ = CompletableFuture.runAsync(networks::removeUnused, executor);
     return exit;
   }
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
-    handles.computeIfAbsent(task.getId(), id -> new Handle()).cancelled.complete(null);
+    handles.computeIfAbsent(task.getId(), id -> new TaskHandle()).cancelled.complete(null);
     return async(
         () -> {
-          Optional<String> id = findAtRest(task.getId());
+          Optional<String> id = findAfterPendingCalls(task.getId());
           Unit unit = id.isEmpty() ? Unit.NONE : containers.end(task, id.get());
-          networks.sweep();
+          networks.removeUnused();
           return unit;
         });
   }
 
   /** Finds the task's container after any create or start in progress has finished. */
-  private Optional<String> findAtRest(String taskId) {
-    Handle handle = handles.computeIfAbsent(taskId, id -> new Handle());
-    handle.lock.lock();
+  private Optional<String> findAfterPendingCalls(String taskId) {
+    TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
+    taskHandle.lock.lock();
     try {
       return find(taskId);
     } finally {
-      handle.lock.unlock();
+      taskHandle.lock.unlock();
     }
   }
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
-    handles.computeIfAbsent(taskId, id -> new Handle()).cancelled.complete(null);
+    handles.computeIfAbsent(taskId, id -> new TaskHandle()).cancelled.complete(null);
     return async(
         () -> {
-          Handle handle = handles.computeIfAbsent(taskId, id -> new Handle());
-          handle.lock.lock();
+          TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
+          taskHandle.lock.lock();
           try {
             containers.delete(taskId);
             files.remove(taskId);
-            networks.sweep();
+            networks.removeUnused();
           } finally {
-            handle.lock.unlock();
+            taskHandle.lock.unlock();
           }
-          handles.remove(taskId, handle);
+          handles.remove(taskId, taskHandle);
           return null;
         });
   }
@@ -392,9 +395,9 @@ public final class DockerEngine implements Engine {
   }
 
   private Optional<String> find(String taskId) {
-    Handle handle = handles.get(taskId);
-    if (handle != null && !handle.containerId.isEmpty()) {
-      return Optional.of(handle.containerId);
+    TaskHandle taskHandle = handles.get(taskId);
+    if (taskHandle != null && !taskHandle.containerId.isEmpty()) {
+      return Optional.of(taskHandle.containerId);
     }
     return containers.find(taskId);
   }
@@ -406,6 +409,6 @@ public final class DockerEngine implements Engine {
   }
 
   private <T> CompletableFuture<T> async(Supplier<T> call) {
-    return calls.run(call);
+    return engineCallRunner.run(call);
   }
 }

@@ -50,7 +50,7 @@ public final class EngineApi implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
   private final DockerHttpClient client;
-  private final Duration patience;
+  private final Duration callTimeout;
 
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
@@ -63,9 +63,9 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /**
-   * @param patience the timeout for each call
+   * @param callTimeout the timeout for each call
    */
-  public EngineApi(URI engine, Duration patience) {
+  public EngineApi(URI engine, Duration callTimeout) {
     // The client's own response timeouts have no effect on Unix sockets.
     client =
         new ZerodepDockerHttpClient.Builder()
@@ -73,7 +73,7 @@ public final class EngineApi implements AutoCloseable {
             .maxConnections(CONNECTIONS_MAX)
             .connectionTimeout(CONNECT_TIMEOUT)
             .build();
-    this.patience = patience;
+    this.callTimeout = callTimeout;
   }
 
   public JsonNode get(String path) {
@@ -126,7 +126,7 @@ public final class EngineApi implements AutoCloseable {
   /** Opens a streaming GET. The call timeout applies only until the response begins. */
   public Followed follow(String path) {
     Response response = within(() -> stream("GET", path, Map.of()), EngineApi::closeUnwanted);
-    return new Followed(new BodyStream(response), response);
+    return new Followed(new ResponseBodyStream(response), response);
   }
 
   public JsonNode post(String path, JsonNode body) {
@@ -139,7 +139,7 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /** Sends a POST without a body and without a timeout. */
-  JsonNode postSlowly(String path) {
+  JsonNode postWithoutTimeout(String path) {
     return reply(request("POST", path).build());
   }
 
@@ -190,11 +190,11 @@ public final class EngineApi implements AutoCloseable {
               }
             });
     try {
-      return result.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      return result.get(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw ApiException.unanswered(
           "the engine cannot be reached",
-          "Docker Engine did not answer within " + patience.toMillis() + " ms");
+          "Docker Engine did not answer within " + callTimeout.toMillis() + " ms");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ApiException.unanswered(

@@ -81,15 +81,15 @@ final class EventStream implements AutoCloseable {
 
   private void read(Response events) throws IOException {
     try (MappingIterator<JsonNode> iterator =
-        EngineApi.JSON.readerFor(JsonNode.class).readValues(new BodyStream(events))) {
+        EngineApi.JSON.readerFor(JsonNode.class).readValues(new ResponseBodyStream(events))) {
       while (!closed && iterator.hasNextValue()) {
-        told(iterator.nextValue());
+        deliver(iterator.nextValue());
       }
     }
   }
 
   /** Delivers one event. A handler's exception is logged, so that later events still arrive. */
-  private void told(JsonNode what) {
+  private void deliver(JsonNode what) {
     try {
       event.accept(what);
     } catch (RuntimeException e) {

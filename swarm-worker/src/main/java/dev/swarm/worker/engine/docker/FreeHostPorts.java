@@ -23,7 +23,7 @@ final class FreeHostPorts {
 
   /** The task with a number for each host-mode port that the engine would leave without one. */
   Task assign(Task task) {
-    if (!Ports.isOnIngress(task)) {
+    if (!PortBindings.isOnIngress(task)) {
       return task;
     }
     Task.Builder assigned = task.toBuilder();

@@ -77,7 +77,7 @@ final class ImageDownloads {
         registryAuth.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, registryAuth);
     try (Response response = api.stream("POST", path(image), headers);
         MappingIterator<JsonNode> messages =
-            EngineApi.JSON.readerFor(JsonNode.class).readValues(new BodyStream(response))) {
+            EngineApi.JSON.readerFor(JsonNode.class).readValues(new ResponseBodyStream(response))) {
       while (messages.hasNextValue()) {
         JsonNode message = messages.nextValue();
         String error = error(message);

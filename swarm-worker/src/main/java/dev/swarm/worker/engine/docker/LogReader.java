@@ -45,17 +45,18 @@ final class LogReader {
   /**
    * Streams the log. Requests attributes only if configured, because not every engine sends them.
    */
-  void read(Container container, LogOptions options) {
-    boolean attributes = container.logsAttributes();
-    try (Response open = api.stream("GET", path(container.id(), attributes, options), Map.of())) {
+  void read(InspectedContainer inspectedContainer, LogOptions options) {
+    boolean attributes = inspectedContainer.logsAttributes();
+    try (Response open =
+        api.stream("GET", path(inspectedContainer.id(), attributes, options), Map.of())) {
       response = open;
       if (permits.isCancelled()) {
         return;
       }
-      InputStream body = new BufferedInputStream(new BodyStream(open));
+      InputStream body = new BufferedInputStream(new ResponseBodyStream(open));
       hasAttributes = attributes;
       // With a TTY, the output is one raw stream without frames.
-      if (container.hasTty()) {
+      if (inspectedContainer.hasTty()) {
         readLines(body);
       } else {
         readFrames(body);

@@ -56,9 +56,9 @@ final class NodeNetworks {
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private final ReentrantLock making = new ReentrantLock();
   // By task ID: the local names of networks reserved for a container that is not connected yet.
-  private final ConcurrentHashMap<String, Set<String>> promised = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, Set<String>> reserved = new ConcurrentHashMap<>();
   // Whether networks may exist. Initially true, because an earlier daemon run may have left some.
-  private volatile boolean any = true;
+  private volatile boolean mayHaveNetworks = true;
   // This version never creates a legacy bridge, so the check ends once there is none.
   private volatile boolean mayHaveLegacyBridges = true;
 
@@ -87,15 +87,16 @@ final class NodeNetworks {
   }
 
   /**
-   * Creates the task's missing networks, and keeps them until {@link #fulfilled} even if unused.
+   * Creates the task's missing networks, and keeps them until {@link #endReservation} even if
+   * unused.
    *
    * @return the task's first attachment
    */
-  ContainerNetwork promise(Task task) {
+  ContainerNetwork reserve(Task task) {
     return joining(
         task,
         places -> {
-          promised.put(
+          reserved.put(
               task.getId(),
               places.stream().map(ContainerNetwork::network).collect(Collectors.toSet()));
           return places.getFirst();
@@ -103,12 +104,12 @@ final class NodeNetworks {
   }
 
   /** Ends the task's reservation, because its container has connected or never will. */
-  void fulfilled(String taskId) {
-    promised.remove(taskId);
+  void endReservation(String taskId) {
+    reserved.remove(taskId);
   }
 
   /** Returns the task's attachments like {@link #joining}, but without creating networks. */
-  List<ContainerNetwork> places(Task task) {
+  List<ContainerNetwork> attachments(Task task) {
     return resolve(
         task,
         network ->
@@ -117,7 +118,7 @@ final class NodeNetworks {
 
   private boolean needsFirstName(Network network, Task task) {
     return network.getSpec().getIngress()
-        && !TaskPlaces.withOwnGateway(task).isEmpty()
+        && !TaskNetworkMapper.withOwnGateway(task).isEmpty()
         && engineVersion() < GATEWAY_PRIORITY_SINCE;
   }
 
@@ -132,8 +133,8 @@ final class NodeNetworks {
       Network network = attachment.getNetwork();
       String name = network.getSpec().getAnnotations().getName();
       if (network.getSpec().getIpv6Enabled()
-          && Ports.isOnIngress(task)
-          && TaskPlaces.withOwnGateway(task).contains(network)
+          && PortBindings.isOnIngress(task)
+          && TaskNetworkMapper.withOwnGateway(task).contains(network)
           && engineVersion() < GATEWAY_PRIORITY_SINCE) {
         warnings.add(
             ("published ports do not reach this task: before version %d, Docker Engine takes the"
@@ -178,7 +179,7 @@ final class NodeNetworks {
   private List<ContainerNetwork> resolve(Task task, Function<Network, String> nameHere) {
     List<ContainerNetwork> places = new ArrayList<>();
     List<String> nameservers = task.getSpec().getContainer().getDnsConfig().getNameserversList();
-    for (ContainerNetwork place : TaskPlaces.of(task)) {
+    for (ContainerNetwork place : TaskNetworkMapper.of(task)) {
       if (place.predefined()) {
         places.add(place);
       } else {
@@ -207,7 +208,8 @@ final class NodeNetworks {
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     making.lock();
     try {
-      return existing(network, sortsFirst).orElseGet(() -> make(network, free(name, network)));
+      return existing(network, sortsFirst)
+          .orElseGet(() -> make(network, unusedName(name, network)));
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         throw e;
@@ -220,7 +222,7 @@ final class NodeNetworks {
   }
 
   /** Appends the network's ID if the name is taken, because engines reject ambiguous names. */
-  private String free(String name, Network network) {
+  private String unusedName(String name, Network network) {
     for (JsonNode other : find("name", name)) {
       if (name(other).equals(name)) {
         return name + "-" + network.getId();
@@ -230,7 +232,7 @@ final class NodeNetworks {
   }
 
   private String make(Network network, String name) {
-    any = true;
+    mayHaveNetworks = true;
     api.post("/networks/create", request(network, name));
     return name;
   }
@@ -306,8 +308,8 @@ final class NodeNetworks {
   }
 
   /** Removes this node's networks that no container uses and no task has reserved. */
-  void sweep() {
-    if (!any) {
+  void removeUnused() {
+    if (!mayHaveNetworks) {
       return;
     }
     Lock lock = use.writeLock();
@@ -317,7 +319,7 @@ final class NodeNetworks {
       for (JsonNode bridge : find("label", NODE + nodeId.get())) {
         left |= isUsed(bridge) || !remove(bridge.path("Id").asText());
       }
-      any = left;
+      mayHaveNetworks = left;
     } finally {
       lock.unlock();
     }
@@ -335,7 +337,7 @@ final class NodeNetworks {
     }
     List<JsonNode> bridges = legacyBridges();
     if (!bridges.stream().allMatch(this::isUsed)) {
-      sweep();
+      removeUnused();
       bridges = legacyBridges();
     }
     if (bridges.isEmpty()) {
@@ -359,7 +361,7 @@ final class NodeNetworks {
 
   /** Returns whether a network is reserved or in use. Exited task containers do not count. */
   private boolean isUsed(JsonNode bridge) {
-    if (promised.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
+    if (reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
       return true;
     }
     for (JsonNode container : containers(name(bridge))) {

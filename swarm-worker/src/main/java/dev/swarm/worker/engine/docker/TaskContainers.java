@@ -55,9 +55,9 @@ final class TaskContainers {
     if (further.isEmpty()) {
       return;
     }
-    Container container = inspect(containerId);
+    InspectedContainer inspectedContainer = inspect(containerId);
     for (ContainerNetwork place : further) {
-      if (!container.isOn(place.network())) {
+      if (!inspectedContainer.isOn(place.network())) {
         ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
         body.set("EndpointConfig", dns.endpoint(task, containerId, place));
         api.post("/networks/" + EngineApi.escape(place.network()) + "/connect", body);
@@ -69,8 +69,8 @@ final class TaskContainers {
     api.post("/containers/" + containerId + "/start", EngineApi.JSON.createObjectNode());
   }
 
-  Container inspect(String containerId) {
-    return new Container(api.get("/containers/" + containerId + "/json"));
+  InspectedContainer inspect(String containerId) {
+    return new InspectedContainer(api.get("/containers/" + containerId + "/json"));
   }
 
   /** The id of a task's container. */
@@ -107,17 +107,18 @@ final class TaskContainers {
   }
 
   /** Stops a container with the task's grace period, and returns its final status. */
-  Unit end(Task task, Container container) {
-    if (container.isRunning()) {
+  Unit end(Task task, InspectedContainer inspectedContainer) {
+    if (inspectedContainer.isRunning()) {
       try {
-        api.postSlowly("/containers/" + container.id() + "/stop?t=" + graceSeconds(task));
+        api.postWithoutTimeout(
+            "/containers/" + inspectedContainer.id() + "/stop?t=" + graceSeconds(task));
       } catch (ApiException e) {
         if (e.status() != 304 && e.status() != 404) {
           throw e;
         }
       }
     }
-    return inspect(container.id()).unit(task);
+    return inspect(inspectedContainer.id()).unit(task);
   }
 
   private static long graceSeconds(Task task) {

@@ -33,7 +33,7 @@ record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
   /**
    * @param selinux whether the files need the label of the container that mounts them
    */
-  record Written(List<FileMount> mounts, boolean selinux) {}
+  record WrittenFiles(List<FileMount> mounts, boolean selinux) {}
 
   TaskFiles(EngineApi api, SecretFiles secrets) {
     this(
@@ -42,15 +42,16 @@ record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
         new ExternalCommand("chcon", Map.of("PATH", "/usr/bin:/bin"), Duration.ofSeconds(10)));
   }
 
-  Written write(Task task, Dependencies dependencies) {
+  WrittenFiles write(Task task, Dependencies dependencies) {
     ContainerSpec spec = task.getSpec().getContainer();
     if (spec.getSecretsCount() == 0 && spec.getConfigsCount() == 0) {
-      return new Written(List.of(), false);
+      return new WrittenFiles(List.of(), false);
     }
     // Not cached: the engine may have been restarted with other settings.
     JsonNode info = api.get("/info");
     List<FileMount> mounts = secrets.write(task, dependencies, rootIds(info));
-    return new Written(mounts, !mounts.isEmpty() && EngineInfo.hasSecurityOption(info, "selinux"));
+    return new WrittenFiles(
+        mounts, !mounts.isEmpty() && EngineInfo.hasSecurityOption(info, "selinux"));
   }
 
   private static RootIds rootIds(JsonNode info) {
@@ -74,7 +75,7 @@ record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
    *
    * @return a warning if that failed
    */
-  Optional<String> relabel(Written files, String containerId) {
+  Optional<String> relabel(WrittenFiles files, String containerId) {
     String label =
         files.selinux()
             ? api.get("/containers/" + containerId + "/json").path("MountLabel").asText("")

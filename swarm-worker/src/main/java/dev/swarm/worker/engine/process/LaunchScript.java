@@ -15,7 +15,7 @@ final class LaunchScript {
    * Variables that some shells treat as read-only or overwrite. They are set through {@code env},
    * so they are briefly visible on its command line.
    */
-  private static final Pattern SHELLS_OWN =
+  private static final Pattern SHELL_RESERVED =
       Pattern.compile(
           "_|[EP]?[UGP]ID|BASH.*|COMP_.*|DIRSTACK|EPOCH.*|ERRNO|FUNCNAME|GROUPS|HISTCMD|KSH.*|LINENO"
               + "|OPTIND|PIPESTATUS|S?RANDOM|SECONDS|SHELLOPTS|SHLVL|USER_ID");
@@ -38,7 +38,7 @@ final class LaunchScript {
     List<String> plain = new ArrayList<>();
     List<String> shellsOwn = new ArrayList<>();
     for (String variable : environment) {
-      boolean special = byEnv && SHELLS_OWN.matcher(name(variable)).matches();
+      boolean special = byEnv && SHELL_RESERVED.matcher(name(variable)).matches();
       (special ? shellsOwn : plain).add(variable);
     }
     List<String> lines = new ArrayList<>();
@@ -74,7 +74,7 @@ final class LaunchScript {
    * Returns a script that exits with {@link #NO_ENTRY} if its user cannot enter {@code directory},
    * or with {@link #NO_PROGRAM} if its user cannot execute {@code program}.
    */
-  static String trial(String directory, String program) {
+  static String accessCheck(String directory, String program) {
     return "{ cd %s || exit %d; [ -x %s ] || exit %d; exit 0; }\n"
         .formatted(quoted(directory), NO_ENTRY, quoted(program), NO_PROGRAM);
   }

@@ -62,12 +62,12 @@ public final class ProcessEngine implements Engine {
   ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
     this.settings = settings;
     this.host = ProcessHost.open(settings, clock, hierarchies);
-    executor.execute(this::tendForever);
+    executor.execute(this::runMaintenanceLoop);
   }
 
   @Override
   public boolean runs(TaskSpec spec) {
-    return spec.hasGeneric() && spec.getGeneric().getKind().equals(Program.KIND);
+    return spec.hasGeneric() && spec.getGeneric().getKind().equals(ProcessCommand.KIND);
   }
 
   @Override
@@ -81,7 +81,7 @@ public final class ProcessEngine implements Engine {
                 .addPlugins(
                     PluginDescription.newBuilder()
                         .setType(EngineOffer.RUNTIME)
-                        .setName(Program.KIND))
+                        .setName(ProcessCommand.KIND))
                 .build()));
   }
 
@@ -108,7 +108,7 @@ public final class ProcessEngine implements Engine {
   @Override
   public CompletionStage<Exit> await(Task task) {
     TaskProcess process = process(task.getId());
-    Optional<LiveProcess> shim = process.directory().shim();
+    Optional<ProcessIdentity> shim = process.directory().shim();
     if (shim.isEmpty()) {
       return CompletableFuture.failedFuture(
           new EngineException("the task's process no longer exists"));
@@ -205,10 +205,10 @@ public final class ProcessEngine implements Engine {
   public void close() {
     closed = true;
     executor.shutdownNow();
-    host.tidy();
+    host.removeUnusedCgroup();
   }
 
-  private void tendForever() {
+  private void runMaintenanceLoop() {
     while (!closed) {
       boolean busy = false;
       for (TaskProcess process : processes.values()) {
@@ -244,8 +244,8 @@ public final class ProcessEngine implements Engine {
                 new ProcessLog(directory, settings.logBytesMax(), host.clock()::now)));
   }
 
-  private Program program(Task task) {
-    return Program.of(task, settings.users());
+  private ProcessCommand program(Task task) {
+    return ProcessCommand.of(task, settings.users());
   }
 
   private static Unit unit(Task task, TaskDirectory directory) {
@@ -262,27 +262,27 @@ public final class ProcessEngine implements Engine {
     return new Unit(status.build(), ports);
   }
 
-  private interface Work<T> {
+  private interface ProcessOperation<T> {
     T on(TaskProcess process) throws IOException, InterruptedException;
   }
 
   /** Immediately prevents further starts of the task, then runs {@code work} under its lock. */
-  private <T> CompletionStage<T> cancelled(String taskId, Work<T> work) {
+  private <T> CompletionStage<T> cancelled(String taskId, ProcessOperation<T> processOperation) {
     try {
       process(taskId).cancel();
     } catch (EngineException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return locked(taskId, work);
+    return locked(taskId, processOperation);
   }
 
-  private <T> CompletionStage<T> locked(String taskId, Work<T> work) {
+  private <T> CompletionStage<T> locked(String taskId, ProcessOperation<T> processOperation) {
     return CompletableFuture.supplyAsync(
         () -> {
           TaskProcess process = process(taskId);
           process.lock().lock();
           try {
-            return work.on(process);
+            return processOperation.on(process);
           } catch (IOException e) {
             throw new EngineException(String.valueOf(e.getMessage()), e);
           } catch (InterruptedException e) {

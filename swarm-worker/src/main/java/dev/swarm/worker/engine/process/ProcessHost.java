@@ -24,9 +24,9 @@ record ProcessHost(
     ProcessSettings settings,
     Clock clock,
     Supervisor supervisor,
-    TaskGroups groups,
+    TaskCgroups groups,
     UserPool users,
-    Remains remains) {
+    LeftoverProcessKiller leftoverKiller) {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessHost.class);
 
   /**
@@ -50,7 +50,7 @@ record ProcessHost(
         settings.directory(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
     if (settings.users() instanceof TaskUsers.Range) {
-      closedAbove(settings.directory())
+      inaccessibleAncestor(settings.directory())
           .ifPresent(
               closed ->
                   LOG.warn(
@@ -66,11 +66,11 @@ record ProcessHost(
         supervisor,
         groups(settings, supervisor, hierarchies),
         new UserPool(settings.directory(), settings.users(), HostUsers::all),
-        new Remains(settings.users(), supervisor));
+        new LeftoverProcessKiller(settings.users(), supervisor));
   }
 
   /** Returns {@code directory} or its nearest ancestor that other users cannot traverse, if any. */
-  static Optional<Path> closedAbove(Path directory) throws IOException {
+  static Optional<Path> inaccessibleAncestor(Path directory) throws IOException {
     for (Path at = directory.toAbsolutePath(); at != null; at = at.getParent()) {
       if (!Files.getPosixFilePermissions(at).contains(PosixFilePermission.OTHERS_EXECUTE)) {
         return Optional.of(at);
@@ -79,11 +79,11 @@ record ProcessHost(
     return Optional.empty();
   }
 
-  private static TaskGroups groups(
+  private static TaskCgroups groups(
       ProcessSettings settings, Supervisor supervisor, List<Path> hierarchies) {
     try {
-      TaskGroups groups =
-          TaskGroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
+      TaskCgroups groups =
+          TaskCgroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
             "cannot create cgroups on this node: a task's child process that starts its own session"
@@ -119,7 +119,7 @@ record ProcessHost(
   /**
    * Creates a task's directory and cgroup and assigns its user. Synchronized to keep UIDs unique.
    */
-  synchronized void furnish(TaskDirectory directory) throws IOException {
+  synchronized void provision(TaskDirectory directory) throws IOException {
     Optional<TaskUser> user = directory.user();
     directory.create(
         user.isPresent() ? user : users.take(),
@@ -127,7 +127,7 @@ record ProcessHost(
   }
 
   /** Removes the node's cgroup if it is unused. Synchronized against the creation of a task. */
-  synchronized void tidy() {
+  synchronized void removeUnusedCgroup() {
     groups.removeIfUnused();
   }
 

@@ -30,15 +30,15 @@ final class ProcessLog {
   private final Path directory;
   private final long generationBytesMax;
   private final Supplier<Instant> now;
-  private final Stream out;
-  private final Stream err;
+  private final LineSplitter out;
+  private final LineSplitter err;
 
   ProcessLog(TaskDirectory task, long bytesMax, Supplier<Instant> now) {
     this.directory = task.path();
     this.generationBytesMax = bytesMax / 2;
     this.now = now;
-    this.out = new Stream(new Segments(task, false), 'o');
-    this.err = new Stream(new Segments(task, true), 'e');
+    this.out = new LineSplitter(new OutputSegmentReader(task, false), 'o');
+    this.err = new LineSplitter(new OutputSegmentReader(task, true), 'e');
   }
 
   Path newest() {
@@ -82,13 +82,13 @@ final class ProcessLog {
   }
 
   /** Splits the process's stdout or stderr into log records. */
-  private final class Stream {
-    private final Segments segments;
+  private final class LineSplitter {
+    private final OutputSegmentReader outputSegmentReader;
     private final char letter;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
-    Stream(Segments segments, char letter) {
-      this.segments = segments;
+    LineSplitter(OutputSegmentReader outputSegmentReader, char letter) {
+      this.outputSegmentReader = outputSegmentReader;
       this.letter = letter;
     }
 
@@ -97,20 +97,20 @@ final class ProcessLog {
       ByteArrayOutputStream records = new ByteArrayOutputStream();
       boolean more = true;
       while (more && records.size() < RECORD_BYTES_MAX) {
-        Segments.Part part = segments.next();
-        more = !part.isEmpty();
-        if (part.gap()) {
+        OutputSegmentReader.Chunk chunk = outputSegmentReader.next();
+        more = !chunk.isEmpty();
+        if (chunk.gap()) {
           line.reset();
           line.writeBytes(
               "(some output is lost: the task wrote faster than the swarm daemon could read, or while the daemon was down)"
                   .getBytes(StandardCharsets.US_ASCII));
           record(records, head);
         }
-        split(part.bytes().toByteArray(), records, head);
+        split(chunk.bytes().toByteArray(), records, head);
       }
       append(records.toByteArray());
       // After a daemon restart, an incomplete line is read again.
-      segments.done(line.size());
+      outputSegmentReader.done(line.size());
       return more;
     }
 
@@ -119,7 +119,7 @@ final class ProcessLog {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         record(records, (now.get() + " " + letter + " ").getBytes(StandardCharsets.US_ASCII));
         append(records.toByteArray());
-        segments.done(0);
+        outputSegmentReader.done(0);
       }
     }
 

@@ -28,22 +28,22 @@ final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
   /** The timeout for checking a path, which may be on a hung network mount. */
-  private static final Duration LOOK_MAX = Duration.ofSeconds(10);
+  private static final Duration PATH_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   static final int SEGMENT_BYTES_MAX = 512 << 10;
   private static final int READ_BYTES = 4096;
   // How many sleeps the supervisor waits for a segment to be read before discarding it.
-  private static final String PATIENCE = "100";
+  private static final String SEGMENT_WAIT_POLLS = "100";
   private static final String NAP_SECONDS = "0.02";
 
-  private static final String BORN =
+  private static final String PRINT_IDENTITY =
       "{ echo $$; read -r b </proc/sys/kernel/random/boot_id; echo \"$b\";"
           + " read -r s </proc/$$/stat; echo \"$s\"; } 2>/dev/null";
   // $1 is the task's directory, $2 its cgroup.procs file, and the rest the command to exec.
   private static final String CHILD =
       "d=$1; [ -z \"$2\" ] || echo $$ >\"$2\" || exit 125; shift 2; "
           + resetOomScore("/proc/$$/oom_score_adj")
-          + BORN
+          + PRINT_IDENTITY
           + " >\"$d/child.tmp\"; @mv@ \"$d/child.tmp\" \"$d/child\" || exit 125; exec \"$@\"";
   // Copies standard input to segments named after $1. At most two exist: the writer waits for the
   // older one to be read, which applies back-pressure to the task.
@@ -54,7 +54,7 @@ final class Supervisor {
           + SEGMENT_BYTES_MAX / READ_BYTES
           + " >\"$d/$1.$n\" 2>/dev/null; [ -s \"$d/$1.$n\" ] || break; n=$((n+1)); i=0;"
           + " while [ -e \"$d/$1.$((n-2))\" ] && [ $i -lt "
-          + PATIENCE
+          + SEGMENT_WAIT_POLLS
           + " ]; do @sleep@ "
           + NAP_SECONDS
           + "; i=$((i+1)); done; @rm@ -f \"$d/$1.$((n-2))\"; done; @rm@ -f \"$d/$1.$n\"; }; ";
@@ -62,7 +62,7 @@ final class Supervisor {
   // Unlike an ignored signal, a trap with a command is reset in child processes.
   private static final String SHIM =
       "umask 077; trap : HUP INT TERM; d=$1; [ -z \"$2\" ] || echo $$ >\"$2\"; "
-          + BORN
+          + PRINT_IDENTITY
           + " >\"$d/shim.tmp\"; @mv@ \"$d/shim.tmp\" \"$d/shim\"; "
           + KEEP
           + "@mkfifo@ \"$d/out\" \"$d/err\" || exit 125;"
@@ -125,12 +125,12 @@ final class Supervisor {
    * Returns the command line that resets signals, creates a session, runs the supervisor, switches
    * user and starts a shell that reads the launch script.
    */
-  List<String> commandLine(TaskDirectory directory, TaskGroups groups) {
+  List<String> commandLine(TaskDirectory directory, TaskCgroups groups) {
     List<String> line = new ArrayList<>(defaults);
     line.addAll(List.of(programs.setsid().toString(), programs.sh().toString(), "-c", shim));
     line.addAll(List.of("swarm-task", directory.path().toString()));
-    line.add(groups.supervisors().map(TaskGroups::members).map(Path::toString).orElse(""));
-    line.add(directory.group().map(TaskGroups::members).map(Path::toString).orElse(""));
+    line.add(groups.supervisors().map(TaskCgroups::members).map(Path::toString).orElse(""));
+    line.add(directory.group().map(TaskCgroups::members).map(Path::toString).orElse(""));
     line.add(child);
     line.addAll(as(directory.user()));
     line.add(programs.sh().toString());
@@ -151,16 +151,17 @@ final class Supervisor {
         .orElseGet(List::of);
   }
 
-  void start(Task task, Program program, TaskDirectory directory, TaskGroups groups)
+  void start(Task task, ProcessCommand processCommand, TaskDirectory directory, TaskCgroups groups)
       throws IOException {
     // If the shell exits early, the task's exit code and log give the reason.
-    var _ = told(commandLine(directory, groups), script(task, program, directory));
+    var _ =
+        startWithScript(commandLine(directory, groups), script(task, processCommand, directory));
   }
 
   /**
    * Starts a command line that ends in a shell, and writes {@code script} to its standard input.
    */
-  private static Process told(List<String> line, String script) throws IOException {
+  private static Process startWithScript(List<String> line, String script) throws IOException {
     Process process = bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = process.getOutputStream()) {
       input.write(script.getBytes(StandardCharsets.UTF_8));
@@ -175,13 +176,17 @@ final class Supervisor {
    * Returns an error if the task's user cannot enter the working directory or execute the program.
    * Without this check, the task would just exit with code 126.
    */
-  Optional<String> obstacle(Program program, TaskDirectory directory)
+  Optional<String> accessError(ProcessCommand processCommand, TaskDirectory directory)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(as(directory.user()));
     line.add(programs.sh().toString());
-    String work = work(program, directory);
-    String file = program.command().getFirst();
-    int code = exitCode(told(line, LaunchScript.trial(work, file)), work + " or " + file, LOOK_MAX);
+    String work = work(processCommand, directory);
+    String file = processCommand.command().getFirst();
+    int code =
+        exitCode(
+            startWithScript(line, LaunchScript.accessCheck(work, file)),
+            work + " or " + file,
+            PATH_CHECK_TIMEOUT);
     String who =
         directory.user().map(user -> "user " + user.uid()).orElse("the user of this daemon");
     return switch (code) {
@@ -198,7 +203,7 @@ final class Supervisor {
   /** Checks for a directory in a child process, because a hung mount would block the caller. */
   boolean isDirectory(String path) throws IOException, InterruptedException {
     List<String> line = List.of(programs.sh().toString(), "-c", "[ -d \"$1\" ]", "swarm", path);
-    return exitCode(bare(line).start(), path, LOOK_MAX) == 0;
+    return exitCode(bare(line).start(), path, PATH_CHECK_TIMEOUT) == 0;
   }
 
   /**
@@ -217,20 +222,22 @@ final class Supervisor {
     return look.exitValue();
   }
 
-  private static String work(Program program, TaskDirectory directory) {
-    return program.directory().isEmpty() ? directory.work().toString() : program.directory();
+  private static String work(ProcessCommand processCommand, TaskDirectory directory) {
+    return processCommand.directory().isEmpty()
+        ? directory.work().toString()
+        : processCommand.directory();
   }
 
-  private String script(Task task, Program program, TaskDirectory directory) {
-    String work = work(program, directory);
+  private String script(Task task, ProcessCommand processCommand, TaskDirectory directory) {
+    String work = work(processCommand, directory);
     List<String> environment = new ArrayList<>();
-    environment.add("PATH=" + Program.PATH);
+    environment.add("PATH=" + ProcessCommand.PATH);
     environment.add("HOME=" + work);
-    environment.addAll(program.environment());
+    environment.addAll(processCommand.environment());
     environment.add("SWARM_TASK_ID=" + task.getId());
     environment.add("SWARM_TASK_NAME=" + TaskContext.nameOf(task));
     environment.add("SWARM_NODE_ID=" + task.getNodeId());
-    return LaunchScript.of(programs.env(), program.command(), work, environment);
+    return LaunchScript.of(programs.env(), processCommand.command(), work, environment);
   }
 
   /** Sends a signal to a process, or to the group led by {@code -target}. */

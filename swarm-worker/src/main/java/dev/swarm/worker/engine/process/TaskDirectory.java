@@ -110,13 +110,13 @@ record TaskDirectory(Path path) {
   }
 
   /** Returns the supervisor process, alive or not, or empty if none was started. */
-  Optional<LiveProcess> shim() {
-    return LiveProcess.read(path.resolve("shim"));
+  Optional<ProcessIdentity> shim() {
+    return ProcessIdentity.read(path.resolve("shim"));
   }
 
   /** The task's own process. */
-  Optional<LiveProcess> child() {
-    return LiveProcess.read(path.resolve("child"));
+  Optional<ProcessIdentity> child() {
+    return ProcessIdentity.read(path.resolve("child"));
   }
 
   /** The exit code, once there is one. */

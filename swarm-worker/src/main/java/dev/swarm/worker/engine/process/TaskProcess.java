@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskProcess {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProcess.class);
-  private static final Duration BIRTH_MAX = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration KILL_MAX = Duration.ofSeconds(10);
   private static final Duration FLUSH_MAX = Duration.ofSeconds(5);
   private static final int KILLED = 137;
@@ -27,7 +27,7 @@ final class TaskProcess {
   private final ProcessHost host;
   private final TaskDirectory directory;
   private final ProcessLog log;
-  private final Sweeps sweeps = new Sweeps();
+  private final CleanupSchedule cleanupSchedule = new CleanupSchedule();
   private volatile boolean cancelled;
   private volatile boolean finished;
 
@@ -60,34 +60,35 @@ final class TaskProcess {
     }
   }
 
-  void prepare(Program program) throws IOException, InterruptedException {
+  void prepare(ProcessCommand processCommand) throws IOException, InterruptedException {
     refuseIfCancelled();
-    if (!program.directory().isEmpty() && !host.supervisor().isDirectory(program.directory())) {
+    if (!processCommand.directory().isEmpty()
+        && !host.supervisor().isDirectory(processCommand.directory())) {
       throw new EngineException(
           "cannot use the task's working directory: no such directory on this node: "
-              + program.directory());
+              + processCommand.directory());
     }
-    host.furnish(directory);
+    host.provision(directory);
   }
 
-  void start(Task task, Program program) throws IOException, InterruptedException {
+  void start(Task task, ProcessCommand processCommand) throws IOException, InterruptedException {
     refuseIfCancelled();
     if (directory.shim().isEmpty()) {
       host.requireUser(directory);
-      Optional<String> obstacle = host.supervisor().obstacle(program, directory);
+      Optional<String> obstacle = host.supervisor().accessError(processCommand, directory);
       if (obstacle.isPresent()) {
         throw new EngineException(obstacle.get());
       }
-      host.supervisor().start(task, program, directory, host.groups());
-      awaitBirth();
+      host.supervisor().start(task, processCommand, directory, host.groups());
+      awaitStart();
     }
   }
 
   /** Waits until the supervisor has recorded the child's PID or exit code. */
-  private void awaitBirth() throws InterruptedException {
+  private void awaitStart() throws InterruptedException {
     long start = host.clock().nanoTime();
     while (directory.child().isEmpty() && directory.exitCode().isEmpty()) {
-      if (host.clock().nanoTime() - start > BIRTH_MAX.toNanos()) {
+      if (host.clock().nanoTime() - start > START_TIMEOUT.toNanos()) {
         throw new EngineException("the task's process did not start");
       }
       Thread.sleep(5);
@@ -101,7 +102,9 @@ final class TaskProcess {
 
   /** Returns whether the process has exited and the caller must now call {@link #sweep}. */
   boolean beginSweep() {
-    return !finished && directory.exitCode().isPresent() && sweeps.begin(host.clock().nanoTime());
+    return !finished
+        && directory.exitCode().isPresent()
+        && cleanupSchedule.begin(host.clock().nanoTime());
   }
 
   /**
@@ -110,10 +113,10 @@ final class TaskProcess {
    */
   void sweep() {
     try {
-      host.remains().end(directory);
-      dismiss();
+      host.leftoverKiller().end(directory);
+      killStuckSupervisor();
     } catch (IOException e) {
-      if (sweeps.failed(host.clock().nanoTime())) {
+      if (cleanupSchedule.failed(host.clock().nanoTime())) {
         LOG.warn(
             "cannot clean up the processes left behind by the task in directory {}, retrying: {}",
             directory,
@@ -125,8 +128,8 @@ final class TaskProcess {
   }
 
   /** Kills the supervisor of an exited task if an unknown process keeps its streams open. */
-  private void dismiss() throws IOException, InterruptedException {
-    Optional<LiveProcess> shim = directory.shim().filter(LiveProcess::isAlive);
+  private void killStuckSupervisor() throws IOException, InterruptedException {
+    Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
     if (shim.isPresent() && !gone(shim.get(), FLUSH_MAX) && directory.exitCode().isPresent()) {
       host.supervisor().signal("KILL", -shim.get().pid());
     }
@@ -138,7 +141,7 @@ final class TaskProcess {
    * @return an error if no exit code was recorded, otherwise an empty string
    */
   String settle() throws IOException, InterruptedException {
-    host.remains().end(directory);
+    host.leftoverKiller().end(directory);
     finish();
     if (directory.exitCode().isPresent()) {
       return "";
@@ -153,28 +156,29 @@ final class TaskProcess {
     finished = true;
   }
 
-  void stop(Program program) throws IOException, InterruptedException {
+  void stop(ProcessCommand processCommand) throws IOException, InterruptedException {
     if (directory.exists()) {
-      end(program.signal(), program.grace());
+      end(processCommand.signal(), processCommand.grace());
       finish();
     }
   }
 
   private void end(String signal, Duration grace) throws IOException, InterruptedException {
-    Optional<LiveProcess> shim = directory.shim().filter(LiveProcess::isAlive);
-    Optional<LiveProcess> child = directory.child().filter(LiveProcess::isAlive);
+    Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
+    Optional<ProcessIdentity> child = directory.child().filter(ProcessIdentity::isAlive);
     if (shim.isPresent() && child.isPresent()) {
       host.supervisor().signal(signal, child.get().pid());
       gone(shim.get(), grace);
     }
-    host.remains().end(directory);
-    dismiss();
+    host.leftoverKiller().end(directory);
+    killStuckSupervisor();
     if (shim.isPresent() && !gone(shim.get(), KILL_MAX)) {
       throw new EngineException("the task's process did not exit after being killed");
     }
   }
 
-  private static boolean gone(LiveProcess process, Duration within) throws InterruptedException {
+  private static boolean gone(ProcessIdentity process, Duration within)
+      throws InterruptedException {
     try {
       process.gone().get(within.toNanos(), TimeUnit.NANOSECONDS);
       return true;
@@ -192,10 +196,10 @@ final class TaskProcess {
     end("KILL", KILL_MAX);
     finished = true;
     if (directory.group().isPresent()) {
-      TaskGroups.remove(directory.group().get());
+      TaskCgroups.remove(directory.group().get());
     }
     directory.delete();
-    host.tidy();
+    host.removeUnusedCgroup();
   }
 
   /** Returns whether the task has ended and all its output is in the log. */
@@ -203,7 +207,7 @@ final class TaskProcess {
     if (finished || !directory.exists()) {
       return true;
     }
-    Optional<LiveProcess> shim = directory.shim();
+    Optional<ProcessIdentity> shim = directory.shim();
     if (shim.isEmpty() || shim.get().isAlive()) {
       return false;
     }

@@ -18,20 +18,20 @@ import java.util.Set;
 final class UserPool {
   private final Path directory;
   private final TaskUsers users;
-  private final Residue residue;
+  private final UsedUidFinder usedUidFinder;
 
   /** Finds the UIDs that still own processes or files on this host. */
-  interface Residue {
+  interface UsedUidFinder {
     Set<Integer> find() throws IOException;
   }
 
   /**
    * @param directory the parent of all task directories; also stores the last assigned UID
    */
-  UserPool(Path directory, TaskUsers users, Residue residue) {
+  UserPool(Path directory, TaskUsers users, UsedUidFinder usedUidFinder) {
     this.directory = directory;
     this.users = users;
-    this.residue = residue;
+    this.usedUidFinder = usedUidFinder;
   }
 
   /**
@@ -48,7 +48,7 @@ final class UserPool {
   }
 
   private TaskUser take(TaskUsers.Range range) throws IOException {
-    Set<Integer> taken = new HashSet<>(residue.find());
+    Set<Integer> taken = new HashSet<>(usedUidFinder.find());
     taken.addAll(ofTasks());
     long size = (long) range.last() - range.first() + 1;
     long next = next(range);

@@ -67,8 +67,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private NetworkView view = NetworkView.EMPTY;
   private NodeId self = new NodeId("");
 
-  private Optional<Listening> listening = Optional.empty();
-  private volatile @Nullable Running running;
+  private Optional<Subscription> listening = Optional.empty();
+  private volatile @Nullable ActiveMember activeMember;
   private boolean leaving;
   private Cancellable next = () -> {};
   private volatile boolean closed;
@@ -79,12 +79,12 @@ public final class Gossip implements Hearsay, AutoCloseable {
    * @param partners the seed peers
    * @param everywhere whether to join networks without a known Docker Engine node
    */
-  private record Listening(
+  private record Subscription(
       Set<MemberAddress> partners,
       boolean everywhere,
       Consumer<SortedMap<String, List<TableRow>>> heard) {}
 
-  private record Running(GossipMember member, GossipPort port, MemberAddress address) {
+  private record ActiveMember(GossipMember member, GossipTransport port, MemberAddress address) {
     void send(List<Sending> sendings) {
       sendings.forEach(port::send);
     }
@@ -144,7 +144,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
         .flatMap(host -> IpAddress.parse(host).stream())
         .map(MemberAddress::at)
         .forEach(managers::add);
-    take(Optional.of(new Listening(managers, true, heard)));
+    take(Optional.of(new Subscription(managers, true, heard)));
     return true;
   }
 
@@ -157,7 +157,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   public void overhearHosts(
       Set<IpAddress> hosts, Consumer<SortedMap<String, List<TableRow>>> heard) {
     Set<MemberAddress> partners = hosts.stream().map(MemberAddress::at).collect(Collectors.toSet());
-    take(Optional.of(new Listening(partners, false, heard)));
+    take(Optional.of(new Subscription(partners, false, heard)));
   }
 
   @Override
@@ -165,7 +165,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     take(Optional.empty());
   }
 
-  private void take(Optional<Listening> part) {
+  private void take(Optional<Subscription> part) {
     loop.execute(
         () -> {
           listening = part;
@@ -182,20 +182,21 @@ public final class Gossip implements Hearsay, AutoCloseable {
     if (closed) {
       return;
     }
-    Set<MemberAddress> partners = listening.map(Listening::partners).orElse(Set.of());
+    Set<MemberAddress> partners = listening.map(Subscription::partners).orElse(Set.of());
     boolean wanted = !partners.isEmpty() && keys.isPresent() && address.isPresent();
-    if (running != null && (!wanted || !running.address().ip().equals(address.orElseThrow()))) {
-      end(running);
-      running = null;
+    if (activeMember != null
+        && (!wanted || !activeMember.address().ip().equals(address.orElseThrow()))) {
+      end(activeMember);
+      activeMember = null;
     }
-    if (wanted && running == null && !leaving) {
+    if (wanted && activeMember == null && !leaving) {
       begin(MemberAddress.at(address.orElseThrow()));
     }
-    if (running != null) {
-      running.member().seek(partners);
-      GossipMember member = running.member();
-      boolean everywhere = listening.filter(Listening::everywhere).isPresent();
-      running.send(member.have(OwnRows.of(view, self, member.name(), everywhere), now()));
+    if (activeMember != null) {
+      activeMember.member().seek(partners);
+      GossipMember member = activeMember.member();
+      boolean everywhere = listening.filter(Subscription::everywhere).isPresent();
+      activeMember.send(member.have(OwnRows.of(view, self, member.name(), everywhere), now()));
     } else if (!wanted) {
       problem = "";
       next.cancel();
@@ -208,8 +209,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
     random.nextBytes(name);
     GossipMember member = new GossipMember(HexFormat.of().formatHex(name), at, random, now());
     try {
-      GossipPort port =
-          new GossipPort(
+      GossipTransport port =
+          new GossipTransport(
               member.name(),
               at,
               () -> keys.orElseThrow(),
@@ -218,7 +219,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
               reader,
               loop,
               workers);
-      running = new Running(member, port, at);
+      activeMember = new ActiveMember(member, port, at);
       problem = "";
       LOG.info(
           "gossip started on {}: announcing this node's containers to Docker Engine nodes", at);
@@ -246,16 +247,16 @@ public final class Gossip implements Hearsay, AutoCloseable {
   }
 
   private void tick() {
-    if (running != null && !closed) {
-      GossipMember member = running.member();
-      running.send(member.tick(now()));
+    if (activeMember != null && !closed) {
+      GossipMember member = activeMember.member();
+      activeMember.send(member.tick(now()));
       listening.ifPresent(to -> member.news().ifPresent(to.heard()));
       next = loop.schedule(TICK, this::tick);
     }
   }
 
   /** Announces the leave, and closes the port a second later. */
-  private void end(Running last) {
+  private void end(ActiveMember last) {
     next.cancel();
     last.member().leave();
     last.send(last.member().tick(now()));
@@ -272,7 +273,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     LOG.info("gossip stopped: no longer announcing this node's containers to Docker Engine nodes");
   }
 
-  private final class Inbox implements GossipPort.Inbox {
+  private final class Inbox implements GossipTransport.Inbox {
     private final GossipMember member;
     private final Semaphore room = new Semaphore(WAITING_MAX);
 
@@ -297,8 +298,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
     }
 
     private void send(List<Sending> sendings) {
-      if (running != null && running.member() == member) {
-        running.send(sendings);
+      if (activeMember != null && activeMember.member() == member) {
+        activeMember.send(sendings);
       }
     }
 
@@ -343,7 +344,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    Running last = running;
+    ActiveMember last = activeMember;
     if (last != null) {
       last.port().close();
     }

@@ -21,7 +21,8 @@ record DnsSettings(List<InetSocketAddress> servers, List<String> options) {
 
   private static Stream<InetSocketAddress> address(String text) {
     try {
-      return Stream.of(new InetSocketAddress(InetAddress.ofLiteral(text.strip()), Listener.PORT));
+      return Stream.of(
+          new InetSocketAddress(InetAddress.ofLiteral(text.strip()), DnsListener.PORT));
     } catch (IllegalArgumentException e) {
       return Stream.empty();
     }

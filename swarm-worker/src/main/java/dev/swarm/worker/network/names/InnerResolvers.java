@@ -13,7 +13,7 @@ import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.network.NamespaceSockets;
-import dev.swarm.worker.network.names.Servers.Server;
+import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
@@ -42,13 +42,13 @@ import org.slf4j.LoggerFactory;
 public final class InnerResolvers implements Latecomers {
   private static final Logger LOG = LoggerFactory.getLogger(InnerResolvers.class);
   private static final String ENGINE = "127.0.0.11";
-  private static final String OURS = "127.0.0.12";
+  private static final String DAEMON_RESOLVER = "127.0.0.12";
   private static final List<Server> ENGINES_RESOLVER =
-      List.of(new Server(new InetSocketAddress(ENGINE, Listener.PORT), Optional.empty()));
+      List.of(new Server(new InetSocketAddress(ENGINE, DnsListener.PORT), Optional.empty()));
   // The engine gives each of three upstream servers 4 s.
   private static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(13);
   private static final Duration RENEWED_EVERY = Duration.ofSeconds(5);
-  private static final String TURN =
+  private static final String ADD_REDIRECT =
       """
       add table ip swarm
       add set ip swarm turned { type ipv4_addr; timeout 12s; }
@@ -59,18 +59,18 @@ public final class InnerResolvers implements Latecomers {
       flush set ip swarm turned
       add element ip swarm turned { %1$s }
       """
-          .formatted(ENGINE, OURS);
-  private static final String TURN_BACK = "delete table ip swarm\n";
+          .formatted(ENGINE, DAEMON_RESOLVER);
+  private static final String REMOVE_REDIRECT = "delete table ip swarm\n";
 
-  private record Place(long pid, String network, Ipv4 address) {}
+  private record ContainerAttachment(long pid, String network, Ipv4 address) {}
 
   private final EventLoop loop;
   private final Executor workers;
   private final KernelPrograms programs;
   private final Supplier<Names> names;
   private final RandomGenerator random;
-  private final Map<String, Place> places = new ConcurrentSkipListMap<>();
-  private final Map<Long, Inner> byProcess = new HashMap<>();
+  private final Map<String, ContainerAttachment> places = new ConcurrentSkipListMap<>();
+  private final Map<Long, ContainerResolver> byProcess = new HashMap<>();
 
   /**
    * Creates the resolvers, which serve for as long as {@code loop} runs.
@@ -95,12 +95,12 @@ public final class InnerResolvers implements Latecomers {
 
   @Override
   public void runs(String attachment, long pid, String network, Ipv4 address) {
-    Place place = new Place(pid, network, address);
+    ContainerAttachment containerAttachment = new ContainerAttachment(pid, network, address);
     loop.execute(
         () -> {
-          Optional.ofNullable(places.put(attachment, place)).ifPresent(this::release);
+          Optional.ofNullable(places.put(attachment, containerAttachment)).ifPresent(this::release);
           if (!byProcess.containsKey(pid)) {
-            enter(place);
+            enter(containerAttachment);
           }
         });
   }
@@ -110,64 +110,73 @@ public final class InnerResolvers implements Latecomers {
     loop.execute(() -> Optional.ofNullable(places.remove(attachment)).ifPresent(this::release));
   }
 
-  private Stream<Place> placesOf(long pid) {
-    return places.values().stream().filter(place -> place.pid() == pid);
+  private Stream<ContainerAttachment> placesOf(long pid) {
+    return places.values().stream().filter(containerAttachment -> containerAttachment.pid() == pid);
   }
 
-  private void enter(Place place) {
+  private void enter(ContainerAttachment containerAttachment) {
     try {
-      Inner inner = new Inner(place);
-      byProcess.put(place.pid(), inner);
-      inner.listener.start();
-      inner.renew();
+      ContainerResolver containerResolver = new ContainerResolver(containerAttachment);
+      byProcess.put(containerAttachment.pid(), containerResolver);
+      containerResolver.dnsListener.start();
+      containerResolver.renew();
     } catch (IOException e) {
       LOG.warn(
           "cannot set up swarm DNS in the container with address {}; attach the network when you"
               + " create the container: {}",
-          place.address(),
+          containerAttachment.address(),
           Reason.of(e));
     }
   }
 
-  private void release(Place left) {
-    Inner inner = byProcess.get(left.pid());
-    if (inner != null && placesOf(left.pid()).findAny().isEmpty()) {
-      inner.close();
+  private void release(ContainerAttachment left) {
+    ContainerResolver containerResolver = byProcess.get(left.pid());
+    if (containerResolver != null && placesOf(left.pid()).findAny().isEmpty()) {
+      containerResolver.close();
     }
   }
 
   /** The DNS listener and redirect rule in one container. */
-  private final class Inner implements Forwarder.Door {
+  private final class ContainerResolver implements DnsForwarder.SocketOpener {
     private final long pid;
     private final Path namespace;
     private final Object identity;
-    private final Listener listener;
+    private final DnsListener dnsListener;
     private Cancellable renewal = () -> {};
 
-    Inner(Place first) throws IOException {
+    ContainerResolver(ContainerAttachment first) throws IOException {
       pid = first.pid();
       namespace = Path.of("/proc/" + pid + "/ns/net");
       identity = NamespaceSockets.identity(namespace);
-      Answering answering =
-          new Answering(
+      DnsQueryHandler dnsQueryHandler =
+          new DnsQueryHandler(
               this::answer,
               _ -> ENGINES_RESOLVER,
-              new Forwarder(this, random, ENGINE_TIMEOUT),
+              new DnsForwarder(this, random, ENGINE_TIMEOUT),
               random);
-      listener =
+      dnsListener =
           NamespaceSockets.in(
               namespace,
               () -> {
                 // The PID may have been reused. Binding succeeds only in the container that has
                 // this address.
                 bound(DatagramChannel.open(INET), first.address().toString()).close();
-                return Listener.open(first.network(), Ipv4.of(OURS), answering, workers);
+                return DnsListener.open(
+                    first.network(), Ipv4.of(DAEMON_RESOLVER), dnsQueryHandler, workers);
               });
     }
 
     private Answer answer(String network, Ipv4 asking, Question question, int turn) {
       return placesOf(pid)
-          .map(place -> names.get().answer(place.network(), place.address(), question, turn))
+          .map(
+              containerAttachment ->
+                  names
+                      .get()
+                      .answer(
+                          containerAttachment.network(),
+                          containerAttachment.address(),
+                          question,
+                          turn))
           .filter(
               answer -> !(answer instanceof Answer.Elsewhere || answer instanceof Answer.Stranger))
           .findFirst()
@@ -175,8 +184,8 @@ public final class InnerResolvers implements Latecomers {
     }
 
     void renew() {
-      if (listener.isOpen() && isThere()) {
-        change(TURN);
+      if (dnsListener.isOpen() && isThere()) {
+        change(ADD_REDIRECT);
         renewal = loop.schedule(RENEWED_EVERY, this::renew);
       } else {
         close();
@@ -187,9 +196,9 @@ public final class InnerResolvers implements Latecomers {
       byProcess.remove(pid);
       renewal.cancel();
       if (isThere()) {
-        change(TURN_BACK);
+        change(REMOVE_REDIRECT);
       }
-      listener.close();
+      dnsListener.close();
     }
 
     private boolean isThere() {
@@ -214,12 +223,14 @@ public final class InnerResolvers implements Latecomers {
 
     @Override
     public DatagramChannel datagrams(Server server) throws IOException {
-      return NamespaceSockets.by(loop, namespace, () -> bound(DatagramChannel.open(INET), OURS));
+      return NamespaceSockets.by(
+          loop, namespace, () -> bound(DatagramChannel.open(INET), DAEMON_RESOLVER));
     }
 
     @Override
     public SocketChannel stream(Server server) throws IOException {
-      return NamespaceSockets.by(loop, namespace, () -> bound(SocketChannel.open(INET), OURS));
+      return NamespaceSockets.by(
+          loop, namespace, () -> bound(SocketChannel.open(INET), DAEMON_RESOLVER));
     }
   }
 

@@ -10,7 +10,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.network.NamespaceSockets;
-import dev.swarm.worker.network.names.Servers.Server;
+import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SocketChannel;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The DNS server for this node's containers, on UDP and TCP port 53 of the node's address on each
  * overlay network. It resolves swarm names itself, and forwards others to the servers that {@link
- * Servers} selects.
+ * UpstreamSelector} selects.
  *
  * <p>Its sockets are in the networks' namespaces. Once a second, it reopens those whose namespace
  * was recreated.
@@ -46,27 +46,27 @@ public final class Resolver implements AutoCloseable {
   private static final Duration CHECK_PATIENCE = Duration.ofSeconds(1);
 
   /** The namespace path and address at which a listener is needed. */
-  private record Wanted(Path namespace, Ipv4 address) {}
+  private record DesiredListener(Path namespace, Ipv4 address) {}
 
   /** The namespace identity and address to which a listener is bound. */
-  private record Place(Object namespace, Ipv4 address) {}
+  private record ListenerBinding(Object namespace, Ipv4 address) {}
 
-  private record Open(Place place, Listener listener) {}
+  private record OpenListener(ListenerBinding place, DnsListener listener) {}
 
   private final EventLoop loop;
   private final Executor workers;
   private final Path namespaces;
-  private final Answering answering;
-  private final Map<String, Open> open = new HashMap<>();
+  private final DnsQueryHandler dnsQueryHandler;
+  private final Map<String, OpenListener> open = new HashMap<>();
   private final Set<String> complained = new HashSet<>();
 
   private volatile Names names = Names.none(new NodeId(""));
-  private volatile Map<String, Wanted> wanted = Map.of();
-  private volatile Optional<PathCheck.Around> around = Optional.empty();
-  private volatile Optional<PathCheck.Around> encrypted = Optional.empty();
+  private volatile Map<String, DesiredListener> wanted = Map.of();
+  private volatile Optional<OverlayPathCheck.CheckedNetwork> around = Optional.empty();
+  private volatile Optional<OverlayPathCheck.CheckedNetwork> encrypted = Optional.empty();
   private volatile List<String> blocked = List.of();
-  private final PathCheck paths;
-  private final PathCheck encryptedPaths;
+  private final OverlayPathCheck paths;
+  private final OverlayPathCheck encryptedPaths;
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
@@ -95,15 +95,24 @@ public final class Resolver implements AutoCloseable {
     this.loop = loop;
     this.workers = workers;
     this.namespaces = namespaces;
-    this.answering =
-        new Answering(
+    this.dnsQueryHandler =
+        new DnsQueryHandler(
             () -> names,
-            new Servers(configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn),
-            new Forwarder(new Doors(), random, Forwarder.PATIENCE, workers, new SystemClock()),
+            new UpstreamSelector(
+                configured, DnsDefaults.withResolvConf(resolvConf), this::listensOn),
+            new DnsForwarder(
+                new UpstreamSockets(),
+                random,
+                DnsForwarder.TOTAL_TIMEOUT,
+                workers,
+                new SystemClock()),
             random);
-    paths = new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
+    paths =
+        new OverlayPathCheck(
+            new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
     encryptedPaths =
-        new PathCheck(new Forwarder(new Doors(), random, CHECK_PATIENCE), Listener.PORT);
+        new OverlayPathCheck(
+            new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
   }
 
@@ -118,8 +127,8 @@ public final class Resolver implements AutoCloseable {
             List<String> before = blocked;
             List<String> now =
                 Stream.concat(
-                        around.map(paths::look).stream(),
-                        encrypted.map(encryptedPaths::look).stream())
+                        around.map(paths::probeRound).stream(),
+                        encrypted.map(encryptedPaths::probeRound).stream())
                     .flatMap(List::stream)
                     .distinct()
                     .toList();
@@ -161,7 +170,7 @@ public final class Resolver implements AutoCloseable {
     names =
         (before.isOf(facts.node()) ? before : Names.none(facts.node())).after(ahead.orElse(view));
     ahead = ahead.filter(later -> later != view);
-    Map<String, Wanted> next = new HashMap<>();
+    Map<String, DesiredListener> next = new HashMap<>();
     view.networks()
         .forEach(
             (id, state) ->
@@ -172,7 +181,7 @@ public final class Resolver implements AutoCloseable {
                     .ifPresent(
                         own -> {
                           Path namespace = namespaces.resolve(facts.namespaceOf(id));
-                          next.put(id, new Wanted(namespace, own));
+                          next.put(id, new DesiredListener(namespace, own));
                         }));
     wanted = Map.copyOf(next);
     // All nodes are on the ingress network.
@@ -180,14 +189,14 @@ public final class Resolver implements AutoCloseable {
         view.networks().values().stream()
             .filter(state -> state.shape().ingress())
             .findFirst()
-            .map(state -> new PathCheck.Around(state, facts));
+            .map(state -> new OverlayPathCheck.CheckedNetwork(state, facts));
     // A firewall can pass VXLAN and still drop ESP, which all encrypted networks share.
     encrypted =
         view.networks().values().stream()
             .filter(state -> state.shape().encrypted() && !state.shape().ingress())
             .max(Comparator.comparingInt(state -> state.nodes().size()))
-            .map(state -> new PathCheck.Around(state, facts));
-    loop.execute(this::look);
+            .map(state -> new OverlayPathCheck.CheckedNetwork(state, facts));
+    loop.execute(this::reconcileListeners);
   }
 
   /**
@@ -197,7 +206,7 @@ public final class Resolver implements AutoCloseable {
    * DNS quickly.
    */
   public synchronized void expect(NetworkView next) {
-    Map<String, Wanted> kept = new HashMap<>(wanted);
+    Map<String, DesiredListener> kept = new HashMap<>(wanted);
     kept.keySet().retainAll(next.networks().keySet());
     wanted = Map.copyOf(kept);
     shutAllBut(kept.keySet());
@@ -215,33 +224,35 @@ public final class Resolver implements AutoCloseable {
     gone.forEach(this::shut);
   }
 
-  private synchronized void look() {
+  private synchronized void reconcileListeners() {
     if (closed) {
       return;
     }
     next.cancel();
     shutAllBut(wanted.keySet());
     wanted.forEach(this::keepOpen);
-    next = loop.schedule(LOOK_EVERY, this::look);
+    next = loop.schedule(LOOK_EVERY, this::reconcileListeners);
   }
 
   private void shut(String network) {
     Optional.ofNullable(open.remove(network)).ifPresent(gone -> gone.listener().close());
   }
 
-  private void keepOpen(String network, Wanted there) {
+  private void keepOpen(String network, DesiredListener there) {
     try {
-      Place place = new Place(NamespaceSockets.identity(there.namespace()), there.address());
-      Open now = open.get(network);
-      if (now != null && now.place().equals(place) && now.listener().isOpen()) {
+      ListenerBinding listenerBinding =
+          new ListenerBinding(NamespaceSockets.identity(there.namespace()), there.address());
+      OpenListener now = open.get(network);
+      if (now != null && now.place().equals(listenerBinding) && now.listener().isOpen()) {
         return;
       }
       shut(network);
-      Listener listener =
+      DnsListener dnsListener =
           NamespaceSockets.in(
-              there.namespace(), () -> Listener.open(network, there.address(), answering, workers));
-      open.put(network, new Open(place, listener));
-      listener.start();
+              there.namespace(),
+              () -> DnsListener.open(network, there.address(), dnsQueryHandler, workers));
+      open.put(network, new OpenListener(listenerBinding, dnsListener));
+      dnsListener.start();
       complained.remove(network);
     } catch (IOException e) {
       // An open socket would keep a deleted namespace and its VXLAN device alive.
@@ -265,7 +276,7 @@ public final class Resolver implements AutoCloseable {
    * Opens sockets to upstream servers in the namespace of the host, a container or an overlay
    * network.
    */
-  private final class Doors implements Forwarder.Door {
+  private final class UpstreamSockets implements DnsForwarder.SocketOpener {
     @Override
     public DatagramChannel datagrams(Server server) throws IOException {
       return from(server, DatagramChannel::open);
@@ -284,7 +295,7 @@ public final class Resolver implements AutoCloseable {
       if (server.network().isEmpty()) {
         return opening.open();
       }
-      Wanted there = wanted.get(server.network().get());
+      DesiredListener there = wanted.get(server.network().get());
       if (there == null) {
         throw new IOException("this node has no address on network " + server.network().get());
       }

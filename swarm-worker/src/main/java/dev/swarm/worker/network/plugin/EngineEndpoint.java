@@ -72,7 +72,7 @@ public record EngineEndpoint(
 
   /** Reads the option that {@link #putNameservers} added. */
   static List<String> nameservers(JsonNode options) {
-    String list = EngineCall.text(options, NAMESERVERS);
+    String list = PluginRequest.text(options, NAMESERVERS);
     return list.isEmpty()
         ? List.of()
         : Stream.of(list.split(",")).filter(EngineEndpoint::isAddress).toList();

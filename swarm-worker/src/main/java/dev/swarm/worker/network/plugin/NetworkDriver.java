@@ -21,25 +21,28 @@ import java.util.regex.Pattern;
  */
 final class NetworkDriver {
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
-  private final Coming<Kept<EngineNetwork>> networks;
-  private final Kept<EngineEndpoint> endpoints;
-  private final Panel panel;
+  private final DeferredValue<PluginStore<EngineNetwork>> networks;
+  private final PluginStore<EngineEndpoint> endpoints;
+  private final EndpointConnector endpointConnector;
   private final InterfaceNaming naming = new InterfaceNaming();
 
-  NetworkDriver(Coming<Kept<EngineNetwork>> networks, Kept<EngineEndpoint> endpoints, Panel panel) {
+  NetworkDriver(
+      DeferredValue<PluginStore<EngineNetwork>> networks,
+      PluginStore<EngineEndpoint> endpoints,
+      EndpointConnector endpointConnector) {
     this.networks = networks;
     this.endpoints = endpoints;
-    this.panel = panel;
+    this.endpointConnector = endpointConnector;
   }
 
-  void createNetwork(EngineCall call) throws KernelException {
+  void createNetwork(PluginRequest call) throws KernelException {
     String id = call.id("NetworkID");
     String network = call.option(EngineNetwork.NETWORK);
     if (!CLUSTER_ID.matcher(network).matches()) {
-      throw new Refusal(AddressManager.NETWORKS_COME_FROM_THE_SWARM);
+      throw new PluginCallException(IpamDriver.NETWORKS_COME_FROM_THE_SWARM);
     }
     if (call.fields().path("IPv4Data").isEmpty()) {
-      throw new Refusal("swarm networks require IPv4: remove --ipv4=false");
+      throw new PluginCallException("swarm networks require IPv4: remove --ipv4=false");
     }
     String gateway = call.option(EngineNetwork.GATEWAY);
     var _ =
@@ -52,24 +55,24 @@ final class NetworkDriver {
   }
 
   private static Ipv4 address(String text) {
-    return EngineCall.prefix(EngineNetwork.GATEWAY, text).address();
+    return PluginRequest.prefix(EngineNetwork.GATEWAY, text).address();
   }
 
   /** Removes a network's record. If the store is not open, the record stays on disk unused. */
-  void deleteNetwork(EngineCall call) {
+  void deleteNetwork(PluginRequest call) {
     String id = call.id("NetworkID");
-    networks.now().ifPresent(known -> known.remove(id));
+    networks.getIfPresent().ifPresent(known -> known.remove(id));
   }
 
-  ObjectNode createEndpoint(EngineCall call) throws KernelException {
+  ObjectNode createEndpoint(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");
     EngineNetwork network = networkOf(call);
     JsonNode asked = call.fields().path("Interface");
-    Ipv4Prefix address = EngineCall.prefix("Address", EngineCall.text(asked, "Address"));
+    Ipv4Prefix address = PluginRequest.prefix("Address", PluginRequest.text(asked, "Address"));
     String mac = MacAddress.of(address.address()).toString();
-    String given = EngineCall.text(asked, "MacAddress");
+    String given = PluginRequest.text(asked, "MacAddress");
     if (!given.isEmpty() && !given.equalsIgnoreCase(mac)) {
-      throw new Refusal(
+      throw new PluginCallException(
           "on a swarm network, this container's MAC address must be " + mac + ", not " + given);
     }
     EngineEndpoint endpoint =
@@ -94,32 +97,32 @@ final class NetworkDriver {
   }
 
   /** The engine asks for an endpoint's details after each join, before the container starts. */
-  void endpointInspected(EngineCall call) {
+  void endpointInspected(PluginRequest call) {
     Optional<EngineEndpoint> endpoint = endpoints.get(call.text("EndpointID"));
     endpoint.ifPresent(naming::joined);
     endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsFile(), known.address()));
   }
 
-  void deleteEndpoint(EngineCall call) {
+  void deleteEndpoint(PluginRequest call) {
     endpoints.remove(call.id("EndpointID")).ifPresent(this::unplug);
   }
 
   private void unplug(EngineEndpoint endpoint) {
     naming.forget(endpoint);
     if (!endpoint.ports().isEmpty()) {
-      panel.revoke(endpoint.network(), endpoint.address());
+      endpointConnector.revoke(endpoint.network(), endpoint.address());
     }
-    panel.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
+    endpointConnector.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
   }
 
-  ObjectNode join(EngineCall call) throws KernelException {
+  ObjectNode join(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");
     EngineNetwork network = networkOf(call);
     EngineEndpoint endpoint = endpointOf(call);
-    panel.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
+    endpointConnector.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
     // The engine may have restarted and deleted the endpoint during the wait.
     if (endpoints.change(id, now -> now.withSandbox(now.sandbox().joined(call))).isEmpty()) {
-      panel.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
+      endpointConnector.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
     }
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
@@ -135,7 +138,7 @@ final class NetworkDriver {
    * Publishes a container's ports. Called only if this node is its gateway; the engine then
    * publishes none itself.
    */
-  void publish(EngineCall call) throws KernelException {
+  void publish(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");
     List<PublishedPort> ports = call.ports();
     EngineEndpoint endpoint = endpointOf(call);
@@ -143,30 +146,30 @@ final class NetworkDriver {
       revoke(call);
       return;
     }
-    panel.publish(endpoint.network(), endpoint.address(), ports);
+    endpointConnector.publish(endpoint.network(), endpoint.address(), ports);
     if (endpoints.change(id, now -> now.withPorts(ports)).isEmpty()) {
-      panel.revoke(endpoint.network(), endpoint.address());
+      endpointConnector.revoke(endpoint.network(), endpoint.address());
       throw unknown("endpoint", id);
     }
   }
 
-  void revoke(EngineCall call) {
+  void revoke(PluginRequest call) {
     endpoints
         .change(call.id("EndpointID"), now -> now.withPorts(List.of()))
-        .ifPresent(endpoint -> panel.revoke(endpoint.network(), endpoint.address()));
+        .ifPresent(endpoint -> endpointConnector.revoke(endpoint.network(), endpoint.address()));
   }
 
-  private EngineNetwork networkOf(EngineCall call) throws KernelException {
+  private EngineNetwork networkOf(PluginRequest call) throws KernelException {
     String id = call.id("NetworkID");
     return networks.await().get(id).orElseThrow(() -> unknown("network", id));
   }
 
-  private EngineEndpoint endpointOf(EngineCall call) {
+  private EngineEndpoint endpointOf(PluginRequest call) {
     String id = call.id("EndpointID");
     return endpoints.get(id).orElseThrow(() -> unknown("endpoint", id));
   }
 
-  private static Refusal unknown(String kind, String id) {
-    return new Refusal("the swarm daemon of this node has no " + kind + " " + id);
+  private static PluginCallException unknown(String kind, String id) {
+    return new PluginCallException("the swarm daemon of this node has no " + kind + " " + id);
   }
 }

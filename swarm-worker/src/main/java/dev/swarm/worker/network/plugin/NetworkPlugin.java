@@ -30,10 +30,10 @@ public final class NetworkPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(NetworkPlugin.class);
 
-  private final Coming<Kept<EngineNetwork>> networks = new Coming<>();
-  private final Kept<EngineEndpoint> endpoints;
-  private final Panel panel = new Panel();
-  private final AddressManager addresses = new AddressManager();
+  private final DeferredValue<PluginStore<EngineNetwork>> networks = new DeferredValue<>();
+  private final PluginStore<EngineEndpoint> endpoints;
+  private final EndpointConnector endpointConnector = new EndpointConnector();
+  private final IpamDriver addresses = new IpamDriver();
   private final NetworkDriver driver;
   private volatile String lastProbe = "";
 
@@ -45,8 +45,8 @@ public final class NetworkPlugin {
    * @throws IOException if the storage cannot be read
    */
   public NetworkPlugin(Disk endpoints) throws IOException {
-    this.endpoints = new Kept<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
-    this.driver = new NetworkDriver(networks, this.endpoints, panel);
+    this.endpoints = new PluginStore<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
+    this.driver = new NetworkDriver(networks, this.endpoints, endpointConnector);
   }
 
   /**
@@ -56,7 +56,7 @@ public final class NetworkPlugin {
    * @throws IOException if the storage cannot be read
    */
   public void keepNetworks(Disk disk) throws IOException {
-    networks.is(new Kept<>(disk, EngineNetwork::write, EngineNetwork::read));
+    networks.set(new PluginStore<>(disk, EngineNetwork::write, EngineNetwork::read));
   }
 
   /**
@@ -64,7 +64,7 @@ public final class NetworkPlugin {
    * the existing attachments.
    */
   public void connect(Cables cables, HostPorts ports) {
-    panel.connect(cables, ports);
+    endpointConnector.connect(cables, ports);
   }
 
   /**
@@ -73,9 +73,9 @@ public final class NetworkPlugin {
    * @param why the error message for the user
    */
   public void disconnect(String why) {
-    panel.disconnect(why);
-    if (networks.now().isEmpty()) {
-      networks.isNot(why);
+    endpointConnector.disconnect(why);
+    if (networks.getIfPresent().isEmpty()) {
+      networks.fail(why);
     }
   }
 
@@ -118,10 +118,10 @@ public final class NetworkPlugin {
    */
   public JsonNode answer(String name, JsonNode request) {
     try {
-      JsonNode answer = answer(name, new EngineCall(request));
+      JsonNode answer = answer(name, new PluginRequest(request));
       LOG.debug("network plugin call {} with request {} returned {}", name, request, answer);
       return answer;
-    } catch (Refusal | KernelException e) {
+    } catch (PluginCallException | KernelException e) {
       LOG.info("rejected network plugin call {}: {}", name, e.getMessage());
       return refusal(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
@@ -141,7 +141,7 @@ public final class NetworkPlugin {
     return empty().put("Err", sentence).put("Error", sentence);
   }
 
-  private JsonNode answer(String name, EngineCall call) throws KernelException {
+  private JsonNode answer(String name, PluginRequest call) throws KernelException {
     return switch (name) {
       case "Plugin.Activate" -> {
         ObjectNode answer = empty();
@@ -178,7 +178,7 @@ public final class NetworkPlugin {
       case "IpamDriver.GetCapabilities" -> empty().put("RequiresMACAddress", false);
       case "IpamDriver.GetDefaultAddressSpaces" -> addresses.addressSpaces();
       case "IpamDriver.RequestPool" -> {
-        String probe = EngineCall.text(call.fields().path("Options"), PROBE_OPTION);
+        String probe = PluginRequest.text(call.fields().path("Options"), PROBE_OPTION);
         if (!probe.isEmpty()) {
           lastProbe = probe;
         }
@@ -186,7 +186,8 @@ public final class NetworkPlugin {
       }
       case "IpamDriver.RequestAddress" -> addresses.requestAddress(call);
       default ->
-          throw new Refusal("the swarm daemon does not support the network plugin call " + name);
+          throw new PluginCallException(
+              "the swarm daemon does not support the network plugin call " + name);
     };
   }
 

@@ -14,12 +14,12 @@ public record Sandbox(String namespace, String hostsFile) {
   static final Sandbox NONE = new Sandbox("", "");
 
   /** Reads a CreateEndpoint call. */
-  static Sandbox created(EngineCall call) {
-    return new Sandbox("", EngineCall.text(call.fields().path("Options"), HostsFile.OPTION));
+  static Sandbox created(PluginRequest call) {
+    return new Sandbox("", PluginRequest.text(call.fields().path("Options"), HostsFile.OPTION));
   }
 
   /** Adds the namespace from a Join call. */
-  Sandbox joined(EngineCall call) {
+  Sandbox joined(PluginRequest call) {
     String key = call.text("SandboxKey");
     return new Sandbox(key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile);
   }

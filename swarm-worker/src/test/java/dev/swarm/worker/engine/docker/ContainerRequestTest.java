@@ -41,7 +41,7 @@ final class ContainerRequestTest {
   }
 
   private static JsonNode request(Task task) {
-    return ContainerRequest.of(task, List.of(), TaskPlaces.of(task));
+    return ContainerRequest.of(task, List.of(), TaskNetworkMapper.of(task));
   }
 
   private static JsonNode request(ContainerSpec.Builder spec) {
@@ -337,7 +337,8 @@ final class ContainerRequestTest {
     assertEquals("10.0.1.3", endpoint.at("/IPAMConfig/IPv4Address").asText());
     assertFalse(endpoint.has("Aliases"));
     assertEquals(1, body.at("/NetworkingConfig/EndpointsConfig").size());
-    assertEquals(ContainerNetwork.at("back", "10.0.2.9"), TaskPlaces.of(task.build()).get(1));
+    assertEquals(
+        ContainerNetwork.at("back", "10.0.2.9"), TaskNetworkMapper.of(task.build()).get(1));
 
     task.getNetworksBuilder(1).clearAddresses();
     assertThrows(EngineException.class, () -> request(task.build()));

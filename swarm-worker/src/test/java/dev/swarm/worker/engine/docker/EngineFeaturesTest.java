@@ -218,14 +218,14 @@ class EngineFeaturesTest {
       TaskFiles files =
           new TaskFiles(
               api, secrets, new ExternalCommand("chcon", environment, Duration.ofMinutes(1)));
-      TaskFiles.Written written = files.write(taskWithFiles(), FILES);
+      TaskFiles.WrittenFiles writtenFiles = files.write(taskWithFiles(), FILES);
 
       replies.put("/containers/c1/json", "{'MountLabel':''}");
-      assertEquals(Optional.empty(), files.relabel(written, "c1"));
+      assertEquals(Optional.empty(), files.relabel(writtenFiles, "c1"));
       assertFalse(Files.exists(arguments), "labelling is disabled for this container");
 
       replies.put("/containers/c1/json", "{'MountLabel':'" + LABEL + "'}");
-      assertEquals(Optional.empty(), files.relabel(written, "c1"));
+      assertEquals(Optional.empty(), files.relabel(writtenFiles, "c1"));
       Path task = directory.resolve("s/t1");
       assertEquals("-- %s %s/0 %s/1\n".formatted(LABEL, task, task), Files.readString(arguments));
     }

@@ -212,7 +212,7 @@ class NetworkOptionsTest {
   }
 
   private List<Integer> reported(JsonNode inspected) {
-    return Ports.published(task.build(), inspected).stream()
+    return PortBindings.published(task.build(), inspected).stream()
         .map(PortConfig::getPublishedPort)
         .toList();
   }

@@ -179,7 +179,7 @@ final class ProcessEngineTest {
 
   @Test
   void reusedPidWithDifferentStartTimeIsNotAlive() {
-    assertFalse(new LiveProcess(ProcessHandle.current().pid(), "boot 1").isAlive());
+    assertFalse(new ProcessIdentity(ProcessHandle.current().pid(), "boot 1").isAlive());
   }
 
   private void assertRefused(String why, ProcessSpec.Builder spec, String... command) {
@@ -208,7 +208,7 @@ final class ProcessEngineTest {
   }
 
   private static Task task(String id, ProcessSpec.Builder spec, String... command) {
-    return Tasks.task(id, spec, command);
+    return ProcessTaskDriver.task(id, spec, command);
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {

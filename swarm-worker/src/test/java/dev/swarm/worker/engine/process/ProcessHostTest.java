@@ -16,8 +16,8 @@ class ProcessHostTest {
   void ancestorDirectoryThatTasksCannotTraverseIsReported(@TempDir Path closed) throws IOException {
     Path open = Files.createDirectories(closed.resolve("swarm/processes"));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx------"));
-    assertEquals(Optional.of(closed), ProcessHost.closedAbove(open));
+    assertEquals(Optional.of(closed), ProcessHost.inaccessibleAncestor(open));
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("rwx--x--x"));
-    assertNotEquals(Optional.of(closed), ProcessHost.closedAbove(open));
+    assertNotEquals(Optional.of(closed), ProcessHost.inaccessibleAncestor(open));
   }
 }

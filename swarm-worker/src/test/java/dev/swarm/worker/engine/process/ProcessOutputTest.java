@@ -30,7 +30,7 @@ final class ProcessOutputTest {
 
   @TempDir Path directory;
   private ProcessEngine engine;
-  private Tasks tasks;
+  private ProcessTaskDriver processTaskDriver;
 
   @BeforeEach
   void open() throws Exception {
@@ -46,24 +46,24 @@ final class ProcessOutputTest {
                 "test",
                 LOG_BYTES_MAX),
             new SystemClock());
-    tasks = new Tasks(engine);
+    processTaskDriver = new ProcessTaskDriver(engine);
   }
 
   @AfterEach
   void clear() throws Exception {
-    tasks.removeAll();
+    processTaskDriver.removeAll();
     engine.close();
   }
 
   @Test
   void diskUsageIsBoundedWhileDaemonReadsOutput() throws Exception {
     try (WatchService watch = directory.getFileSystem().newWatchService()) {
-      Task task = Tasks.shell("a", "exec yes");
-      long pid = tasks.start(task);
+      Task task = ProcessTaskDriver.shell("a", "exec yes");
+      long pid = processTaskDriver.start(task);
       awaitFile(watch, "out.8");
       assertTrue(size() <= ALL_BYTES_MAX, size() + " bytes");
       assertTrue(ProcessHandle.of(pid).isPresent());
-      Tasks.get(engine.remove("a"));
+      ProcessTaskDriver.get(engine.remove("a"));
       assertFalse(Files.exists(directory.resolve("tasks/a")));
     }
   }
@@ -72,24 +72,25 @@ final class ProcessOutputTest {
   void diskUsageIsBoundedAndTaskContinuesWhileDaemonIsDown() throws Exception {
     try (WatchService watch = directory.getFileSystem().newWatchService()) {
       Task task =
-          Tasks.shell(
+          ProcessTaskDriver.shell(
               "a",
               "while [ ! -e stop ]; do head -c 8192 /dev/zero | tr '\\0' x; echo; done;"
                   + " echo last; exec sleep 1000");
-      long pid = tasks.start(task);
+      long pid = processTaskDriver.start(task);
       awaitFile(watch, "out.1");
       engine.close();
       awaitFile(watch, "out." + (lastSegment() + 3));
       assertTrue(size() <= ALL_BYTES_MAX, size() + " bytes");
       Files.createFile(directory.resolve("tasks/a/work/stop"));
       open();
-      assertEquals(pid, tasks.start(task));
-      Tasks.Reader reader = tasks.follow(task);
+      assertEquals(pid, processTaskDriver.start(task));
+      ProcessTaskDriver.Reader reader = processTaskDriver.follow(task);
       while (!reader.line().equals("last")) {
         // Skip the retained output before the last line.
       }
       assertTrue(
-          tasks.printed(task).stream().anyMatch(line -> line.startsWith("(some output is lost")));
+          processTaskDriver.printed(task).stream()
+              .anyMatch(line -> line.startsWith("(some output is lost")));
     }
   }
 
@@ -97,12 +98,13 @@ final class ProcessOutputTest {
   @Test
   void noOutputIsLostWhileDaemonIsRunning() throws Exception {
     Task task =
-        Tasks.shell(
+        ProcessTaskDriver.shell(
             "a",
             "i=0; while [ $i -lt 40 ]; do i=$((i+1));"
                 + " head -c 100000 /dev/zero | tr '\\0' x; echo; done; echo last");
-    assertEquals("", tasks.run(task).failure());
-    assertEquals(40 * (100000 / ProcessLog.LINE_BYTES_MAX + 1) + 1, tasks.printed(task).size());
+    assertEquals("", processTaskDriver.run(task).failure());
+    assertEquals(
+        40 * (100000 / ProcessLog.LINE_BYTES_MAX + 1) + 1, processTaskDriver.printed(task).size());
   }
 
   private long size() throws IOException {

@@ -33,14 +33,14 @@ class NetworkPluginProperties {
       List.of("endpoint1xx", "endpoint2xx", "endpoint3xx");
 
   /** The teardown calls, which must never fail. */
-  private static final List<String> BACK =
+  private static final List<String> TEARDOWN_CALLS =
       List.of(
           "NetworkDriver.RevokeExternalConnectivity",
           "NetworkDriver.Leave",
           "NetworkDriver.DeleteEndpoint",
           "NetworkDriver.DeleteNetwork");
 
-  private static final List<String> FORTH =
+  private static final List<String> SETUP_CALLS =
       List.of(
           "NetworkDriver.CreateNetwork",
           "NetworkDriver.CreateEndpoint",
@@ -72,8 +72,8 @@ class NetworkPluginProperties {
   @Provide
   Arbitrary<List<Call>> calls() {
     return Combinators.combine(
-            Arbitraries.of(FORTH.stream().toList()).edgeCases(edges -> edges.none()),
-            Arbitraries.of(BACK),
+            Arbitraries.of(SETUP_CALLS.stream().toList()).edgeCases(edges -> edges.none()),
+            Arbitraries.of(TEARDOWN_CALLS),
             Arbitraries.integers().between(0, 3),
             Arbitraries.of(NETWORKS),
             Arbitraries.of(ENDPOINTS),
@@ -88,13 +88,13 @@ class NetworkPluginProperties {
   @Property
   void deletedEndpointsLeaveNothingBehind(@ForAll("calls") List<Call> calls) throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
-    FakePanel panel = new FakePanel();
+    FakeEndpointConnector panel = new FakeEndpointConnector();
     NetworkPlugin plugin = new NetworkPlugin(endpoints);
     plugin.keepNetworks(new MemoryDisk());
     plugin.connect(panel, panel);
     for (Call call : calls) {
       JsonNode answer = plugin.answer(call.name(), call.request());
-      assertFalse(BACK.contains(call.name()) && answer.has("Err"), answer::toString);
+      assertFalse(TEARDOWN_CALLS.contains(call.name()) && answer.has("Err"), answer::toString);
       assertCablesAreOfEndpoints(plugin, panel);
     }
     takeBack(plugin);
@@ -106,15 +106,15 @@ class NetworkPluginProperties {
   void endpointsDeletedDuringConcurrentCallsLeaveNothingBehind(@ForAll("calls") List<Call> calls)
       throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
-    FakePanel panel = new FakePanel();
+    FakeEndpointConnector panel = new FakeEndpointConnector();
     NetworkPlugin plugin = new NetworkPlugin(endpoints);
     plugin.keepNetworks(new MemoryDisk());
     plugin.connect(panel, panel);
     for (String network : NETWORKS) {
-      plugin.answer(FORTH.get(0), new Call("", network, "", 3).request());
+      plugin.answer(SETUP_CALLS.get(0), new Call("", network, "", 3).request());
     }
     for (String endpoint : ENDPOINTS) {
-      plugin.answer(FORTH.get(1), new Call("", NETWORKS.get(0), endpoint, 3).request());
+      plugin.answer(SETUP_CALLS.get(1), new Call("", NETWORKS.get(0), endpoint, 3).request());
     }
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Call call : calls) {
@@ -136,7 +136,8 @@ class NetworkPluginProperties {
     }
   }
 
-  private static void assertCablesAreOfEndpoints(NetworkPlugin plugin, FakePanel panel) {
+  private static void assertCablesAreOfEndpoints(
+      NetworkPlugin plugin, FakeEndpointConnector panel) {
     Set<String> known = new TreeSet<>();
     for (Outlet endpoint : plugin.outlets()) {
       known.add(endpoint.network() + " " + endpoint.address() + " " + endpoint.suffix());
@@ -147,7 +148,7 @@ class NetworkPluginProperties {
   }
 
   private static void assertNothingIsLeft(
-      NetworkPlugin plugin, FakePanel panel, MemoryDisk endpoints) throws IOException {
+      NetworkPlugin plugin, FakeEndpointConnector panel, MemoryDisk endpoints) throws IOException {
     assertEquals(List.of(), plugin.outlets());
     assertEquals(Set.of(), panel.cables);
     assertEquals(Map.of(), panel.ports);

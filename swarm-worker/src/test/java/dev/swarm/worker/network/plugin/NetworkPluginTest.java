@@ -39,7 +39,7 @@ class NetworkPluginTest {
       {"NetworkID": "network01", "EndpointID": "endpoint01"}\
       """;
 
-  private final FakePanel panel = new FakePanel();
+  private final FakeEndpointConnector panel = new FakeEndpointConnector();
   private NetworkPlugin plugin;
 
   @BeforeEach

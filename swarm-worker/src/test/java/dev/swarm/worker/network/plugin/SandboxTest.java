@@ -32,7 +32,7 @@ class SandboxTest {
     Files.writeString(hosts, "10.0.0.5\tweb\n10.0.1.5\tweb\n");
     MemoryDisk endpoints = new MemoryDisk();
     NetworkPlugin plugin = new NetworkPlugin(endpoints);
-    FakePanel panel = new FakePanel();
+    FakeEndpointConnector panel = new FakeEndpointConnector();
     plugin.keepNetworks(new MemoryDisk());
     plugin.connect(panel, panel);
     call(

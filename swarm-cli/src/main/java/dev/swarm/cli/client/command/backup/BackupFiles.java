@@ -32,7 +32,7 @@ final class BackupFiles {
   private BackupFiles() {}
 
   /** A verified backup in a temporary file, which is deleted on close unless it was published. */
-  record Received(Path unfinished, BackupHead head) implements AutoCloseable {
+  record TemporaryBackup(Path unfinished, BackupHead head) implements AutoCloseable {
     /** Renames the temporary file to {@code file}, replacing any existing file. */
     void publish(Path file) throws IOException {
       DurableFiles.publish(unfinished, file);
@@ -47,7 +47,7 @@ final class BackupFiles {
   /**
    * Throws unless {@code file} is missing, empty or an older backup, and differs from the key file.
    */
-  static void requireFree(Path file, Optional<Path> keyFile) throws IOException {
+  static void requireOverwritable(Path file, Optional<Path> keyFile) throws IOException {
     if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
       throw new IOException(
           file + " cannot hold the backup and its key: specify two different files");
@@ -100,7 +100,7 @@ final class BackupFiles {
   }
 
   /** Writes a backup to a temporary file and verifies its checksum. */
-  static Received receive(Path directory, InputStream from) throws IOException {
+  static TemporaryBackup receive(Path directory, InputStream from) throws IOException {
     Path unfinished;
     try {
       unfinished = Files.createTempFile(directory, UNFINISHED, DurableFiles.UNFINISHED);
@@ -108,9 +108,9 @@ final class BackupFiles {
       throw new IOException("cannot create a file in " + directory + ": " + Reason.of(e), e);
     }
     try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-      BackupHead head = read(new Copying(from, Channels.newOutputStream(channel)));
+      BackupHead head = read(new TeeInputStream(from, Channels.newOutputStream(channel)));
       channel.force(true);
-      return new Received(unfinished, head);
+      return new TemporaryBackup(unfinished, head);
     } catch (IOException | RuntimeException e) {
       Files.deleteIfExists(unfinished);
       throw e;
@@ -129,7 +129,7 @@ final class BackupFiles {
    * Returns the path for a new backup in {@code directory}. File names sort by swarm ID, then by
    * time.
    */
-  static Path place(Path directory, BackupHead head) {
+  static Path pathFor(Path directory, BackupHead head) {
     String time = head.fact(BackupHead.TAKEN).replaceAll("[^0-9TZ]", "");
     return directory.resolve(beginning(head) + time + ENDING);
   }
@@ -163,10 +163,10 @@ final class BackupFiles {
   }
 
   /** An input stream that copies every byte that it reads to an output stream. */
-  private static final class Copying extends FilterInputStream {
+  private static final class TeeInputStream extends FilterInputStream {
     private final OutputStream copy;
 
-    private Copying(InputStream in, OutputStream copy) {
+    private TeeInputStream(InputStream in, OutputStream copy) {
       super(in);
       this.copy = copy;
     }

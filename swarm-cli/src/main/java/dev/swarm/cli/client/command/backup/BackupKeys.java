@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
-import dev.swarm.cli.client.command.framework.Context;
+import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextDecoder;
 import dev.swarm.host.DurableFiles;
@@ -43,11 +43,13 @@ final class BackupKeys {
   }
 
   /** Reads the key from standard input, with a prompt on a terminal. */
-  static String ask(Context context) throws IOException {
-    if (context.surroundings().terminal()) {
-      context.print("Enter the backup key: ");
+  static String ask(CommandContext commandContext) throws IOException {
+    if (commandContext.clientEnvironment().terminal()) {
+      commandContext.print("Enter the backup key: ");
     }
-    String key = TextDecoder.firstNonBlankLine(context.surroundings().in(), "the key", BYTES_MAX);
+    String key =
+        TextDecoder.firstNonBlankLine(
+            commandContext.clientEnvironment().in(), "the key", BYTES_MAX);
     if (key.isEmpty()) {
       throw new IOException(
           "the backup key is required: enter it on standard input, or use --key-file");

@@ -2,13 +2,13 @@ package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.Durations;
-import dev.swarm.cli.client.command.flag.Flags;
-import dev.swarm.cli.client.command.flag.Numbers;
-import dev.swarm.cli.client.command.flag.Unexpected;
-import dev.swarm.cli.client.command.flag.Words;
-import dev.swarm.cli.client.command.framework.Context;
-import dev.swarm.cli.client.command.spec.Tree;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.spec.JsonEdits;
 import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
@@ -58,40 +58,40 @@ public final class SwarmSpecFlags {
   }
 
   /** Writes the given flags into {@code spec}. */
-  static void apply(Flags flags, ObjectNode spec) {
-    flags
+  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
+    parsedFlags
         .value("task-history-limit", SwarmSpecFlags::historyLimit)
-        .ifPresent(n -> Tree.child(spec, "Orchestration").put("TaskHistoryRetentionLimit", n));
-    flags
-        .value("dispatcher-heartbeat", Durations::parseNanos)
-        .ifPresent(n -> Tree.child(spec, "Dispatcher").put("HeartbeatPeriod", n));
-    flags
-        .value("max-snapshots", Numbers::uint)
-        .ifPresent(n -> Tree.child(spec, "Raft").put("KeepOldSnapshots", n));
-    flags
-        .value("snapshot-interval", Numbers::uint)
-        .ifPresent(n -> Tree.child(spec, "Raft").put("SnapshotInterval", n));
-    if (flags.has("autolock")) {
-      Tree.child(spec, "EncryptionConfig").put("AutoLockManagers", flags.on("autolock"));
+        .ifPresent(n -> JsonEdits.child(spec, "Orchestration").put("TaskHistoryRetentionLimit", n));
+    parsedFlags
+        .value("dispatcher-heartbeat", DurationParser::parseNanos)
+        .ifPresent(n -> JsonEdits.child(spec, "Dispatcher").put("HeartbeatPeriod", n));
+    parsedFlags
+        .value("max-snapshots", NumberParser::uint)
+        .ifPresent(n -> JsonEdits.child(spec, "Raft").put("KeepOldSnapshots", n));
+    parsedFlags
+        .value("snapshot-interval", NumberParser::uint)
+        .ifPresent(n -> JsonEdits.child(spec, "Raft").put("SnapshotInterval", n));
+    if (parsedFlags.has("autolock")) {
+      JsonEdits.child(spec, "EncryptionConfig").put("AutoLockManagers", parsedFlags.on("autolock"));
     }
-    applyCa(flags, spec, "");
+    applyCa(parsedFlags, spec, "");
   }
 
   private static long historyLimit(String text) {
-    long limit = Numbers.signed(text);
+    long limit = NumberParser.signed(text);
     if (limit < -1) {
-      throw new Unexpected("a number of 0 or more, or -1 for unlimited", text);
+      throw new InvalidValueException("a number of 0 or more, or -1 for unlimited", text);
     }
     return limit;
   }
 
   /** Warns if the requested heartbeat period is below the minimum. */
-  static void remark(Context context, Flags flags) {
+  static void warnIfHeartbeatTooShort(CommandContext commandContext, ParsedFlags parsedFlags) {
     long least = Defaults.HEARTBEAT_MIN.toNanos();
-    flags
-        .value("dispatcher-heartbeat", Durations::parseNanos)
+    parsedFlags
+        .value("dispatcher-heartbeat", DurationParser::parseNanos)
         .filter(nanos -> nanos > 0 && nanos < least)
-        .ifPresent(nanos -> context.warn("The heartbeat period is set to 1s, the minimum."));
+        .ifPresent(nanos -> commandContext.warn("The heartbeat period is set to 1s, the minimum."));
   }
 
   /**
@@ -99,13 +99,13 @@ public final class SwarmSpecFlags {
    *
    * @param caCert the certificate for external CAs that specify none
    */
-  static void applyCa(Flags flags, ObjectNode spec, String caCert) {
-    flags
-        .value("cert-expiry", Durations::parseNanos)
-        .ifPresent(n -> Tree.child(spec, "CAConfig").put("NodeCertExpiry", n));
-    if (flags.has("external-ca")) {
-      ArrayNode all = Tree.child(spec, "CAConfig").putArray("ExternalCAs");
-      for (ObjectNode ca : flags.values("external-ca", SwarmSpecFlags::externalCa)) {
+  static void applyCa(ParsedFlags parsedFlags, ObjectNode spec, String caCert) {
+    parsedFlags
+        .value("cert-expiry", DurationParser::parseNanos)
+        .ifPresent(n -> JsonEdits.child(spec, "CAConfig").put("NodeCertExpiry", n));
+    if (parsedFlags.has("external-ca")) {
+      ArrayNode all = JsonEdits.child(spec, "CAConfig").putArray("ExternalCAs");
+      for (ObjectNode ca : parsedFlags.values("external-ca", SwarmSpecFlags::externalCa)) {
         if (!ca.has("CACert") && !caCert.isEmpty()) {
           ca.put("CACert", caCert);
         }
@@ -117,10 +117,10 @@ public final class SwarmSpecFlags {
   private static ObjectNode externalCa(String text) {
     ObjectNode ca = Json.object();
     ObjectNode options = ca.putObject("Options");
-    for (String field : Words.csv(text)) {
-      Words.Pair pair = Words.pair(field);
+    for (String field : TextSplitter.csv(text)) {
+      TextSplitter.Pair pair = TextSplitter.pair(field);
       if (!pair.hasValue()) {
-        throw new Unexpected("protocol=cfssl,url=URL[,cacert=FILE]", text);
+        throw new InvalidValueException("protocol=cfssl,url=URL[,cacert=FILE]", text);
       }
       switch (pair.key().toLowerCase(Locale.ROOT)) {
         case "protocol" -> {
@@ -157,13 +157,13 @@ public final class SwarmSpecFlags {
   }
 
   /** Returns {@code --availability}, or an empty string if it was not given. */
-  static String availability(Flags flags) {
-    return flags.text("availability");
+  static String availability(ParsedFlags parsedFlags) {
+    return parsedFlags.text("availability");
   }
 
   /** Returns {@code --listen-addr}, with defaults for a missing address or port. */
-  public static String listenAddress(Flags flags) {
-    return flags
+  public static String listenAddress(ParsedFlags parsedFlags) {
+    return parsedFlags
         .value("listen-addr", SwarmSpecFlags::listenAddress)
         .orElse(HostPort.SWARM_DEFAULT.toString());
   }
@@ -172,7 +172,7 @@ public final class SwarmSpecFlags {
     try {
       return HostPort.parse(text, HostPort.SWARM_PORT).toString();
     } catch (IllegalArgumentException e) {
-      throw new Unexpected("<ip|interface>[:port]", text);
+      throw new InvalidValueException("<ip|interface>[:port]", text);
     }
   }
 }

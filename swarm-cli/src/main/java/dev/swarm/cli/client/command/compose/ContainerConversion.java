@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
-import dev.swarm.cli.client.command.spec.Syntax;
-import dev.swarm.cli.client.command.spec.Tree;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.spec.FlagValueParsers;
+import dev.swarm.cli.client.command.spec.JsonEdits;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,13 +27,13 @@ final class ContainerConversion {
 
   private ContainerConversion() {}
 
-  static ObjectNode container(Mapping service, Stack stack) {
+  static ObjectNode container(Mapping service, StackNamespace stackNamespace) {
     ObjectNode container = Json.object();
     container.put("Image", service.text("image").orElse(""));
-    stack.label(container, service.map("labels"));
-    Tree.setStrings(container, "Command", service.texts("entrypoint"));
-    Tree.setStrings(container, "Args", service.texts("command"));
-    Tree.setStrings(container, "Env", environment(service.child("environment")));
+    stackNamespace.label(container, service.map("labels"));
+    JsonEdits.setStrings(container, "Command", service.texts("entrypoint"));
+    JsonEdits.setStrings(container, "Args", service.texts("command"));
+    JsonEdits.setStrings(container, "Env", environment(service.child("environment")));
     new TreeMap<>(TEXTS)
         .forEach((key, field) -> service.text(key).ifPresent(t -> container.put(field, t)));
     new TreeMap<>(SWITCHES)
@@ -43,21 +43,21 @@ final class ContainerConversion {
                 container.put(field, true);
               }
             });
-    Tree.setStrings(container, "Groups", service.texts("group_add"));
+    JsonEdits.setStrings(container, "Groups", service.texts("group_add"));
     service.get("init").ifPresent(init -> container.put("Init", service.on("init")));
     service.number("oom_score_adj").ifPresent(score -> container.put("OomScoreAdj", score));
     DeployConversion.duration(service, "stop_grace_period", container, "StopGracePeriod");
     health(service, container);
-    Tree.setStrings(
+    JsonEdits.setStrings(
         container,
         "Hosts",
         service.texts("extra_hosts").stream().map(ContainerConversion::host).toList());
     dns(service, container);
     // Always write Privileges, with explicit nulls for the unset fields.
     container.putObject("Privileges").putNull("CredentialSpec").putNull("SELinuxContext");
-    Tree.setMap(container, "Sysctls", service.map("sysctls"));
+    JsonEdits.setMap(container, "Sysctls", service.map("sysctls"));
     capabilities(service, container);
-    Tree.setItems(container, "Ulimits", ulimits(service.child("ulimits")));
+    JsonEdits.setItems(container, "Ulimits", ulimits(service.child("ulimits")));
     return container;
   }
 
@@ -66,8 +66,9 @@ final class ContainerConversion {
     environment
         .entries()
         .forEach(
-            (name, value) ->
-                variables.add(Value.isNull(value) ? name : name + "=" + ((Scalar) value).text()));
+            (name, yamlValue) ->
+                variables.add(
+                    YamlValue.isNull(yamlValue) ? name : name + "=" + ((Scalar) yamlValue).text()));
     variables.sort(null);
     return variables;
   }
@@ -80,9 +81,9 @@ final class ContainerConversion {
 
   private static void dns(Mapping service, ObjectNode container) {
     ObjectNode dns = Json.object();
-    Tree.setStrings(dns, "Nameservers", service.texts("dns"));
-    Tree.setStrings(dns, "Search", service.texts("dns_search"));
-    Tree.setStrings(dns, "Options", service.texts("dns_opt"));
+    JsonEdits.setStrings(dns, "Nameservers", service.texts("dns"));
+    JsonEdits.setStrings(dns, "Search", service.texts("dns_search"));
+    JsonEdits.setStrings(dns, "Options", service.texts("dns_opt"));
     if (!dns.isEmpty()) {
       container.set("DNSConfig", dns);
     }
@@ -101,7 +102,7 @@ final class ContainerConversion {
       health.putArray("Test").add("NONE");
       return;
     }
-    Tree.setStrings(health, "Test", check.texts("test"));
+    JsonEdits.setStrings(health, "Test", check.texts("test"));
     DeployConversion.duration(check, "interval", health, "Interval");
     DeployConversion.duration(check, "timeout", health, "Timeout");
     DeployConversion.duration(check, "start_period", health, "StartPeriod");
@@ -110,11 +111,11 @@ final class ContainerConversion {
   }
 
   private static void capabilities(Mapping service, ObjectNode container) {
-    NavigableSet<String> added = Syntax.capabilities(service.texts("cap_add"));
-    NavigableSet<String> dropped = Syntax.capabilities(service.texts("cap_drop"));
+    NavigableSet<String> added = FlagValueParsers.capabilities(service.texts("cap_add"));
+    NavigableSet<String> dropped = FlagValueParsers.capabilities(service.texts("cap_drop"));
     dropped.removeIf(added::contains);
-    Tree.setStrings(container, "CapabilityAdd", allOr(added));
-    Tree.setStrings(container, "CapabilityDrop", allOr(dropped));
+    JsonEdits.setStrings(container, "CapabilityAdd", allOr(added));
+    JsonEdits.setStrings(container, "CapabilityDrop", allOr(dropped));
   }
 
   private static List<String> allOr(NavigableSet<String> capabilities) {
@@ -125,14 +126,14 @@ final class ContainerConversion {
     List<ObjectNode> limits = new ArrayList<>();
     new TreeMap<>(ulimits.entries())
         .forEach(
-            (name, value) -> {
+            (name, yamlValue) -> {
               long soft;
               long hard;
-              if (value instanceof Mapping both) {
+              if (yamlValue instanceof Mapping both) {
                 soft = both.number("soft").orElse(0L);
                 hard = both.number("hard").orElse(0L);
               } else {
-                soft = Long.parseLong(((Scalar) value).text());
+                soft = Long.parseLong(((Scalar) yamlValue).text());
                 hard = soft;
               }
               limits.add(Json.object().put("Name", name).put("Hard", hard).put("Soft", soft));

@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
-import dev.swarm.cli.client.command.flag.Durations;
-import dev.swarm.cli.client.command.flag.Numbers;
-import dev.swarm.cli.client.command.spec.Tree;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.spec.JsonEdits;
 import dev.swarm.cli.http.Json;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -60,13 +60,13 @@ final class DeployConversion {
     duration(config, "monitor", node, "Monitor");
     node.put(
         "MaxFailureRatio",
-        config.text("max_failure_ratio").map(Numbers::ratio).orElse(BigDecimal.ZERO));
+        config.text("max_failure_ratio").map(NumberParser::ratio).orElse(BigDecimal.ZERO));
     config.text("order").ifPresent(order -> node.put("Order", order));
     return node;
   }
 
   static void duration(Mapping from, String key, ObjectNode to, String field) {
-    from.text(key).ifPresent(text -> to.put(field, Durations.parseNanos(text)));
+    from.text(key).ifPresent(text -> to.put(field, DurationParser.parseNanos(text)));
   }
 
   static ObjectNode resources(Mapping resources) {
@@ -74,8 +74,8 @@ final class DeployConversion {
     resources
         .get("limits")
         .ifPresent(
-            value -> {
-              Mapping limits = (Mapping) value;
+            yamlValue -> {
+              Mapping limits = (Mapping) yamlValue;
               ObjectNode out = amounts(limits);
               limits.number("pids").ifPresent(pids -> out.put("Pids", pids));
               node.set("Limits", out);
@@ -83,10 +83,10 @@ final class DeployConversion {
     resources
         .get("reservations")
         .ifPresent(
-            value -> {
-              Mapping reservations = (Mapping) value;
+            yamlValue -> {
+              Mapping reservations = (Mapping) yamlValue;
               ObjectNode out = amounts(reservations);
-              Tree.setItems(out, "GenericResources", generic(reservations));
+              JsonEdits.setItems(out, "GenericResources", generic(reservations));
               node.set("Reservations", out);
             });
     return node;
@@ -94,14 +94,14 @@ final class DeployConversion {
 
   private static ObjectNode amounts(Mapping from) {
     ObjectNode out = Json.object();
-    from.text("cpus").ifPresent(cpus -> out.put("NanoCPUs", Numbers.nanoCpus(cpus)));
-    from.text("memory").ifPresent(memory -> out.put("MemoryBytes", Numbers.bytes(memory)));
+    from.text("cpus").ifPresent(cpus -> out.put("NanoCPUs", NumberParser.nanoCpus(cpus)));
+    from.text("memory").ifPresent(memory -> out.put("MemoryBytes", NumberParser.bytes(memory)));
     return out;
   }
 
   private static List<ObjectNode> generic(Mapping reservations) {
     List<ObjectNode> all = new ArrayList<>();
-    for (Value item : reservations.items("generic_resources")) {
+    for (YamlValue item : reservations.items("generic_resources")) {
       Mapping discrete = ((Mapping) item).child("discrete_resource_spec");
       ObjectNode resource = Json.object();
       resource
@@ -117,7 +117,7 @@ final class DeployConversion {
    * Returns the restart policy from {@code deploy.restart_policy}, or else from {@code restart}.
    */
   static Optional<ObjectNode> restartPolicy(Mapping service) {
-    Optional<Value> deployed = service.child("deploy").get("restart_policy");
+    Optional<YamlValue> deployed = service.child("deploy").get("restart_policy");
     if (deployed.isEmpty()) {
       return service.scalar("restart").flatMap(DeployConversion::restart);
     }
@@ -165,16 +165,16 @@ final class DeployConversion {
 
   static ObjectNode placement(Mapping placement) {
     ObjectNode node = Json.object();
-    Tree.setStrings(node, "Constraints", placement.texts("constraints"));
+    JsonEdits.setStrings(node, "Constraints", placement.texts("constraints"));
     List<ObjectNode> preferences = new ArrayList<>();
-    for (Value item : placement.items("preferences")) {
+    for (YamlValue item : placement.items("preferences")) {
       ObjectNode preference = Json.object();
       preference
           .putObject("Spread")
           .put("SpreadDescriptor", ((Mapping) item).text("spread").orElse(""));
       preferences.add(preference);
     }
-    Tree.setItems(node, "Preferences", preferences);
+    JsonEdits.setItems(node, "Preferences", preferences);
     placement.scalar("max_replicas_per_node").ifPresent(DeployConversion::natural);
     placement.number("max_replicas_per_node").ifPresent(n -> node.put("MaxReplicas", n));
     return node;

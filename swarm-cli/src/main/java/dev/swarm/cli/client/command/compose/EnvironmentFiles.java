@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.compose;
 
-import dev.swarm.cli.client.command.compose.Value.Kind;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.ScalarType;
+import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.client.command.flag.Words;
-import dev.swarm.cli.client.command.spec.Environment;
+import dev.swarm.cli.client.command.spec.EnvVariableReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +13,15 @@ import java.util.Map;
 
 /** Merges the variables from a Compose service's {@code env_file} into its {@code environment}. */
 final class EnvironmentFiles {
-  private static final Fields LONG =
-      new Fields().field("path", Shapes.TEXT).field("required", Shapes.BOOLEAN).silent("format");
+  private static final MappingSchema LONG =
+      new MappingSchema()
+          .field("path", BasicSchemas.TEXT)
+          .field("required", BasicSchemas.BOOLEAN)
+          .ignored("format");
 
   /** The schema of {@code env_file}: one file or a list, normalized to a list of mappings. */
-  static final ComposeShape SHAPE = Shapes.oneOr(Shapes.list(EnvironmentFiles::entry));
+  static final ComposeSchema SCHEMA =
+      BasicSchemas.oneOr(BasicSchemas.list(EnvironmentFiles::entry));
 
   private final Path folder;
   private final Map<String, String> variables;
@@ -33,11 +37,12 @@ final class EnvironmentFiles {
     this.variables = variables;
   }
 
-  private static Value entry(Value value, Notes notes) {
-    if (value instanceof Scalar) {
-      return Mapping.empty(value.place()).with("path", Shapes.TEXT.read(value, notes));
+  private static YamlValue entry(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    if (yamlValue instanceof Scalar) {
+      return Mapping.empty(yamlValue.place())
+          .with("path", BasicSchemas.TEXT.read(yamlValue, composeWarnings));
     }
-    Mapping file = LONG.read(value, notes);
+    Mapping file = LONG.read(yamlValue, composeWarnings);
     if (file.get("path").isEmpty()) {
       throw file.place().error("\"path:\" is missing");
     }
@@ -53,7 +58,7 @@ final class EnvironmentFiles {
       return service;
     }
     Mapping all = Mapping.empty(service.place().member("environment"));
-    for (Value file : service.items("env_file")) {
+    for (YamlValue file : service.items("env_file")) {
       all = withFile(all, (Mapping) file);
     }
     for (var entry : service.child("environment").entries().entrySet()) {
@@ -71,8 +76,8 @@ final class EnvironmentFiles {
     }
     Mapping result = all;
     try {
-      for (String line : new Environment(variables).read(path)) {
-        Words.Pair pair = Words.pair(line);
+      for (String line : new EnvVariableReader(variables).read(path)) {
+        TextSplitter.Pair pair = TextSplitter.pair(line);
         Scalar value = Scalar.text(name.place(), pair.value());
         result = result.with(pair.key(), own(pair.key(), value));
       }
@@ -86,7 +91,7 @@ final class EnvironmentFiles {
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);
     return value.text().isEmpty() && own != null
-        ? new Scalar(value.place(), Kind.TEXT, own, true)
+        ? new Scalar(value.place(), ScalarType.TEXT, own, true)
         : value;
   }
 }

@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
-import dev.swarm.cli.client.command.flag.Numbers;
-import dev.swarm.cli.client.command.spec.Tree;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.spec.JsonEdits;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +14,12 @@ final class MountConversion {
   private static final List<String> OPTIONS =
       List.of("bind", "volume", "tmpfs", "image", "cluster");
 
-  private final Project project;
-  private final Stack stack;
+  private final ComposeProject composeProject;
+  private final StackNamespace stackNamespace;
 
-  MountConversion(Project project, Stack stack) {
-    this.project = project;
-    this.stack = stack;
+  MountConversion(ComposeProject composeProject, StackNamespace stackNamespace) {
+    this.composeProject = composeProject;
+    this.stackNamespace = stackNamespace;
   }
 
   List<ObjectNode> mounts(Mapping service) {
@@ -39,8 +39,8 @@ final class MountConversion {
     }
     ObjectNode mount = Json.object().put("Type", type);
     String source = volume.text("source").orElse("");
-    Tree.setText(mount, "Source", source);
-    Tree.setText(mount, "Target", volume.text("target").orElse(""));
+    JsonEdits.setText(mount, "Source", source);
+    JsonEdits.setText(mount, "Target", volume.text("target").orElse(""));
     if (volume.on("read_only")) {
       mount.put("ReadOnly", true);
     }
@@ -56,7 +56,7 @@ final class MountConversion {
   }
 
   private Mapping declared(Mapping volume, String name) {
-    Mapping all = project.tree().child("volumes");
+    Mapping all = composeProject.tree().child("volumes");
     if (!all.entries().containsKey(name)) {
       throw volume
           .place()
@@ -70,7 +70,7 @@ final class MountConversion {
       return;
     }
     Mapping declared = declared(volume, name);
-    mount.put("Source", stack.resolve(name, declared));
+    mount.put("Source", stackNamespace.resolve(name, declared));
     ObjectNode options = mount.putObject("VolumeOptions");
     Mapping own = volume.child("volume");
     if (own.on("nocopy")) {
@@ -80,11 +80,11 @@ final class MountConversion {
     if (declared.on("external")) {
       return;
     }
-    stack.label(options, declared.map("labels"));
+    stackNamespace.label(options, declared.map("labels"));
     if (declared.get("driver").isPresent() || declared.get("driver_opts").isPresent()) {
       ObjectNode driver = options.putObject("DriverConfig");
       declared.text("driver").ifPresent(driverName -> driver.put("Name", driverName));
-      Tree.setMap(driver, "Options", declared.map("driver_opts"));
+      JsonEdits.setMap(driver, "Options", declared.map("driver_opts"));
     }
   }
 
@@ -109,7 +109,7 @@ final class MountConversion {
     if (volume.get("tmpfs").isPresent()) {
       Mapping tmpfs = volume.child("tmpfs");
       ObjectNode options = mount.putObject("TmpfsOptions");
-      tmpfs.text("size").ifPresent(size -> options.put("SizeBytes", Numbers.bytes(size)));
+      tmpfs.text("size").ifPresent(size -> options.put("SizeBytes", NumberParser.bytes(size)));
       tmpfs.number("mode").ifPresent(mode -> options.put("Mode", mode));
     }
   }
@@ -130,7 +130,7 @@ final class MountConversion {
     }
     mount.putObject("ClusterOptions");
     if (!source.startsWith("group:")) {
-      mount.put("Source", stack.resolve(source, declared(volume, source)));
+      mount.put("Source", stackNamespace.resolve(source, declared(volume, source)));
     }
   }
 
@@ -152,9 +152,10 @@ final class MountConversion {
 
   private static void tmpfs(String option, ObjectNode mount) {
     if (option.startsWith("size=")) {
-      Tree.child(mount, "TmpfsOptions").put("SizeBytes", Numbers.bytes(option.substring(5)));
+      JsonEdits.child(mount, "TmpfsOptions")
+          .put("SizeBytes", NumberParser.bytes(option.substring(5)));
     } else if (option.matches("mode=0?[0-7]{1,4}")) {
-      Tree.child(mount, "TmpfsOptions").put("Mode", Integer.parseInt(option.substring(5), 8));
+      JsonEdits.child(mount, "TmpfsOptions").put("Mode", Integer.parseInt(option.substring(5), 8));
     } else if (option.equals("ro")) {
       mount.put("ReadOnly", true);
     } else if (!option.equals("rw")) {

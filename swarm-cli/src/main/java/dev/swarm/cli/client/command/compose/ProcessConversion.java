@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.spec.Tree;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.spec.JsonEdits;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,9 @@ final class ProcessConversion {
 
   static ObjectNode process(Mapping service) {
     ObjectNode process = Json.object();
-    Tree.setStrings(process, "Command", command(service));
-    Tree.setStrings(process, "Env", ContainerConversion.environment(service.child("environment")));
+    JsonEdits.setStrings(process, "Command", command(service));
+    JsonEdits.setStrings(
+        process, "Env", ContainerConversion.environment(service.child("environment")));
     service.text("working_dir").ifPresent(directory -> process.put("Dir", directory));
     service.text("stop_signal").ifPresent(signal -> process.put("StopSignal", signal));
     DeployConversion.duration(service, "stop_grace_period", process, "StopGracePeriod");

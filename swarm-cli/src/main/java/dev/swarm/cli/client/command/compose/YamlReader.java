@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.compose;
 
-import dev.swarm.cli.client.command.compose.Value.Kind;
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
-import dev.swarm.cli.client.command.compose.Value.Sequence;
-import dev.swarm.cli.client.command.flag.Numbers;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.ScalarType;
+import dev.swarm.cli.client.command.compose.YamlValue.Sequence;
+import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.config.YamlDocuments;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -37,12 +37,12 @@ final class YamlReader {
   private static final String TAGS = "tag:yaml.org,2002:";
 
   private final String file;
-  private final Notes notes;
+  private final ComposeWarnings composeWarnings;
   private int values;
 
-  private YamlReader(String file, Notes notes) {
+  private YamlReader(String file, ComposeWarnings composeWarnings) {
     this.file = file;
-    this.notes = notes;
+    this.composeWarnings = composeWarnings;
   }
 
   /**
@@ -51,11 +51,12 @@ final class YamlReader {
    * @param file the file name for error messages
    * @throws ComposeError if the YAML is invalid or the document is not a mapping
    */
-  static Mapping read(String file, String text, Notes notes) {
+  static Mapping read(String file, String text, ComposeWarnings composeWarnings) {
     try {
-      return new YamlReader(file, notes).document(YamlDocuments.parse(text));
+      return new YamlReader(file, composeWarnings).document(YamlDocuments.parse(text));
     } catch (YamlDocuments.InvalidYaml e) {
-      throw new Place(file, e.line(), e.column(), "").error(String.valueOf(e.getMessage()));
+      throw new SourcePosition(file, e.line(), e.column(), "")
+          .error(String.valueOf(e.getMessage()));
     }
   }
 
@@ -64,57 +65,60 @@ final class YamlReader {
     if (!each.hasNext()) {
       throw new ComposeError(file + ": the file is empty; it needs at least \"services:\"");
     }
-    Value value = value(each.next(), "", 0);
+    YamlValue yamlValue = value(each.next(), "", 0);
     if (each.hasNext()) {
       throw place(each.next(), "")
           .error(
               "a second document begins here; put each YAML document in its own file and pass each"
                   + " file with -c");
     }
-    if (value instanceof Mapping mapping) {
+    if (yamlValue instanceof Mapping mapping) {
       return mapping;
     }
-    throw value
+    throw yamlValue
         .place()
-        .error("top-level object must be a mapping with \"services:\", not " + value.noun());
+        .error(
+            "top-level object must be a mapping with \"services:\", not " + yamlValue.typeName());
   }
 
-  private Value value(Node node, String path, int depth) {
-    Place place = place(node, path);
+  private YamlValue value(Node node, String path, int depth) {
+    SourcePosition sourcePosition = place(node, path);
     if (++values > VALUES_MAX || depth > YamlDocuments.DEPTH_MAX) {
-      throw place.error("too many or too deeply nested values; do aliases refer to themselves?");
+      throw sourcePosition.error(
+          "too many or too deeply nested values; do aliases refer to themselves?");
     }
     return switch (node) {
-      case ScalarNode scalar -> scalar(scalar, place);
+      case ScalarNode scalar -> scalar(scalar, sourcePosition);
       case SequenceNode sequence -> {
-        standard(node, place, Tag.SEQ);
-        List<Value> items = new ArrayList<>();
+        standard(node, sourcePosition, Tag.SEQ);
+        List<YamlValue> items = new ArrayList<>();
         for (Node item : sequence.getValue()) {
           items.add(value(item, path + "[" + items.size() + "]", depth + 1));
         }
-        yield new Sequence(place, items);
+        yield new Sequence(sourcePosition, items);
       }
       case MappingNode mapping -> {
-        standard(node, place, Tag.MAP);
-        yield mapping(mapping, place, depth);
+        standard(node, sourcePosition, Tag.MAP);
+        yield mapping(mapping, sourcePosition, depth);
       }
-      default -> throw place.error("undefined alias");
+      default -> throw sourcePosition.error("undefined alias");
     };
   }
 
-  private Mapping mapping(MappingNode node, Place place, int depth) {
-    Map<String, Value> entries = new LinkedHashMap<>();
-    Map<String, Place> keys = new LinkedHashMap<>();
+  private Mapping mapping(MappingNode node, SourcePosition sourcePosition, int depth) {
+    Map<String, YamlValue> entries = new LinkedHashMap<>();
+    Map<String, SourcePosition> keys = new LinkedHashMap<>();
     List<Mapping> merged = new ArrayList<>();
     for (NodeTuple tuple : node.getValue()) {
       if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-        throw place(tuple.getKeyNode(), place.path()).error("a key must be a string");
+        throw place(tuple.getKeyNode(), sourcePosition.path()).error("a key must be a string");
       }
-      Value value = value(tuple.getValueNode(), place.member(key.getValue()).path(), depth + 1);
-      Place keyPlace = place(key, place.member(key.getValue()).path());
+      YamlValue yamlValue =
+          value(tuple.getValueNode(), sourcePosition.member(key.getValue()).path(), depth + 1);
+      SourcePosition keyPlace = place(key, sourcePosition.member(key.getValue()).path());
       if (key.isPlain() && key.getValue().equals(MERGE)) {
-        merge(value, merged);
-      } else if (entries.put(key.getValue(), value) != null) {
+        merge(yamlValue, merged);
+      } else if (entries.put(key.getValue(), yamlValue) != null) {
         throw keyPlace.error(
             "this key was already given on line "
                 + keys.getOrDefault(key.getValue(), keyPlace).line()
@@ -127,11 +131,11 @@ final class YamlReader {
       other.entries().forEach(entries::putIfAbsent);
       other.keys().forEach(keys::putIfAbsent);
     }
-    return new Mapping(place, entries, keys);
+    return new Mapping(sourcePosition, entries, keys);
   }
 
-  private static void merge(Value value, List<Mapping> merged) {
-    switch (value) {
+  private static void merge(YamlValue yamlValue, List<Mapping> merged) {
+    switch (yamlValue) {
       case Mapping mapping -> merged.add(mapping);
       case Sequence sequence -> sequence.items().forEach(item -> merge(item, merged));
       case Scalar scalar ->
@@ -139,36 +143,37 @@ final class YamlReader {
     }
   }
 
-  private Scalar scalar(ScalarNode node, Place place) {
+  private Scalar scalar(ScalarNode node, SourcePosition sourcePosition) {
     String text = node.getValue();
     String tag = node.getTag().getValue();
-    Kind kind =
+    ScalarType scalarType =
         switch (tag.startsWith(TAGS) ? tag.substring(TAGS.length()) : tag) {
-          case "null" -> Kind.NULL;
-          case "bool" -> Kind.BOOLEAN;
-          case "int" -> Kind.INTEGER;
-          case "float" -> Kind.DECIMAL;
+          case "null" -> ScalarType.NULL;
+          case "bool" -> ScalarType.BOOLEAN;
+          case "int" -> ScalarType.INTEGER;
+          case "float" -> ScalarType.DECIMAL;
           // The library tags ${NAME} as !ENV_VARIABLE. Treat it as text, which is interpolated
           // later.
-          case "str", "binary", "timestamp", "!ENV_VARIABLE" -> Kind.TEXT;
-          default -> throw place.error("the tag " + tag + " is not supported; remove it");
+          case "str", "binary", "timestamp", "!ENV_VARIABLE" -> ScalarType.TEXT;
+          default -> throw sourcePosition.error("the tag " + tag + " is not supported; remove it");
         };
-    return switch (kind) {
-      case NULL -> new Scalar(place, kind, "", false);
-      case BOOLEAN -> new Scalar(place, kind, text.toLowerCase(java.util.Locale.ROOT), false);
-      case INTEGER -> number(place, kind, text, integer(text));
+    return switch (scalarType) {
+      case NULL -> new Scalar(sourcePosition, scalarType, "", false);
+      case BOOLEAN ->
+          new Scalar(sourcePosition, scalarType, text.toLowerCase(java.util.Locale.ROOT), false);
+      case INTEGER -> number(sourcePosition, scalarType, text, integer(text));
       case DECIMAL ->
           YamlFloats.canonical(text)
-              .map(canonical -> number(place, kind, text, canonical))
-              .orElseGet(() -> Scalar.text(place, text));
-      case TEXT -> new Scalar(place, kind, text, false);
+              .map(canonical -> number(sourcePosition, scalarType, text, canonical))
+              .orElseGet(() -> Scalar.text(sourcePosition, text));
+      case TEXT -> new Scalar(sourcePosition, scalarType, text, false);
     };
   }
 
   /** Converts an integer to decimal digits. {@code 0444} is read as octal, as in file modes. */
   private static String integer(String text) {
     try {
-      return Long.toString(Numbers.signed(text));
+      return Long.toString(NumberParser.signed(text));
     } catch (IllegalArgumentException e) {
       return text;
     }
@@ -178,29 +183,31 @@ final class YamlReader {
    * Warns if normalizing a number changes a variable or label. Docker does so silently, which
    * corrupts versions, hashes and PINs.
    */
-  private Scalar number(Place place, Kind kind, String written, String canonical) {
-    if (!written.equals(canonical) && USER_TEXT.matcher(place.path()).find()) {
-      notes.warn(
-          place.describe(
+  private Scalar number(
+      SourcePosition sourcePosition, ScalarType scalarType, String written, String canonical) {
+    if (!written.equals(canonical) && USER_TEXT.matcher(sourcePosition.path()).find()) {
+      composeWarnings.warn(
+          sourcePosition.describe(
               "this unquoted value is read as a number, which changes its text (for example, 1.10"
                   + " becomes 1.1); put it in quotes to keep it unchanged"));
     }
-    return new Scalar(place, kind, canonical, false);
+    return new Scalar(sourcePosition, scalarType, canonical, false);
   }
 
-  private static void standard(Node node, Place place, Tag expected) {
+  private static void standard(Node node, SourcePosition sourcePosition, Tag expected) {
     if (!node.getTag().equals(expected)) {
-      throw place.error("the tag " + node.getTag().getValue() + " is not supported; remove it");
+      throw sourcePosition.error(
+          "the tag " + node.getTag().getValue() + " is not supported; remove it");
     }
   }
 
-  private Place place(Node node, String path) {
+  private SourcePosition place(Node node, String path) {
     return place(file, node.getStartMark().orElse(null), path);
   }
 
-  private static Place place(String file, @Nullable Mark mark, String path) {
+  private static SourcePosition place(String file, @Nullable Mark mark, String path) {
     return mark == null
-        ? new Place(file, 1, 1, path)
-        : new Place(file, mark.getLine() + 1, mark.getColumn() + 1, path);
+        ? new SourcePosition(file, 1, 1, path)
+        : new SourcePosition(file, mark.getLine() + 1, mark.getColumn() + 1, path);
   }
 }

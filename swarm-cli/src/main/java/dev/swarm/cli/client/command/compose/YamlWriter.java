@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.compose;
 
-import dev.swarm.cli.client.command.compose.Value.Mapping;
-import dev.swarm.cli.client.command.compose.Value.Scalar;
-import dev.swarm.cli.client.command.compose.Value.Sequence;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.Sequence;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +29,13 @@ final class YamlWriter {
             .setIndicatorIndent(2)
             .setIndentWithIndicator(true)
             .setSplitLines(false)
-            .setSchema(new WideSchema())
+            .setSchema(new QuotingSchema())
             .build();
     return new Dump(settings).dumpToString(plain(tree));
   }
 
-  private static @Nullable Object plain(Value value) {
-    return switch (value) {
+  private static @Nullable Object plain(YamlValue yamlValue) {
+    return switch (yamlValue) {
       case Scalar scalar -> plain(scalar);
       case Sequence sequence -> {
         List<@Nullable Object> items = new ArrayList<>();
@@ -73,7 +73,7 @@ final class YamlWriter {
    * A YAML schema that makes the writer quote every string that a YAML 1.1 or 1.2 parser could read
    * as another type.
    */
-  private static final class WideSchema extends CoreSchema {
+  private static final class QuotingSchema extends CoreSchema {
     private static final Tag OLD = new Tag("tag:yaml.org,2002:old");
     private static final Pattern OTHER =
         Pattern.compile(

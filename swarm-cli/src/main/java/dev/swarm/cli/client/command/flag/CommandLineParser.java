@@ -21,7 +21,7 @@ public final class CommandLineParser {
    *
    * @param help whether the user asked for the command's help
    */
-  public record Parsed(Flags flags, List<String> operands, boolean help) {}
+  public record ParsedArguments(ParsedFlags flags, List<String> operands, boolean help) {}
 
   private final Map<String, Flag> byName = new LinkedHashMap<>();
   private final Map<Character, Flag> byLetter = new HashMap<>();
@@ -49,11 +49,11 @@ public final class CommandLineParser {
    * @param flagsFirst whether everything after the first operand is an operand too
    * @throws UsageError for an unknown flag or a missing value
    */
-  public static Parsed parse(List<Flag> flags, boolean flagsFirst, List<String> words) {
+  public static ParsedArguments parse(List<Flag> flags, boolean flagsFirst, List<String> words) {
     return new CommandLineParser(flags, flagsFirst, words).parse();
   }
 
-  private Parsed parse() {
+  private ParsedArguments parse() {
     while (at < words.size() && !help) {
       String word = words.get(at++);
       if (word.equals("--")) {
@@ -69,7 +69,7 @@ public final class CommandLineParser {
         }
       }
     }
-    return new Parsed(new Flags(byName, given), List.copyOf(operands), help);
+    return new ParsedArguments(new ParsedFlags(byName, given), List.copyOf(operands), help);
   }
 
   private void takeRest() {
@@ -136,7 +136,7 @@ public final class CommandLineParser {
 
   /** Validates a value against the flag's allowed values, ignoring case. */
   private static String choice(Flag flag, String value) {
-    if (flag.filled() && value.isBlank()) {
+    if (flag.rejectsEmpty() && value.isBlank()) {
       throw UsageError.conflict(flag.display() + " cannot be empty");
     }
     if (flag.choices().isEmpty()) {
@@ -152,7 +152,8 @@ public final class CommandLineParser {
     return switch (value) {
       case "1", "t", "T", "true", "TRUE", "True" -> "true";
       case "0", "f", "F", "false", "FALSE", "False" -> "false";
-      default -> throw UsageError.value(flag, value, new Unexpected("true or false", value));
+      default ->
+          throw UsageError.value(flag, value, new InvalidValueException("true or false", value));
     };
   }
 }

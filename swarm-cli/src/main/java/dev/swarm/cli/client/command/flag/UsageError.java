@@ -24,9 +24,13 @@ public final class UsageError extends RuntimeException {
   public static UsageError value(Flag flag, String text, IllegalArgumentException why) {
     return new UsageError(
         ExitCode.FLAGS,
-        why instanceof Unexpected
+        why instanceof InvalidValueException
             ? flag.display() + " takes " + why.getMessage()
-            : flag.display() + " does not take " + Words.quoted(text) + ": " + why.getMessage());
+            : flag.display()
+                + " does not take "
+                + TextSplitter.quoted(text)
+                + ": "
+                + why.getMessage());
   }
 
   /**
@@ -38,7 +42,14 @@ public final class UsageError extends RuntimeException {
     String last = choices.getLast();
     String others = String.join(", ", choices.subList(0, choices.size() - 1));
     return new UsageError(
-        1, flag.display() + " takes " + others + " or " + last + ", not " + Words.quoted(value));
+        1,
+        flag.display()
+            + " takes "
+            + others
+            + " or "
+            + last
+            + ", not "
+            + TextSplitter.quoted(value));
   }
 
   /** Returns the error for arguments that conflict with each other or with the target object. */

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.cli.client.command.flag.Flags;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -10,15 +10,15 @@ import java.util.List;
  *
  * @param path the command's name, such as {@code node ls}
  * @param operands the operands as shown in the usage line
- * @param least the minimum number of operands
- * @param most the maximum number of operands
+ * @param minOperands the minimum number of operands
+ * @param maxOperands the maximum number of operands
  * @param flagsFirst whether everything after the first operand is an operand, flags included
  */
 public record Command(
     String path,
     String operands,
-    int least,
-    int most,
+    int minOperands,
+    int maxOperands,
     String summary,
     List<Flag> flags,
     boolean flagsFirst,
@@ -27,7 +27,8 @@ public record Command(
 
   /** Runs a command and returns its exit code. */
   public interface Action {
-    int run(Context context, Flags flags, List<String> operands) throws IOException;
+    int run(CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+        throws IOException;
   }
 
   public static Command of(
@@ -42,7 +43,7 @@ public record Command(
   }
 
   public Command withFlagsFirst() {
-    return new Command(path, operands, least, most, summary, flags, true, action);
+    return new Command(path, operands, minOperands, maxOperands, summary, flags, true, action);
   }
 
   public String usage() {

@@ -15,7 +15,7 @@ public final class InterruptHook implements AutoCloseable {
   }
 
   /** Installs a hook that prints {@code message} and exits with 0, because nothing has failed. */
-  public static InterruptHook says(PrintStream out, Supplier<String> message) {
+  public static InterruptHook install(PrintStream out, Supplier<String> message) {
     Thread hook =
         new Thread(
             () -> {

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.cli.client.command.flag.Flags;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
@@ -10,14 +10,16 @@ public final class ListFlags {
 
   public static List<Flag> all() {
     return List.of(
-        Flag.list("filter", "filter", "Filter the output (\"name=web\")").or('f'),
+        Flag.list("filter", "filter", "Filter the output (\"name=web\")").withLetter('f'),
         Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line"),
-        Flag.toggle("quiet", "Only display IDs").or('q'));
+        Flag.toggle("quiet", "Only display IDs").withLetter('q'));
   }
 
   /** Returns the output format. {@code -q} selects IDs only, unless another format was given. */
-  public static String format(Flags flags) {
-    String format = flags.text("format");
-    return flags.on("quiet") && (format.isEmpty() || format.equals("table")) ? "{{.ID}}" : format;
+  public static String format(ParsedFlags parsedFlags) {
+    String format = parsedFlags.text("format");
+    return parsedFlags.on("quiet") && (format.isEmpty() || format.equals("table"))
+        ? "{{.ID}}"
+        : format;
   }
 }

@@ -57,7 +57,7 @@ final class SshSession implements Closeable {
    * Sends a line, which must have no space, backslash or line break that the script does not
    * expect.
    */
-  void tell(String line) throws IOException {
+  void sendLine(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
   }
@@ -77,11 +77,11 @@ final class SshSession implements Closeable {
     byte[] piece = new byte[PIECE_BYTES];
     int length = content.readNBytes(piece, 0, piece.length);
     while (length > 0) {
-      tell(Integer.toString(length));
+      sendLine(Integer.toString(length));
       write(piece, length);
       length = content.readNBytes(piece, 0, piece.length);
     }
-    tell("0");
+    sendLine("0");
   }
 
   /**
@@ -89,7 +89,7 @@ final class SshSession implements Closeable {
    *
    * @throws IOException with the script's error message if the script failed
    */
-  String answer(String word) throws IOException {
+  String expectLine(String word) throws IOException {
     String line = from.readLine();
     if (line == null) {
       throw new IOException("the connection to " + target + " was closed");
@@ -120,7 +120,7 @@ final class SshSession implements Closeable {
   }
 
   /** Closes the script's input, which makes it undo its changes, and returns its report on them. */
-  String hangUp() throws IOException {
+  String abort() throws IOException {
     closeInput();
     for (String line = from.readLine(); line != null; line = from.readLine()) {
       note(line);

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
-import dev.swarm.cli.client.command.flag.Unexpected;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,9 @@ record SshTarget(String user, String host, Optional<Integer> port) {
     return Optional.ofNullable(parts.group(number)).orElse("");
   }
 
-  private static Unexpected wrong(String text) {
-    return new Unexpected("an address such as ssh://root@HOST or ssh://root@HOST:PORT", text);
+  private static InvalidValueException wrong(String text) {
+    return new InvalidValueException(
+        "an address such as ssh://root@HOST or ssh://root@HOST:PORT", text);
   }
 
   /**

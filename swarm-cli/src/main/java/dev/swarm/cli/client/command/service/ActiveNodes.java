@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.framework.Context;
-import dev.swarm.cli.http.Target;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -13,17 +13,17 @@ import java.util.TreeSet;
  * one request.
  */
 final class ActiveNodes {
-  private final Context context;
+  private final CommandContext commandContext;
   private Optional<Set<String>> known = Optional.empty();
 
-  ActiveNodes(Context context) {
-    this.context = context;
+  ActiveNodes(CommandContext commandContext) {
+    this.commandContext = commandContext;
   }
 
   Set<String> ids() throws IOException {
     if (known.isEmpty()) {
       Set<String> active = new TreeSet<>();
-      for (JsonNode node : context.api().get(Target.of("nodes"))) {
+      for (JsonNode node : commandContext.api().get(RequestTarget.of("nodes"))) {
         if (!node.path("Status").path("State").asText().equals("down")) {
           active.add(node.path("ID").asText());
         }

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.framework.Context;
+import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.PublishedPorts;
 import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.io.IOException;
 public final class HostAddressSupport {
   private HostAddressSupport() {}
 
-  public static void require(Context context, JsonNode spec) throws IOException {
+  public static void require(CommandContext commandContext, JsonNode spec) throws IOException {
     if (PublishedPorts.hasHostAddress(spec)
-        && context.swarm().path("FeatureLevel").asInt() < FeatureLevel.HOST_ADDRESSES) {
+        && commandContext.swarm().path("FeatureLevel").asInt() < FeatureLevel.HOST_ADDRESSES) {
       throw new IOException(
           ("cannot publish a port on one host address: that requires Swarm managers with feature"
                   + " level %d; upgrade all managers, or remove the address")

@@ -2,9 +2,9 @@ package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.Numbers;
-import dev.swarm.cli.client.command.flag.Unexpected;
-import dev.swarm.cli.client.command.flag.Words;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.spec.HostAddresses;
 import java.util.ArrayList;
@@ -42,11 +42,11 @@ public final class PublishedPorts {
     String address = "";
     int target = 0;
     int published = 0;
-    for (String field : Words.csv(text)) {
-      Words.Pair pair = Words.pair(field.strip());
+    for (String field : TextSplitter.csv(text)) {
+      TextSplitter.Pair pair = TextSplitter.pair(field.strip());
       if (!pair.hasValue() || pair.key().isEmpty()) {
         throw new IllegalArgumentException(
-            Words.quoted(field) + " is not KEY=VALUE, as in published=8080,target=80");
+            TextSplitter.quoted(field) + " is not KEY=VALUE, as in published=8080,target=80");
       }
       switch (pair.key()) {
         case "protocol" -> protocol = protocol(pair.value());
@@ -57,7 +57,7 @@ public final class PublishedPorts {
         default ->
             throw new IllegalArgumentException(
                 "unknown option "
-                    + Words.quoted(pair.key())
+                    + TextSplitter.quoted(pair.key())
                     + "; valid options are target, published, protocol, mode and host_ip");
       }
     }
@@ -73,10 +73,10 @@ public final class PublishedPorts {
     if (HostAddresses.isAll(address)) {
       return "";
     }
-    if (!Syntax.isIp(address)) {
+    if (!FlagValueParsers.isIp(address)) {
       throw new IllegalArgumentException(
           "the host address must be an IP address, as in 127.0.0.1:8080:80, not "
-              + Words.quoted(text));
+              + TextSplitter.quoted(text));
     }
     return address;
   }
@@ -85,22 +85,23 @@ public final class PublishedPorts {
     String protocol = text.toLowerCase(Locale.ROOT);
     if (!List.of("tcp", "udp", "sctp").contains(protocol)) {
       throw new IllegalArgumentException(
-          "the protocol must be tcp, udp or sctp, not " + Words.quoted(text));
+          "the protocol must be tcp, udp or sctp, not " + TextSplitter.quoted(text));
     }
     return protocol;
   }
 
   private static String mode(String mode) {
     if (!mode.equals("host") && !mode.equals("ingress")) {
-      throw new IllegalArgumentException("mode must be host or ingress, not " + Words.quoted(mode));
+      throw new IllegalArgumentException(
+          "mode must be host or ingress, not " + TextSplitter.quoted(mode));
     }
     return mode;
   }
 
   private static int port(String field, String text) {
     try {
-      return Numbers.port(text, 0);
-    } catch (Unexpected e) {
+      return NumberParser.port(text, 0);
+    } catch (InvalidValueException e) {
       throw new IllegalArgumentException(field + " must be " + e.getMessage(), e);
     }
   }
@@ -147,10 +148,10 @@ public final class PublishedPorts {
       throw new IllegalArgumentException("write " + FORM);
     }
     long port = Long.parseLong(text);
-    if (port < 1 || port > Numbers.PORT_MAX) {
+    if (port < 1 || port > NumberParser.PORT_MAX) {
       throw new IllegalArgumentException(
           "a port must be a number from 1 to "
-              + Numbers.PORT_MAX
+              + NumberParser.PORT_MAX
               + ", but "
               + text
               + " is out of range");
@@ -164,7 +165,7 @@ public final class PublishedPorts {
     if (published > 0) {
       port.put("PublishedPort", published);
     }
-    Tree.setText(port.put("PublishMode", mode), HOST_IP, address);
+    JsonEdits.setText(port.put("PublishMode", mode), HOST_IP, address);
     return port;
   }
 

@@ -36,29 +36,29 @@ public final class ServiceFlags {
                     "list",
                     "Set environment variables (\"NAME=value\", or \"NAME\" to copy it from the"
                         + " client's environment)")
-                .or('e'),
+                .withLetter('e'),
             list("env-file", "list", "File of environment variables, one per line"),
             list("generic-resource", "list", "Generic resources to reserve (\"gpu=2\")"),
             list("group", "list", "Set supplementary user groups for the container"),
             list("host", "list", "Set custom host-to-IP mappings (host:ip)"),
-            list("label", "list", "Service labels (\"key=value\")").or('l'),
+            list("label", "list", "Service labels (\"key=value\")").withLetter('l'),
             value(
                     "mode",
                     "string",
                     "Service mode (\"replicated\", \"global\", \"replicated-job\","
                         + " \"global-job\") (default \"replicated\")")
-                .of("replicated", "global", "replicated-job", "global-job"),
+                .withChoices("replicated", "global", "replicated-job", "global-job"),
             list("mount", "mount", "Attach a filesystem mount (\"type=bind,source=/a,target=/b\")"),
             value("name", "string", "Service name").notEmpty(),
             list("network", "network", "Network to attach the service to"),
             list("placement-pref", "pref", "Placement preference (\"spread=node.labels.zone\")"),
             list("publish", "port", "Publish a port on the nodes (\"[127.0.0.1:]8080:80/tcp\")")
-                .or('p'),
+                .withLetter('p'),
             value(
                     "runtime",
                     "string",
                     "Runtime of the tasks (\"container\", \"process\") (default \"container\")")
-                .of("container", "process"),
+                .withChoices("container", "process"),
             list("secret", "secret", "Secret to mount as a file (NAME or source=NAME,target=FILE)"),
             list(
                 "sysctl",
@@ -70,7 +70,7 @@ public final class ServiceFlags {
 
   /** Returns the flags of {@code service update}. */
   public static List<Flag> update() {
-    List<Flag> flags = new ArrayList<>(common().stream().map(Flag::ofChange).toList());
+    List<Flag> flags = new ArrayList<>(common().stream().map(Flag::withoutDefault).toList());
     flags.addAll(
         List.of(
             value("args", "command", "Arguments of the image's command"),
@@ -120,7 +120,7 @@ public final class ServiceFlags {
   }
 
   private static List<Flag> common() {
-    List<Flag> flags = new ArrayList<>(waiting());
+    List<Flag> flags = new ArrayList<>(waitFlags());
     flags.addAll(
         List.of(
             list("cap-add", "list", "Add Linux capabilities"),
@@ -134,7 +134,7 @@ public final class ServiceFlags {
                     "string",
                     "Endpoint mode: a virtual IP or DNS round-robin (\"vip\", \"dnsrr\") (default"
                         + " \"vip\")")
-                .of("vip", "dnsrr"),
+                .withChoices("vip", "dnsrr"),
             value("entrypoint", "command", "Command to run instead of the image's ENTRYPOINT"),
             value("health-cmd", "string", "Command to run as the health check"),
             value("health-interval", "duration", "Time between health checks (default 30s)"),
@@ -201,7 +201,7 @@ public final class ServiceFlags {
                     "string",
                     "When to restart a task that has exited (\"none\", \"on-failure\", \"any\")"
                         + " (default \"any\")")
-                .of("none", "on-failure", "any"),
+                .withChoices("none", "on-failure", "any"),
             value(
                 "restart-delay",
                 "duration",
@@ -223,20 +223,20 @@ public final class ServiceFlags {
                 "stop-signal",
                 "string",
                 "Signal that stops a task (default the image's, or SIGTERM)"),
-            toggle("tty", "Give each container a terminal").or('t'),
-            value("user", "string", "User to run as (<name|uid>[:<group|gid>])").or('u'),
+            toggle("tty", "Give each container a terminal").withLetter('t'),
+            value("user", "string", "User to run as (<name|uid>[:<group|gid>])").withLetter('u'),
             toggle("with-registry-auth", "Send this user's registry credentials to the nodes"),
-            value("workdir", "string", "Working directory of the task").or('w')));
+            value("workdir", "string", "Working directory of the task").withLetter('w')));
     flags.addAll(policy("update", "pause", "continue", "rollback"));
     flags.addAll(policy("rollback", "pause", "continue"));
     return flags;
   }
 
   /** Returns {@code --detach} and {@code --quiet}, which control the wait for convergence. */
-  public static List<Flag> waiting() {
+  public static List<Flag> waitFlags() {
     return List.of(
-        toggle("detach", "Do not wait for the service to converge").or('d'),
-        toggle("quiet", "Wait without showing progress").or('q'));
+        toggle("detach", "Do not wait for the service to converge").withLetter('d'),
+        toggle("quiet", "Wait without showing progress").withLetter('q'));
   }
 
   private static String byDefault(Duration duration) {
@@ -255,7 +255,7 @@ public final class ServiceFlags {
                     + " fails (\""
                     + String.join("\", \"", actions)
                     + "\") (default \"pause\")")
-            .of(actions),
+            .withChoices(actions),
         value(
             word + "-max-failure-ratio",
             "share",
@@ -269,7 +269,7 @@ public final class ServiceFlags {
                 "string",
                 "Order of operations when a task is replaced (\"start-first\", \"stop-first\")"
                     + " (default \"stop-first\")")
-            .of("start-first", "stop-first"),
+            .withChoices("start-first", "stop-first"),
         value(
             word + "-parallelism",
             "number",

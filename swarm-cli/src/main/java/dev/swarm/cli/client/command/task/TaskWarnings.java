@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.task;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.framework.Context;
-import dev.swarm.cli.client.command.framework.Names;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
 import java.util.HashSet;
@@ -13,13 +13,13 @@ public final class TaskWarnings {
   private static final int LINES_MAX = 50;
   private static final Set<String> RETIRED = Set.of("shutdown", "remove");
 
-  private final Context context;
-  private final Names names;
+  private final CommandContext commandContext;
+  private final ObjectNameCache objectNameCache;
   private final Set<String> printed = new HashSet<>();
 
-  public TaskWarnings(Context context, Names names) {
-    this.context = context;
-    this.names = names;
+  public TaskWarnings(CommandContext commandContext, ObjectNameCache objectNameCache) {
+    this.commandContext = commandContext;
+    this.objectNameCache = objectNameCache;
   }
 
   /** Prints the warnings of {@code tasks} that this object has not printed before. */
@@ -32,11 +32,11 @@ public final class TaskWarnings {
         String line =
             "Warning: service %s on node %s: %s"
                 .formatted(
-                    names.service(task.path("ServiceID").asText()),
-                    names.node(task.path("NodeID").asText()),
+                    objectNameCache.service(task.path("ServiceID").asText()),
+                    objectNameCache.node(task.path("NodeID").asText()),
                     warning);
         if (printed.size() < LINES_MAX && printed.add(line)) {
-          context.warn(Printable.of(line));
+          commandContext.warn(Printable.of(line));
         }
       }
     }

@@ -53,7 +53,7 @@ public final class ApiHandler extends Handler.Wrapper {
     for (Route route : routes.apply(request.getConnectionMetaData().getConnector())) {
       Optional<Map<String, String>> variables = route.match(request.getMethod(), path.parts());
       if (variables.isPresent()) {
-        request.setAttribute(Route.OF_REQUEST, route);
+        request.setAttribute(Route.REQUEST_ATTRIBUTE, route);
         return run(route, variables.get(), path, request, response, callback);
       }
     }
@@ -77,9 +77,9 @@ public final class ApiHandler extends Handler.Wrapper {
       int apiMinor = path.apiMinor(identity, told);
       requireVersion(route, apiMinor);
       requireNames(route, variables);
-      Exchange exchange = new Exchange(request, response, variables, apiMinor);
-      route.action().run(exchange);
-      if (exchange.passedOn()) {
+      ApiExchange apiExchange = new ApiExchange(request, response, variables, apiMinor);
+      route.action().run(apiExchange);
+      if (apiExchange.proxied()) {
         response.reset();
         return super.handle(request, response, callback);
       }
@@ -107,7 +107,7 @@ public final class ApiHandler extends Handler.Wrapper {
   /** Rejects blank path variables, because an empty prefix would match every ID. */
   private static void requireNames(Route route, Map<String, String> variables) {
     if (variables.values().stream().anyMatch(String::isBlank)) {
-      throw ApiRejection.unnamed(route.kind());
+      throw ApiRejection.missingName(route.kind());
     }
   }
 

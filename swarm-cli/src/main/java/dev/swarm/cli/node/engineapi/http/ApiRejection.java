@@ -27,7 +27,7 @@ public final class ApiRejection extends RuntimeException {
     return new ApiRejection(404, sentence);
   }
 
-  public static ApiRejection unnamed(String kind) {
+  public static ApiRejection missingName(String kind) {
     return badRequest("the name or id of the %s is missing".formatted(kind));
   }
 
@@ -44,7 +44,7 @@ public final class ApiRejection extends RuntimeException {
     return status;
   }
 
-  public String sentence() {
+  public String message() {
     return String.valueOf(getMessage());
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.node.engineapi.json.BadJson;
+import dev.swarm.cli.node.engineapi.json.InvalidJsonException;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class ErrorReply extends ErrorHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorReply.class);
 
-  private static final int SENTENCE_MAX = 1000;
+  private static final int MESSAGE_LENGTH_MAX = 1000;
 
   /**
    * Converts a handler's exception to an HTTP error. Unexpected exceptions are logged and become a
@@ -34,7 +34,7 @@ public final class ErrorReply extends ErrorHandler {
           new ApiRejection(http.getCode(), "bad request: " + http.getReason());
       case ApiRejection rejection -> rejection;
       case SwarmException node -> NodeErrors.rejection(node);
-      case BadJson bad -> ApiRejection.badRequest(String.valueOf(bad.getMessage()));
+      case InvalidJsonException bad -> ApiRejection.badRequest(String.valueOf(bad.getMessage()));
       case StatusRuntimeException grpc -> GrpcErrors.rejection(grpc);
       default -> {
         LOG.error(
@@ -49,17 +49,19 @@ public final class ErrorReply extends ErrorHandler {
   }
 
   /** Reduces a message, which may quote client input, to one line of limited length. */
-  private static String line(String sentence) {
+  private static String singleLine(String sentence) {
     String line = sentence.replaceAll("\\p{Cntrl}+", " ");
-    return line.length() > SENTENCE_MAX ? line.substring(0, SENTENCE_MAX) + "…" : line;
+    return line.length() > MESSAGE_LENGTH_MAX ? line.substring(0, MESSAGE_LENGTH_MAX) + "…" : line;
   }
 
   public static void send(Response response, ApiRejection rejection, Callback callback) {
     byte[] body;
     try {
       body =
-          Body.write(
-              JsonNodeFactory.instance.objectNode().put("message", line(rejection.sentence())));
+          HttpBodies.write(
+              JsonNodeFactory.instance
+                  .objectNode()
+                  .put("message", singleLine(rejection.message())));
     } catch (IOException e) {
       callback.failed(e);
       return;

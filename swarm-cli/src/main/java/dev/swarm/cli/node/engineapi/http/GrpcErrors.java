@@ -9,7 +9,7 @@ public final class GrpcErrors {
 
   public static ApiRejection rejection(StatusRuntimeException failure) {
     Status status = failure.getStatus();
-    return new ApiRejection(httpStatus(status.getCode()), sentence(status));
+    return new ApiRejection(httpStatus(status.getCode()), message(status));
   }
 
   private static int httpStatus(Status.Code code) {
@@ -26,7 +26,7 @@ public final class GrpcErrors {
     };
   }
 
-  private static String sentence(Status status) {
+  private static String message(Status status) {
     String description = status.getDescription();
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED ->

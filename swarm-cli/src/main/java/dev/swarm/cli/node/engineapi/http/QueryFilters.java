@@ -25,8 +25,8 @@ public record QueryFilters(Map<String, List<String>> values) {
    *
    * @throws ApiRejection 400 naming an unknown filter
    */
-  public static QueryFilters of(Exchange exchange, Set<String> accepted) {
-    QueryFilters filters = of(exchange);
+  public static QueryFilters of(ApiExchange apiExchange, Set<String> accepted) {
+    QueryFilters filters = of(apiExchange);
     for (String name : filters.values.keySet()) {
       if (!accepted.contains(name)) {
         throw ApiRejection.badRequest(
@@ -39,8 +39,8 @@ public record QueryFilters(Map<String, List<String>> values) {
     return filters;
   }
 
-  public static QueryFilters of(Exchange exchange) {
-    return exchange
+  public static QueryFilters of(ApiExchange apiExchange) {
+    return apiExchange
         .parameter("filters")
         .map(QueryFilters::parse)
         .orElse(new QueryFilters(Map.of()));
@@ -49,9 +49,9 @@ public record QueryFilters(Map<String, List<String>> values) {
   private static QueryFilters parse(String text) {
     JsonNode json;
     try {
-      json = Body.parse(text);
+      json = HttpBodies.parse(text);
     } catch (ApiRejection e) {
-      throw ApiRejection.badRequest("invalid filter: " + e.sentence());
+      throw ApiRejection.badRequest("invalid filter: " + e.message());
     }
     if (json.isNull()) {
       return new QueryFilters(Map.of());

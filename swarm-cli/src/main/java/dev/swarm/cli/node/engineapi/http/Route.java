@@ -16,12 +16,12 @@ import java.util.Optional;
 public record Route(
     String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
 
-  public static final String OF_REQUEST = Route.class.getName();
+  public static final String REQUEST_ATTRIBUTE = Route.class.getName();
 
   /** Handles one HTTP request that matched a route. */
   @FunctionalInterface
   public interface Action {
-    void run(Exchange exchange) throws IOException;
+    void run(ApiExchange apiExchange) throws IOException;
   }
 
   public static Route of(String method, String path, Action action) {

@@ -72,7 +72,7 @@ public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
     }
   }
 
-  public void keepFor(ServerConnector connector) {
+  public void registerWith(ServerConnector connector) {
     connector.addBean(this);
   }
 

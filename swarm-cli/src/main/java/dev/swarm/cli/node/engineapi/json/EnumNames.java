@@ -50,8 +50,8 @@ public final class EnumNames implements JsonType {
   }
 
   @Override
-  public Object read(JsonIn in) {
-    String text = (String) Scalar.STRING.read(in);
+  public Object read(JsonInput in) {
+    String text = (String) JsonScalar.STRING.read(in);
     if (text.isEmpty()) {
       return byName.values().iterator().next();
     }

@@ -11,9 +11,9 @@ public interface JsonType {
   /**
    * Parses a value. It is never null, because a null field counts as absent.
    *
-   * @throws BadJson naming the path
+   * @throws InvalidJsonException naming the path
    */
-  Object read(JsonIn in);
+  Object read(JsonInput in);
 
   JsonNode write(Object value);
 

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
-import dev.swarm.cli.node.engineapi.http.PassedRequest;
-import dev.swarm.cli.node.engineapi.proxy.MessageEnd.State;
+import dev.swarm.cli.node.engineapi.http.ProxiedRequest;
+import dev.swarm.cli.node.engineapi.proxy.HttpMessageEndDetector.State;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -47,32 +47,32 @@ final class EngineTunnel extends AbstractConnection
 
   private final SocketChannel engine;
   private final ByteBufferPool buffers;
-  private final PassedRequest passed;
-  private final Supplier<Connection> then;
-  private final BlockingClient client;
-  private final Successor successor;
+  private final ProxiedRequest proxied;
+  private final Supplier<Connection> nextConnection;
+  private final BlockingClientConnection client;
+  private final ConnectionHandoff handoff;
   private final AtomicInteger openDirections = new AtomicInteger(2);
-  private ByteBuffer early = BufferUtil.EMPTY_BUFFER;
-  private ByteBuffer late = BufferUtil.EMPTY_BUFFER;
+  private ByteBuffer bytesAfterHead = BufferUtil.EMPTY_BUFFER;
+  private ByteBuffer nextRequestBytes = BufferUtil.EMPTY_BUFFER;
 
   /**
    * @param engine a connected, blocking channel, which the tunnel closes
-   * @param then creates the Jetty connection that reads the client's next request
+   * @param nextConnection creates the Jetty connection that reads the client's next request
    */
   EngineTunnel(
       EndPoint client,
       Executor executor,
       ByteBufferPool buffers,
       SocketChannel engine,
-      PassedRequest passed,
-      Supplier<Connection> then) {
+      ProxiedRequest proxied,
+      Supplier<Connection> nextConnection) {
     super(client, executor);
     this.buffers = buffers;
     this.engine = engine;
-    this.passed = passed;
-    this.then = then;
-    this.client = new BlockingClient(client);
-    this.successor = new Successor(passed.lengthUnsaid(), new Ways());
+    this.proxied = proxied;
+    this.nextConnection = nextConnection;
+    this.client = new BlockingClientConnection(client);
+    this.handoff = new ConnectionHandoff(proxied.lengthUnsaid(), new HandoffListener());
   }
 
   private static byte[] noReply(String sentence) {
@@ -87,22 +87,22 @@ final class EngineTunnel extends AbstractConnection
   /** Accepts the bytes that Jetty has already read beyond the request headers. */
   @Override
   public void onUpgradeTo(ByteBuffer received) {
-    early = received;
+    bytesAfterHead = received;
   }
 
   /** Returns the bytes of the client's next request that the tunnel has already read. */
   @Override
   public ByteBuffer onUpgradeFrom() {
-    return late;
+    return nextRequestBytes;
   }
 
   @Override
   public void onOpen() {
     super.onOpen();
     getExecutor().execute(() -> run(this::toClient));
-    MessageEnd request = MessageEnd.ofRequest();
-    State state = passed.framed() ? request.read(passed.head().duplicate()) : State.ENDLESS;
-    Direction toEngine = buffer -> toEngine(request, state, buffer);
+    HttpMessageEndDetector request = HttpMessageEndDetector.ofRequest();
+    State state = proxied.framed() ? request.read(proxied.head().duplicate()) : State.ENDLESS;
+    CopyLoop toEngine = buffer -> toEngine(request, state, buffer);
     if (state == State.OVER) {
       // The request is complete, and sending it is faster than waking a thread.
       run(toEngine);
@@ -117,18 +117,18 @@ final class EngineTunnel extends AbstractConnection
     closeEngine();
   }
 
-  private interface Direction {
+  private interface CopyLoop {
     void copy(ByteBuffer buffer) throws IOException;
   }
 
-  private void run(Direction direction) {
+  private void run(CopyLoop copyLoop) {
     RetainableByteBuffer buffer = buffers.acquire(BUFFER_BYTES, true);
     try {
-      direction.copy(buffer.getByteBuffer());
+      copyLoop.copy(buffer.getByteBuffer());
     } catch (IOException e) {
       // A closed channel is expected after a completed exchange. Otherwise, one side has failed:
       // close the tunnel so that the other side notices.
-      if (!(e instanceof ClosedChannelException && successor.isOurs())) {
+      if (!(e instanceof ClosedChannelException && handoff.isOwnedByDaemon())) {
         LOG.debug("a proxied connection to the engine failed: {}", e.toString());
         getEndPoint().close(e);
       }
@@ -143,14 +143,15 @@ final class EngineTunnel extends AbstractConnection
     }
   }
 
-  private void toEngine(MessageEnd request, State afterHead, ByteBuffer buffer) throws IOException {
+  private void toEngine(HttpMessageEndDetector request, State afterHead, ByteBuffer buffer)
+      throws IOException {
     State state = afterHead;
     if (state == State.OVER) {
-      successor.requestEnds();
+      handoff.requestEnds();
     }
-    boolean taken = send(passed.head());
+    boolean taken = send(proxied.head());
     while (taken && state == State.UNDER_WAY) {
-      ByteBuffer part = early;
+      ByteBuffer part = bytesAfterHead;
       if (!part.hasRemaining()) {
         if (!client.receive(buffer)) {
           endInput();
@@ -160,26 +161,26 @@ final class EngineTunnel extends AbstractConnection
       }
       ByteBuffer rest = part.duplicate();
       state = request.read(rest);
-      early = state == State.OVER ? rest : BufferUtil.EMPTY_BUFFER;
+      bytesAfterHead = state == State.OVER ? rest : BufferUtil.EMPTY_BUFFER;
       if (state == State.OVER) {
-        successor.requestEnds();
+        handoff.requestEnds();
       }
-      taken = send(part.limit(part.limit() - early.remaining()));
+      taken = send(part.limit(part.limit() - bytesAfterHead.remaining()));
     }
     if (state == State.OVER) {
       requestIsOver(buffer);
     } else {
-      sendAll(early, taken, buffer);
+      sendAll(bytesAfterHead, taken, buffer);
     }
   }
 
   private void requestIsOver(ByteBuffer buffer) throws IOException {
-    ByteBuffer rest = copy(early);
-    successor.requestIsOver();
+    ByteBuffer rest = copy(bytesAfterHead);
+    handoff.onRequestSent();
     if (rest.hasRemaining()) {
-      successor.clientSent(rest);
+      handoff.clientSent(rest);
     } else {
-      hear(buffer);
+      readAfterRequest(buffer);
     }
   }
 
@@ -231,7 +232,7 @@ final class EngineTunnel extends AbstractConnection
 
   @Override
   public void onFillable() {
-    run(this::hear);
+    run(this::readAfterRequest);
   }
 
   @Override
@@ -240,14 +241,14 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /** Reads what the client sends after its request, without blocking. */
-  private void hear(ByteBuffer buffer) throws IOException {
+  private void readAfterRequest(ByteBuffer buffer) throws IOException {
     BufferUtil.clear(buffer);
     int count = getEndPoint().fill(buffer);
     if (count > 0) {
-      successor.clientSent(copy(buffer));
+      handoff.clientSent(copy(buffer));
     } else if (count == 0) {
       fillInterested();
-    } else if (successor.clientEnds()) {
+    } else if (handoff.onClientEof()) {
       endInput();
     }
   }
@@ -257,8 +258,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   private void toClient(ByteBuffer buffer) throws IOException {
-    MessageEnd reply = MessageEnd.ofReply(passed.toHead());
-    State state = passed.framed() ? State.UNDER_WAY : State.ENDLESS;
+    HttpMessageEndDetector reply = HttpMessageEndDetector.ofReply(proxied.toHead());
+    State state = proxied.framed() ? State.UNDER_WAY : State.ENDLESS;
     boolean silent = true;
     buffer.clear();
     while (engine.read(buffer) >= 0) {
@@ -266,12 +267,12 @@ final class EngineTunnel extends AbstractConnection
       buffer.flip();
       state = next(reply, state, buffer);
       client.deliver(buffer);
-      if (state == State.OVER && successor.replyIsOver()) {
+      if (state == State.OVER && handoff.onResponseDelivered()) {
         return;
       }
       buffer.clear();
     }
-    if (!successor.engineEnds()) {
+    if (!handoff.onEngineEof()) {
       return;
     }
     if (silent) {
@@ -286,8 +287,9 @@ final class EngineTunnel extends AbstractConnection
    * Parses more response bytes and returns the new state. If the response has no defined end, or
    * data follows it, the engine keeps the connection.
    */
-  private State next(MessageEnd reply, State before, ByteBuffer bytes) throws IOException {
-    successor.engineSpeaks();
+  private State next(HttpMessageEndDetector reply, State before, ByteBuffer bytes)
+      throws IOException {
+    handoff.onEngineOutput();
     if (before == State.UNDER_WAY) {
       ByteBuffer rest = bytes.duplicate();
       State state = reply.read(rest);
@@ -295,7 +297,7 @@ final class EngineTunnel extends AbstractConnection
         return state;
       }
     }
-    if (!successor.isTheEngine()) {
+    if (!handoff.tryAssignToEngine()) {
       throw new IOException("the engine sent unexpected data after its reply");
     }
     return State.ENDLESS;
@@ -309,19 +311,19 @@ final class EngineTunnel extends AbstractConnection
     }
   }
 
-  private final class Ways implements Successor.Ways {
+  private final class HandoffListener implements ConnectionHandoff.Listener {
     @Override
     public void exchangeEnds(boolean clientHasEnded) {
       closeEngine();
-      if (clientHasEnded || !passed.staysOpen()) {
+      if (clientHasEnded || !proxied.staysOpen()) {
         getEndPoint().close();
       }
     }
 
     @Override
-    public void toUs(ByteBuffer first) {
-      late = first;
-      getEndPoint().upgrade(then.get());
+    public void toDaemon(ByteBuffer first) {
+      nextRequestBytes = first;
+      getEndPoint().upgrade(nextConnection.get());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
-import dev.swarm.cli.node.engineapi.http.PassedRequest;
+import dev.swarm.cli.node.engineapi.http.ProxiedRequest;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -65,7 +65,9 @@ final class Http2PassThrough extends AbstractConnectionFactory
       engine = SocketChannel.open(UnixDomainSocketAddress.of(socket));
     } catch (IOException e) {
       throw new HttpException.RuntimeException(
-          HttpStatus.SERVICE_UNAVAILABLE_503, PassThrough.gone(socket, e).sentence(), e);
+          HttpStatus.SERVICE_UNAVAILABLE_503,
+          EngineProxyHandler.engineUnreachable(socket, e).message(),
+          e);
     }
     client.setIdleTimeout(0);
     return new EngineTunnel(
@@ -73,7 +75,7 @@ final class Http2PassThrough extends AbstractConnectionFactory
         connector.getExecutor(),
         connector.getByteBufferPool(),
         engine,
-        new PassedRequest(
+        new ProxiedRequest(
             StandardCharsets.US_ASCII.encode(CONSUMED),
             /* toHead= */ false,
             /* framed= */ false,

@@ -3,10 +3,10 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
 import java.io.IOException;
 import java.util.List;
@@ -21,48 +21,48 @@ final class ContainerRoutes {
   private static final String TASK_LABEL = "com.docker.swarm.task.id";
 
   private final LocalMembership node;
-  private final Optional<InnerEngine> engine;
+  private final Optional<LocalEngineClient> engine;
 
-  ContainerRoutes(LocalMembership node, Optional<InnerEngine> engine) {
+  ContainerRoutes(LocalMembership node, Optional<LocalEngineClient> engine) {
     this.node = node;
     this.engine = engine;
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    NetworkIds ids = networkIds();
+  void inspect(ApiExchange apiExchange) throws IOException {
+    NetworkIdTranslator ids = networkIds();
     if (ids.isEmpty()) {
-      exchange.passOn();
+      apiExchange.proxyToEngine();
       return;
     }
-    JsonNode container = engine.orElseThrow().get(exchange.target());
+    JsonNode container = engine.orElseThrow().get(apiExchange.target());
     ids.translate(container);
-    exchange.reply(200, container);
+    apiExchange.reply(200, container);
   }
 
-  void list(Exchange exchange) throws IOException {
-    NetworkIds ids = networkIds();
-    boolean mayFilterTasks = exchange.parameter("filters").orElse("").contains(IS_TASK);
+  void list(ApiExchange apiExchange) throws IOException {
+    NetworkIdTranslator ids = networkIds();
+    boolean mayFilterTasks = apiExchange.parameter("filters").orElse("").contains(IS_TASK);
     if (engine.isEmpty() || (ids.isEmpty() && !mayFilterTasks)) {
-      exchange.passOn();
+      apiExchange.proxyToEngine();
       return;
     }
-    QueryFilters filters = QueryFilters.of(exchange);
+    QueryFilters filters = QueryFilters.of(apiExchange);
     Optional<Boolean> tasks = isTask(filters.get(IS_TASK));
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    String target = target(exchange, ids.forEngine(filters.with(IS_TASK, List.of())));
+    String target = target(apiExchange, ids.forEngine(filters.with(IS_TASK, List.of())));
     for (JsonNode container : engine.get().get(target)) {
       if (tasks.isEmpty() || tasks.get() == container.path("Labels").has(TASK_LABEL)) {
         ids.translate(container);
         out.add(container);
       }
     }
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
-  private NetworkIds networkIds() {
+  private NetworkIdTranslator networkIds() {
     return engine.isEmpty() || node.status().state() == LocalNodeStatus.State.INACTIVE
-        ? NetworkIds.NONE
-        : new NetworkIds(new LocalNetworks(engine.get()).swarmInstances());
+        ? NetworkIdTranslator.NONE
+        : new NetworkIdTranslator(new LocalNetworks(engine.get()).swarmInstances());
   }
 
   private static Optional<Boolean> isTask(List<String> values) {
@@ -77,13 +77,13 @@ final class ContainerRoutes {
     };
   }
 
-  private static String target(Exchange exchange, QueryFilters filters) {
+  private static String target(ApiExchange apiExchange, QueryFilters filters) {
     StringBuilder query = new StringBuilder("?filters=").append(filters.encoded());
     for (String name : List.of("all", "limit", "size", "since", "before")) {
-      exchange
+      apiExchange
           .parameter(name)
           .ifPresent(value -> query.append("&" + name + "=" + LocalNetworks.escaped(value)));
     }
-    return exchange.request().getHttpURI().getPath() + query;
+    return apiExchange.request().getHttpURI().getPath() + query;
   }
 }

@@ -21,12 +21,12 @@ record EventFilter(QueryFilters filters) {
           "task",
           "volume");
 
-  boolean admits(SwarmEvent event) {
+  boolean matches(SwarmEvent event) {
     return isAmong("type", event.type())
         && isAmong("event", event.action())
         && isAmong("scope", SwarmEvent.SCOPE)
         && (isAmong("image", event.id()) || isAmong("image", image(event)))
-        && BY_NAME.stream().allMatch(filter -> beginsAs(filter, event))
+        && BY_NAME.stream().allMatch(filter -> matchesPrefix(filter, event))
         && filters.pairs("label").entrySet().stream().allMatch(label -> has(event, label));
   }
 
@@ -39,7 +39,7 @@ record EventFilter(QueryFilters filters) {
     return wanted.isEmpty() || wanted.contains(value);
   }
 
-  private boolean beginsAs(String filter, SwarmEvent event) {
+  private boolean matchesPrefix(String filter, SwarmEvent event) {
     List<String> wanted = filters.get(filter);
     return wanted.isEmpty()
         || wanted.stream()

@@ -1,12 +1,12 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Body;
-import dev.swarm.cli.node.engineapi.http.ClientWatch;
-import dev.swarm.cli.node.engineapi.http.Exchange;
+import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
+import dev.swarm.cli.node.engineapi.http.HttpBodies;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.http.UnixTime;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.port.Clock;
 import io.grpc.Context;
 import java.io.BufferedReader;
@@ -30,19 +30,20 @@ import org.eclipse.jetty.util.thread.Scheduler;
  * Serves {@code /events} by merging the container engine's events and the swarm's into one stream.
  */
 final class EventRoutes {
-  private final SwarmEvents events;
-  private final Optional<InnerEngine> engine;
+  private final SwarmEventWatcher events;
+  private final Optional<LocalEngineClient> engine;
   private final Clock clock;
   private final Context serving;
 
-  EventRoutes(SwarmEvents events, Optional<InnerEngine> engine, Clock clock, Context serving) {
+  EventRoutes(
+      SwarmEventWatcher events, Optional<LocalEngineClient> engine, Clock clock, Context serving) {
     this.events = events;
     this.engine = engine;
     this.clock = clock;
     this.serving = serving;
   }
 
-  private record Line(long timeNano, byte[] bytes) {}
+  private record EventLine(long timeNano, byte[] bytes) {}
 
   /**
    * The filters and time range of an {@code /events} request.
@@ -50,8 +51,8 @@ final class EventRoutes {
    * @param now the request's time; earlier events come from the engine's and the swarm's history,
    *     sorted
    */
-  private record Wish(
-      Exchange exchange,
+  private record EventQuery(
+      ApiExchange exchange,
       EventFilter filter,
       QueryFilters engineFilters,
       Optional<Instant> since,
@@ -66,7 +67,7 @@ final class EventRoutes {
     }
 
     boolean isPast(SwarmEvent event) {
-      return filter.admits(event)
+      return filter.matches(event)
           && since.filter(event.at()::isBefore).isEmpty()
           && until.filter(event.at()::isAfter).isEmpty();
     }
@@ -93,83 +94,86 @@ final class EventRoutes {
     }
   }
 
-  void stream(Exchange exchange) throws IOException {
-    QueryFilters filters = QueryFilters.of(exchange);
-    Wish wish =
-        new Wish(
-            exchange,
+  void stream(ApiExchange apiExchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(apiExchange);
+    EventQuery eventQuery =
+        new EventQuery(
+            apiExchange,
             new EventFilter(filters),
             forEngine(filters),
-            exchange.parameter("since").map(text -> UnixTime.parse("since", text)),
-            exchange.parameter("until").map(text -> UnixTime.parse("until", text)),
+            apiExchange.parameter("since").map(text -> UnixTime.parse("since", text)),
+            apiExchange.parameter("until").map(text -> UnixTime.parse("until", text)),
             clock.now());
-    if (wish.since().isPresent() && wish.until().filter(wish.since().get()::isAfter).isPresent()) {
+    if (eventQuery.since().isPresent()
+        && eventQuery.until().filter(eventQuery.since().get()::isAfter).isPresent()) {
       throw ApiRejection.badRequest(
           "`since` time cannot be after `until` time: the time range is empty");
     }
-    EventFeed feed = new EventFeed();
+    ClientEventQueue feed = new ClientEventQueue();
     Consumer<SwarmEvent> follower =
         event -> {
-          if (wish.filter().admits(event)) {
+          if (eventQuery.filter().matches(event)) {
             feed.offer(line(event));
           }
         };
-    List<SwarmEvent> last = events.follow(follower);
+    List<SwarmEvent> last = events.subscribe(follower);
     try {
-      List<Line> past = wish.wantsPast() ? past(wish, last) : List.of();
-      if (wish.wantsFuture()) {
-        follow(wish, past, feed);
+      List<EventLine> past = eventQuery.wantsPast() ? past(eventQuery, last) : List.of();
+      if (eventQuery.wantsFuture()) {
+        follow(eventQuery, past, feed);
       } else {
-        write(exchange, past);
+        write(apiExchange, past);
       }
     } finally {
-      events.unfollow(follower);
+      events.unsubscribe(follower);
     }
   }
 
   private QueryFilters forEngine(QueryFilters filters) {
     return engine.isPresent() && filters.has("network")
-        ? new NetworkIds(new LocalNetworks(engine.get()).swarmInstances()).forEngine(filters)
+        ? new NetworkIdTranslator(new LocalNetworks(engine.get()).swarmInstances())
+            .forEngine(filters)
         : filters;
   }
 
-  private List<Line> past(Wish wish, List<SwarmEvent> last) {
-    List<Line> lines = new ArrayList<>();
+  private List<EventLine> past(EventQuery eventQuery, List<SwarmEvent> last) {
+    List<EventLine> lines = new ArrayList<>();
     last.stream()
-        .filter(wish::isPast)
-        .forEach(event -> lines.add(new Line(event.timeNano(), line(event))));
+        .filter(eventQuery::isPast)
+        .forEach(event -> lines.add(new EventLine(event.timeNano(), line(event))));
     if (engine.isPresent()) {
-      try (InnerEngine.Streaming reply = engine.get().stream(wish.past())) {
-        eachLine(reply, text -> lines.add(new Line(timeNano(text), bytes(text))));
+      try (LocalEngineClient.StreamingResponse reply = engine.get().stream(eventQuery.past())) {
+        eachLine(reply, text -> lines.add(new EventLine(timeNano(text), bytes(text))));
       } catch (IOException e) {
         throw ApiRejection.unavailable(String.valueOf(e.getMessage()));
       }
     }
-    lines.sort(Comparator.comparingLong(Line::timeNano));
+    lines.sort(Comparator.comparingLong(EventLine::timeNano));
     return lines;
   }
 
-  private static void write(Exchange exchange, List<Line> past) throws IOException {
-    try (OutputStream out = exchange.stream("application/json")) {
-      for (Line line : past) {
-        out.write(line.bytes());
+  private static void write(ApiExchange apiExchange, List<EventLine> past) throws IOException {
+    try (OutputStream out = apiExchange.stream("application/json")) {
+      for (EventLine eventLine : past) {
+        out.write(eventLine.bytes());
       }
     }
   }
 
-  private void follow(Wish wish, List<Line> past, EventFeed feed) throws IOException {
-    Optional<InnerEngine.Streaming> live = live(wish);
-    Request client = wish.exchange().request();
-    ClientWatch watch = new ClientWatch(client, feed::end);
+  private void follow(EventQuery eventQuery, List<EventLine> past, ClientEventQueue feed)
+      throws IOException {
+    Optional<LocalEngineClient.StreamingResponse> live = live(eventQuery);
+    Request client = eventQuery.exchange().request();
+    ClientDisconnectDetector watch = new ClientDisconnectDetector(client, feed::end);
     Context.CancellationListener stopping = _ -> feed.end();
     serving.addListener(stopping, Runnable::run);
-    Scheduler.Task timer = endAtUntil(wish, client.getComponents().getScheduler(), feed);
-    try (OutputStream out = wish.exchange().stream("application/json")) {
+    Scheduler.Task timer = endAtUntil(eventQuery, client.getComponents().getScheduler(), feed);
+    try (OutputStream out = eventQuery.exchange().stream("application/json")) {
       live.ifPresent(
           reply -> client.getComponents().getExecutor().execute(() -> copy(reply, feed)));
       watch.start();
-      for (Line line : past) {
-        out.write(line.bytes());
+      for (EventLine eventLine : past) {
+        out.write(eventLine.bytes());
       }
       for (byte[] line = feed.next(); line.length > 0; line = feed.next()) {
         out.write(line);
@@ -187,20 +191,21 @@ final class EventRoutes {
     }
   }
 
-  private static Scheduler.Task endAtUntil(Wish wish, Scheduler scheduler, EventFeed feed) {
-    if (wish.until().isEmpty()) {
+  private static Scheduler.Task endAtUntil(
+      EventQuery eventQuery, Scheduler scheduler, ClientEventQueue feed) {
+    if (eventQuery.until().isEmpty()) {
       return () -> true;
     }
-    long millis = Duration.between(wish.now(), wish.until().get()).toMillis();
+    long millis = Duration.between(eventQuery.now(), eventQuery.until().get()).toMillis();
     return scheduler.schedule(feed::end, millis, TimeUnit.MILLISECONDS);
   }
 
-  private Optional<InnerEngine.Streaming> live(Wish wish) {
+  private Optional<LocalEngineClient.StreamingResponse> live(EventQuery eventQuery) {
     if (engine.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(engine.get().stream(wish.future()));
+      return Optional.of(engine.get().stream(eventQuery.future()));
     } catch (IOException e) {
       throw ApiRejection.unavailable(String.valueOf(e.getMessage()));
     }
@@ -210,7 +215,7 @@ final class EventRoutes {
    * Copies the engine's events to the feed, and then ends the feed so that the client misses none
    * unknowingly.
    */
-  private void copy(InnerEngine.Streaming reply, EventFeed feed) {
+  private void copy(LocalEngineClient.StreamingResponse reply, ClientEventQueue feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));
     } catch (IOException e) {
@@ -220,8 +225,10 @@ final class EventRoutes {
     }
   }
 
-  private void eachLine(InnerEngine.Streaming reply, Consumer<String> to) throws IOException {
-    NetworkEvents networks = new NetworkEvents(new LocalNetworks(engine.orElseThrow()));
+  private void eachLine(LocalEngineClient.StreamingResponse reply, Consumer<String> to)
+      throws IOException {
+    NetworkEventTranslator networks =
+        new NetworkEventTranslator(new LocalNetworks(engine.orElseThrow()));
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
@@ -232,7 +239,7 @@ final class EventRoutes {
   }
 
   private static long timeNano(String line) {
-    return Body.parse(line).path("timeNano").asLong();
+    return HttpBodies.parse(line).path("timeNano").asLong();
   }
 
   private static byte[] line(SwarmEvent event) {

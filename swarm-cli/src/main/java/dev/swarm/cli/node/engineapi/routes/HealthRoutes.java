@@ -3,7 +3,7 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.node.engineapi.http.Exchange;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.NetworkHealth;
@@ -29,8 +29,8 @@ final class HealthRoutes {
     this.node = node;
   }
 
-  void report(Exchange exchange) throws IOException {
-    exchange.reply(200, json(node.health()));
+  void report(ApiExchange apiExchange) throws IOException {
+    apiExchange.reply(200, json(node.health()));
   }
 
   static ObjectNode json(HealthReport report) {

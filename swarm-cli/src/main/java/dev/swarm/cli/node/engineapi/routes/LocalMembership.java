@@ -84,7 +84,7 @@ public interface LocalMembership {
    *
    * @param listen the manager's host:port; empty to keep the current one
    */
-  void move(String advertise, String listen);
+  void changeAddress(String advertise, String listen);
 
   /** Leaves the swarm and deletes the local swarm state. {@code force} skips the safety checks. */
   void leave(boolean force);
@@ -94,10 +94,10 @@ public interface LocalMembership {
    *
    * @return empty if the swarm has no such network
    */
-  Optional<ContainerAttachment> takePlace(AttachmentRequest request);
+  Optional<ContainerAttachment> attachContainer(AttachmentRequest request);
 
   /** Releases an unused network attachment. Best effort, because it also expires. */
-  void returnPlace(ContainerAttachment place);
+  void releaseAttachment(ContainerAttachment place);
 
   /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */
   String unlockKey();

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.model.Network;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +21,9 @@ final class LocalNetworks {
   /** Length of the ids that clients print. A shorter prefix could be another network's name. */
   private static final int SHORT_ID = 12;
 
-  private final InnerEngine engine;
+  private final LocalEngineClient engine;
 
-  LocalNetworks(InnerEngine engine) {
+  LocalNetworks(LocalEngineClient engine) {
     this.engine = engine;
   }
 
@@ -37,7 +37,7 @@ final class LocalNetworks {
    * Gives a local instance its swarm network's ID, scope and driver. Returns other networks
    * unchanged.
    */
-  static JsonNode asSwarms(JsonNode local) {
+  static JsonNode asSwarmNetwork(JsonNode local) {
     Optional<String> id = swarmId(local);
     if (id.isEmpty()) {
       return local;
@@ -80,7 +80,7 @@ final class LocalNetworks {
         "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
   }
 
-  Optional<JsonNode> ofSwarm(String id) {
+  Optional<JsonNode> localInstanceOf(String id) {
     JsonNode found = labelled(Network.ID_LABEL + "=" + id);
     return found.isEmpty()
         ? Optional.empty()

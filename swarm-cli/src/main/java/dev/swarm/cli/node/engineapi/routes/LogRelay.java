@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.ClientWatch;
+import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
 import dev.swarm.cli.node.engineapi.http.GrpcErrors;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogsGrpc.LogsBlockingStub;
@@ -28,7 +28,7 @@ record LogRelay(LogsBlockingStub logs, SubscribeLogsRequest request, Context ser
    */
   void copy(Request client, LogEncoder frames, OutputStream out) throws IOException {
     Context.CancellableContext call = serving.withCancellation();
-    ClientWatch watch = new ClientWatch(client, () -> call.cancel(null));
+    ClientDisconnectDetector watch = new ClientDisconnectDetector(client, () -> call.cancel(null));
     watch.start();
     try {
       Context previous = call.attach();
@@ -54,7 +54,7 @@ record LogRelay(LogsBlockingStub logs, SubscribeLogsRequest request, Context ser
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.CANCELLED) {
         // The HTTP status was already sent, so report the error in the stream.
-        out.write(frames.error(GrpcErrors.rejection(e).sentence()));
+        out.write(frames.error(GrpcErrors.rejection(e).message()));
       }
     }
   }

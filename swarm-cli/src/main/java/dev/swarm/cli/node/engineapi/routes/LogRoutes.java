@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.Timestamp;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.UnixTime;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogStream;
@@ -28,24 +28,24 @@ final class LogRoutes {
     this.serving = serving;
   }
 
-  void ofService(Exchange exchange) throws IOException {
-    var options = options(exchange);
-    Service service = swarm.service(exchange.variable("id"), false);
+  void ofService(ApiExchange apiExchange) throws IOException {
+    var options = options(apiExchange);
+    Service service = swarm.service(apiExchange.variable("id"), false);
     stream(
-        exchange,
+        apiExchange,
         service.getSpec().getTask(),
         LogSelector.newBuilder().addServiceIds(service.getId()),
         options);
   }
 
-  void ofTask(Exchange exchange) throws IOException {
-    var options = options(exchange);
-    Task task = swarm.task(exchange.variable("id"));
-    stream(exchange, task.getSpec(), LogSelector.newBuilder().addTaskIds(task.getId()), options);
+  void ofTask(ApiExchange apiExchange) throws IOException {
+    var options = options(apiExchange);
+    Task task = swarm.task(apiExchange.variable("id"));
+    stream(apiExchange, task.getSpec(), LogSelector.newBuilder().addTaskIds(task.getId()), options);
   }
 
   private void stream(
-      Exchange exchange,
+      ApiExchange apiExchange,
       TaskSpec spec,
       LogSelector.Builder selector,
       LogSubscriptionOptions options)
@@ -57,30 +57,31 @@ final class LogRoutes {
     SubscribeLogsRequest request =
         SubscribeLogsRequest.newBuilder().setSelector(selector).setOptions(options).build();
     LogEncoder.Style style =
-        new LogEncoder.Style(multiplexed, exchange.flag("timestamps"), exchange.flag("details"));
+        new LogEncoder.Style(
+            multiplexed, apiExchange.flag("timestamps"), apiExchange.flag("details"));
     LogRelay relay = new LogRelay(swarm.logs(), request, serving);
     String type =
-        multiplexed && exchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
+        multiplexed && apiExchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
             ? "application/vnd.docker.multiplexed-stream"
             : "application/vnd.docker.raw-stream";
-    try (OutputStream out = exchange.stream(type)) {
-      relay.copy(exchange.request(), new LogEncoder(style), out);
+    try (OutputStream out = apiExchange.stream(type)) {
+      relay.copy(apiExchange.request(), new LogEncoder(style), out);
     }
   }
 
-  private static LogSubscriptionOptions options(Exchange exchange) {
-    var options = LogSubscriptionOptions.newBuilder().setFollow(exchange.flag("follow"));
-    if (exchange.flag("stdout")) {
+  private static LogSubscriptionOptions options(ApiExchange apiExchange) {
+    var options = LogSubscriptionOptions.newBuilder().setFollow(apiExchange.flag("follow"));
+    if (apiExchange.flag("stdout")) {
       options.addStreams(LogStream.LOG_STREAM_STDOUT);
     }
-    if (exchange.flag("stderr")) {
+    if (apiExchange.flag("stderr")) {
       options.addStreams(LogStream.LOG_STREAM_STDERR);
     }
     if (options.getStreamsCount() == 0) {
       throw ApiRejection.badRequest("must specify at least one of 'stdout' or 'stderr'");
     }
-    options.setTail(tail(exchange.parameter("tail").orElse("all")));
-    exchange
+    options.setTail(tail(apiExchange.parameter("tail").orElse("all")));
+    apiExchange
         .parameter("since")
         .ifPresent(since -> options.setSince(timestamp(UnixTime.parse("since", since))));
     return options.build();

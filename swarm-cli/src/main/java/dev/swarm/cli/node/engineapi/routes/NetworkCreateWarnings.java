@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.json.JsonIn;
+import dev.swarm.cli.node.engineapi.json.JsonInput;
 import dev.swarm.core.control.network.NetworkWarnings;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ final class NetworkCreateWarnings {
   /**
    * Returns the warnings, one per line, and logs them because the docker CLI does not print them.
    */
-  static String report(JsonIn.Members request, NetworkSpec spec) {
+  static String report(JsonInput.Members request, NetworkSpec spec) {
     List<String> warnings = new ArrayList<>(NetworkWarnings.of(spec));
     if (is(request, "EnableIPv4", false)) {
       warnings.add("--ipv4=false has no effect: a swarm-scoped network always has IPv4");
@@ -31,7 +31,7 @@ final class NetworkCreateWarnings {
     return String.join("\n", warnings);
   }
 
-  private static boolean is(JsonIn.Members request, String field, boolean value) {
+  private static boolean is(JsonInput.Members request, String field, boolean value) {
     return request
         .get(field)
         .filter(json -> json.node().isBoolean() && json.node().asBoolean() == value)

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.ListTasksRequest;
@@ -25,8 +25,8 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
       Set.of("dangling", "driver", "id", "label", "name", "scope", "type");
   private static final List<String> SWARM_FIELDS = List.of("driver", "id", "scope");
 
-  static NetworkFilter of(Exchange exchange, SwarmClient swarm, boolean isManager) {
-    QueryFilters filters = QueryFilters.of(exchange, FILTERS);
+  static NetworkFilter of(ApiExchange apiExchange, SwarmClient swarm, boolean isManager) {
+    QueryFilters filters = QueryFilters.of(apiExchange, FILTERS);
     Optional<Boolean> dangling = dangling(filters.get("dangling"));
     return new NetworkFilter(
         filters, dangling, isManager && dangling.isPresent() ? used(swarm) : Set.of());
@@ -72,7 +72,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     return ids;
   }
 
-  boolean admits(Network network) {
+  boolean matches(Network network) {
     Map<String, String> labels = network.getSpec().getAnnotations().getLabelsMap();
     String name = network.getSpec().getAnnotations().getName();
     String driver = network.getDriverState().getName();
@@ -109,7 +109,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
    * Applies the ID, driver and scope filters to a local instance that has the swarm's ID and
    * driver.
    */
-  boolean admitsSwarmFields(JsonNode network) {
+  boolean matchesSwarmFields(JsonNode network) {
     return any("id", network.path("Id").asText()::startsWith)
         && any("driver", network.path("Driver").asText()::equals)
         && any("scope", "swarm"::equals);

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
-import dev.swarm.cli.node.engineapi.json.JsonIn;
-import dev.swarm.cli.node.engineapi.json.NetworkShapes;
-import dev.swarm.cli.node.engineapi.json.NetworkUsers;
-import dev.swarm.cli.node.engineapi.json.Scalar;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonScalar;
+import dev.swarm.cli.node.engineapi.json.NetworkJsonMappings;
+import dev.swarm.cli.node.engineapi.json.VerboseNetworkJson;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.ListNetworksRequest;
@@ -48,57 +48,57 @@ final class NetworkRoutes {
 
   private final SwarmClient swarm;
   private final LocalMembership node;
-  private final Optional<InnerEngine> engine;
+  private final Optional<LocalEngineClient> engine;
 
-  NetworkRoutes(SwarmClient swarm, LocalMembership node, Optional<InnerEngine> engine) {
+  NetworkRoutes(SwarmClient swarm, LocalMembership node, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;
   }
 
   /** Lists the swarm's networks and the engine's, without duplicates. */
-  void list(Exchange exchange) throws IOException {
+  void list(ApiExchange apiExchange) throws IOException {
     // On other nodes than managers, only the engine's networks are listed.
     boolean isManager = node.status().controlAvailable();
-    NetworkFilter filter = NetworkFilter.of(exchange, swarm, isManager);
+    NetworkFilter filter = NetworkFilter.of(apiExchange, swarm, isManager);
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
     Set<String> ids = new HashSet<>();
     if (isManager) {
       for (Network network : all()) {
-        if (filter.admits(network)) {
+        if (filter.matches(network)) {
           ids.add(network.getId());
-          out.add(NetworkShapes.resource(network));
+          out.add(NetworkJsonMappings.resource(network));
         }
       }
     }
     if (engine.isPresent()) {
-      for (JsonNode local : engine.get().get(exchange.target())) {
+      for (JsonNode local : engine.get().get(apiExchange.target())) {
         boolean swarms = LocalNetworks.swarmId(local).isPresent();
         if (!ids.contains(local.path("Id").asText())
             && !(swarms && (isManager || filter.usesSwarmFields()))) {
-          out.add(LocalNetworks.asSwarms(local));
+          out.add(LocalNetworks.asSwarmNetwork(local));
         }
       }
       if (!isManager && filter.usesSwarmFields()) {
-        out.addAll(swarmInstances(exchange, filter));
+        out.addAll(swarmInstances(apiExchange, filter));
       }
     }
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
   /**
    * Lists the local instances of swarm networks, filtered by swarm ID and driver instead of the
    * engine's.
    */
-  private List<JsonNode> swarmInstances(Exchange exchange, NetworkFilter filter) {
-    String path = exchange.request().getHttpURI().getPath();
+  private List<JsonNode> swarmInstances(ApiExchange apiExchange, NetworkFilter filter) {
+    String path = apiExchange.request().getHttpURI().getPath();
     return engine
         .orElseThrow()
         .get(path + "?filters=" + filter.withoutSwarmFields().encoded())
         .valueStream()
         .filter(local -> LocalNetworks.swarmId(local).isPresent())
-        .map(LocalNetworks::asSwarms)
-        .filter(filter::admitsSwarmFields)
+        .map(LocalNetworks::asSwarmNetwork)
+        .filter(filter::matchesSwarmFields)
         .toList();
   }
 
@@ -111,39 +111,39 @@ final class NetworkRoutes {
     return "true".equals(network.getSpec().getAnnotations().getLabelsMap().get(PREDEFINED_LABEL));
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    var _ = exchange.strictFlag("verbose");
-    Optional<Network> found = find(exchange);
+  void inspect(ApiExchange apiExchange) throws IOException {
+    var _ = apiExchange.strictFlag("verbose");
+    Optional<Network> found = find(apiExchange);
     if (found.isEmpty()) {
-      inspectLocal(exchange);
+      inspectLocal(apiExchange);
       return;
     }
-    ObjectNode out = NetworkShapes.resource(found.get());
+    ObjectNode out = NetworkJsonMappings.resource(found.get());
     Optional<JsonNode> here =
-        engine.flatMap(inner -> new LocalNetworks(inner).ofSwarm(found.get().getId()));
+        engine.flatMap(inner -> new LocalNetworks(inner).localInstanceOf(found.get().getId()));
     out.set("Containers", here.map(n -> n.path("Containers")).orElseGet(out::objectNode));
-    NetworkStatus.add(out, exchange.apiMinor(), swarm);
-    if (exchange.flag("verbose")) {
+    NetworkStatus.add(out, apiExchange.apiMinor(), swarm);
+    if (apiExchange.flag("verbose")) {
       var control = swarm.control();
-      NetworkUsers.add(
+      VerboseNetworkJson.add(
           out,
           found.get(),
           control.listServices(ListServicesRequest.getDefaultInstance()).getServicesList(),
           control.listTasks(ListTasksRequest.getDefaultInstance()).getTasksList(),
           control.listNodes(ListNodesRequest.getDefaultInstance()).getNodesList());
     }
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
-  private void inspectLocal(Exchange exchange) throws IOException {
+  private void inspectLocal(ApiExchange apiExchange) throws IOException {
     Optional<JsonNode> here =
         node.status().state() == LocalNodeStatus.State.ACTIVE && !node.status().controlAvailable()
-            ? engine.flatMap(inner -> new LocalNetworks(inner).find(exchange.variable("id")))
+            ? engine.flatMap(inner -> new LocalNetworks(inner).find(apiExchange.variable("id")))
             : Optional.empty();
     if (here.flatMap(LocalNetworks::swarmId).isPresent()) {
-      exchange.reply(200, LocalNetworks.asSwarms(here.get()));
+      apiExchange.reply(200, LocalNetworks.asSwarmNetwork(here.get()));
     } else {
-      exchange.passOn();
+      apiExchange.proxyToEngine();
     }
   }
 
@@ -151,17 +151,17 @@ final class NetworkRoutes {
    * Finds the swarm network that the path names. Returns empty if the engine must handle the
    * request.
    */
-  private Optional<Network> find(Exchange exchange) {
-    String name = exchange.variable("id");
+  private Optional<Network> find(ApiExchange apiExchange) {
+    String name = apiExchange.variable("id");
     if (engine.isEmpty()) {
       return Optional.of(swarm.network(name));
     }
     if (!node.status().controlAvailable()
-        || exchange.parameter("scope").filter(scope -> !scope.equals("swarm")).isPresent()) {
+        || apiExchange.parameter("scope").filter(scope -> !scope.equals("swarm")).isPresent()) {
       return Optional.empty();
     }
     // "bridge" and "host" mean the engine's networks, unless the scope is swarm.
-    boolean swarms = exchange.parameter("scope").isPresent();
+    boolean swarms = apiExchange.parameter("scope").isPresent();
     List<Network> all = all().stream().filter(network -> swarms || !isPredefined(network)).toList();
     return all.stream()
         .filter(network -> network.getId().equals(name))
@@ -176,7 +176,7 @@ final class NetworkRoutes {
     if (found.isPresent() && !oneScope && engine.isPresent()) {
       long local = 0;
       for (JsonNode each : engine.get().get("/networks")) {
-        local += isOwn(each, name) ? 1 : 0;
+        local += isLocalNetworkNamed(each, name) ? 1 : 0;
       }
       if (local > 0) {
         throw ApiRejection.badRequest(
@@ -186,7 +186,7 @@ final class NetworkRoutes {
     return found;
   }
 
-  private static boolean isOwn(JsonNode local, String name) {
+  private static boolean isLocalNetworkNamed(JsonNode local, String name) {
     return local.path("Name").asText().equals(name) && LocalNetworks.swarmId(local).isEmpty();
   }
 
@@ -201,22 +201,22 @@ final class NetworkRoutes {
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
-  void create(Exchange exchange) throws IOException {
-    JsonIn body = exchange.body();
+  void create(ApiExchange apiExchange) throws IOException {
+    JsonInput body = apiExchange.body();
     boolean ours = isSwarmScoped(body.members());
     if (ours && text(body.members(), "Scope").equals("local")) {
       throw new ApiRejection(
           403, "an overlay network cannot have local scope: omit the scope or set it to swarm");
     }
-    if (exchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
+    if (apiExchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
       requireUnused(text(body.members(), "Name"), ours);
     }
     if (!ours) {
-      createLocal(exchange, text(body.members(), "Driver"));
+      createLocal(apiExchange, text(body.members(), "Driver"));
       return;
     }
-    NetworkSpec spec = NetworkShapes.CREATE.readAs(NetworkSpec.class, body);
-    exchange.noteUnknown(body);
+    NetworkSpec spec = NetworkJsonMappings.CREATE.readAs(NetworkSpec.class, body);
+    apiExchange.logUnknownFields(body);
     String name = spec.getAnnotations().getName();
     if (PREDEFINED.contains(name)) {
       throw new ApiRejection(403, name + " is a pre-defined network and cannot be created");
@@ -227,7 +227,7 @@ final class NetworkRoutes {
             .createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build())
             .getNetwork()
             .getId();
-    exchange.reply(
+    apiExchange.reply(
         201,
         JsonNodeFactory.instance
             .objectNode()
@@ -239,17 +239,17 @@ final class NetworkRoutes {
    * Creates a local network. For a global-scope plugin, the engine reports that it is not a swarm
    * manager; that misleading error is replaced.
    */
-  private void createLocal(Exchange exchange, String driver) throws IOException {
+  private void createLocal(ApiExchange apiExchange, String driver) throws IOException {
     if (engine.isEmpty()
         || BUILT_IN.contains(driver)
         || node.status().state() != LocalNodeStatus.State.ACTIVE) {
-      exchange.passOn();
+      apiExchange.proxyToEngine();
       return;
     }
     try {
-      exchange.reply(201, engine.get().post(exchange.target(), exchange.bodyRead()));
+      apiExchange.reply(201, engine.get().post(apiExchange.target(), apiExchange.cachedBody()));
     } catch (ApiRejection e) {
-      throw e.sentence().startsWith("This node is not a swarm manager")
+      throw e.message().startsWith("This node is not a swarm manager")
           ? new ApiRejection(
               403,
               "network driver %s has global scope, which is not supported in swarm mode"
@@ -279,7 +279,7 @@ final class NetworkRoutes {
     }
     if (!used && ours && engine.isPresent()) {
       for (JsonNode each : engine.get().get("/networks")) {
-        used |= isOwn(each, name);
+        used |= isLocalNetworkNamed(each, name);
       }
     }
     if (used) {
@@ -287,28 +287,28 @@ final class NetworkRoutes {
     }
   }
 
-  private static boolean isSwarmScoped(JsonIn.Members in) {
+  private static boolean isSwarmScoped(JsonInput.Members in) {
     return text(in, "Driver").equals("overlay")
         || text(in, "Scope").equals("swarm")
         || flag(in, "Ingress");
   }
 
-  private static boolean flag(JsonIn.Members in, String name) {
-    return in.get(name).map(v -> (Boolean) Scalar.BOOL.read(v)).orElse(false);
+  private static boolean flag(JsonInput.Members in, String name) {
+    return in.get(name).map(v -> (Boolean) JsonScalar.BOOL.read(v)).orElse(false);
   }
 
-  private static String text(JsonIn.Members in, String name) {
-    return in.get(name).map(value -> (String) Scalar.STRING.read(value)).orElse("");
+  private static String text(JsonInput.Members in, String name) {
+    return in.get(name).map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
   }
 
-  void remove(Exchange exchange) throws IOException {
-    Optional<Network> found = find(exchange);
+  void remove(ApiExchange apiExchange) throws IOException {
+    Optional<Network> found = find(apiExchange);
     if (found.isEmpty()) {
-      exchange.passOn();
+      apiExchange.proxyToEngine();
       return;
     }
     remove(RemoveNetworkRequest.newBuilder().setNetworkId(found.get().getId()).build());
-    exchange.reply(204);
+    apiExchange.reply(204);
   }
 
   /**

@@ -2,9 +2,9 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.node.engineapi.http.Exchange;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.NodeShapes;
+import dev.swarm.cli.node.engineapi.json.NodeJsonMappings;
 import dev.swarm.v1.ReadmitNodeRequest;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
@@ -22,15 +22,15 @@ final class NodeRoutes {
       Set.of("name", "id", "label", "role", "membership", "node.label");
 
   private final SwarmClient swarm;
-  private final RoleChange roles;
+  private final RoleChangeWaiter roles;
 
-  NodeRoutes(SwarmClient swarm, RoleChange roles) {
+  NodeRoutes(SwarmClient swarm, RoleChangeWaiter roles) {
     this.swarm = swarm;
     this.roles = roles;
   }
 
-  void list(Exchange exchange) throws IOException {
-    QueryFilters filters = QueryFilters.of(exchange, FILTERS);
+  void list(ApiExchange apiExchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(apiExchange, FILTERS);
     var wanted =
         ListNodesRequest.Filters.newBuilder()
             .addAllNamePrefixes(filters.get("name"))
@@ -46,18 +46,18 @@ final class NodeRoutes {
         .control()
         .listNodes(ListNodesRequest.newBuilder().setFilters(wanted).build())
         .getNodesList()
-        .forEach(node -> out.add(NodeShapes.NODE.write(node)));
-    exchange.reply(200, out);
+        .forEach(node -> out.add(NodeJsonMappings.NODE.write(node)));
+    apiExchange.reply(200, out);
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    exchange.reply(200, NodeShapes.NODE.write(swarm.node(exchange.variable("id"))));
+  void inspect(ApiExchange apiExchange) throws IOException {
+    apiExchange.reply(200, NodeJsonMappings.NODE.write(swarm.node(apiExchange.variable("id"))));
   }
 
-  void update(Exchange exchange) throws IOException {
-    NodeSpec spec = exchange.body(NodeShapes.NODE_SPEC, NodeSpec.class);
-    long version = exchange.objectVersion("node");
-    Node current = swarm.node(exchange.variable("id"));
+  void update(ApiExchange apiExchange) throws IOException {
+    NodeSpec spec = apiExchange.body(NodeJsonMappings.NODE_SPEC, NodeSpec.class);
+    long version = apiExchange.objectVersion("node");
+    Node current = swarm.node(apiExchange.variable("id"));
     swarm
         .control()
         .updateNode(
@@ -70,25 +70,28 @@ final class NodeRoutes {
     if (spec.getDesiredRole() != current.getSpec().getDesiredRole()) {
       roles.await(current, spec.getDesiredRole());
     }
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
-  void readmit(Exchange exchange) throws IOException {
-    String id = swarm.node(exchange.variable("id")).getId();
+  void readmit(ApiExchange apiExchange) throws IOException {
+    String id = swarm.node(apiExchange.variable("id")).getId();
     String token =
         swarm
             .recovery()
             .readmitNode(ReadmitNodeRequest.newBuilder().setNodeId(id).build())
             .getToken();
-    exchange.reply(200, JsonNodeFactory.instance.objectNode().put("Token", token));
+    apiExchange.reply(200, JsonNodeFactory.instance.objectNode().put("Token", token));
   }
 
-  void remove(Exchange exchange) throws IOException {
-    String id = swarm.node(exchange.variable("id")).getId();
+  void remove(ApiExchange apiExchange) throws IOException {
+    String id = swarm.node(apiExchange.variable("id")).getId();
     swarm
         .control()
         .removeNode(
-            RemoveNodeRequest.newBuilder().setNodeId(id).setForce(exchange.flag("force")).build());
-    exchange.reply(200);
+            RemoveNodeRequest.newBuilder()
+                .setNodeId(id)
+                .setForce(apiExchange.flag("force"))
+                .build());
+    apiExchange.reply(200);
   }
 }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
-import dev.swarm.cli.node.engineapi.json.JsonIn;
-import dev.swarm.cli.node.engineapi.json.Scalar;
+import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonScalar;
 import dev.swarm.node.Backup;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.DescribeRestoreRequest;
@@ -38,23 +38,23 @@ final class RecoveryRoutes {
     this.swarm = swarm;
   }
 
-  void backup(Exchange exchange) throws IOException {
-    JsonIn.Members in = exchange.body().members();
-    String given = in.get("Key").map(value -> (String) Scalar.STRING.read(value)).orElse("");
+  void backup(ApiExchange apiExchange) throws IOException {
+    JsonInput.Members in = apiExchange.body().members();
+    String given = in.get("Key").map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
     Backup backup = node.backup(given);
     if (given.isEmpty()) {
-      exchange.setHeader(KEY, backup.key());
+      apiExchange.setHeader(KEY, backup.key());
     }
-    try (OutputStream out = exchange.stream("application/octet-stream")) {
+    try (OutputStream out = apiExchange.stream("application/octet-stream")) {
       backup.writeTo(out);
     }
   }
 
-  void restore(Exchange exchange) throws IOException {
-    try (InputStream backup = exchange.bodyStream(BACKUP_BYTES_MAX)) {
+  void restore(ApiExchange apiExchange) throws IOException {
+    try (InputStream backup = apiExchange.bodyStream(BACKUP_BYTES_MAX)) {
       try {
-        String id = node.restore(request(exchange, backup));
-        exchange.reply(200, TextNode.valueOf(id));
+        String id = node.restore(request(apiExchange, backup));
+        apiExchange.reply(200, TextNode.valueOf(id));
       } catch (ApiRejection | SwarmException e) {
         // Drain the upload: a client that is still sending would not read the error.
         backup.transferTo(OutputStream.nullOutputStream());
@@ -63,14 +63,14 @@ final class RecoveryRoutes {
     }
   }
 
-  private static RestoreRequest request(Exchange exchange, InputStream backup) {
-    String advertise = exchange.parameter("advertiseAddr").orElse("");
-    String dataPath = exchange.parameter("dataPathAddr").orElse("");
+  private static RestoreRequest request(ApiExchange apiExchange, InputStream backup) {
+    String advertise = apiExchange.parameter("advertiseAddr").orElse("");
+    String dataPath = apiExchange.parameter("dataPathAddr").orElse("");
     return new RestoreRequest(
-        AddressRules.require("listenAddr", exchange.parameter("listenAddr").orElse("")),
+        AddressRules.require("listenAddr", apiExchange.parameter("listenAddr").orElse("")),
         AddressRules.specific("advertiseAddr", "advertise address", advertise),
         AddressRules.specific("dataPathAddr", "data path address", dataPath),
-        exchange.header(KEY).orElse(""),
+        apiExchange.header(KEY).orElse(""),
         backup);
   }
 
@@ -78,7 +78,7 @@ final class RecoveryRoutes {
    * Reports whether the swarm is paused after a restore, and which unknown tasks it will stop on
    * resuming.
    */
-  void describe(Exchange exchange) throws IOException {
+  void describe(ApiExchange apiExchange) throws IOException {
     DescribeRestoreResponse said =
         swarm.recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
     ObjectNode out = JsonNodeFactory.instance.objectNode().put("HoldsStill", said.getHoldsStill());
@@ -91,11 +91,11 @@ final class RecoveryRoutes {
           .put("Service", task.getServiceName())
           .put("Reason", task.getReason());
     }
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
-  void finish(Exchange exchange) throws IOException {
+  void finish(ApiExchange apiExchange) throws IOException {
     var _ = swarm.recovery().finishRestore(FinishRestoreRequest.getDefaultInstance());
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 }

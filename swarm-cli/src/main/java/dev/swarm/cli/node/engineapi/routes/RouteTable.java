@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.Route;
-import dev.swarm.cli.node.engineapi.proxy.Versions;
+import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import io.grpc.Channel;
@@ -24,30 +24,34 @@ public final class RouteTable {
    * @param serving cancelled when the server stops
    */
   public static List<Route> of(
-      Versions versions,
+      AdvertisedApiVersions advertisedApiVersions,
       LocalMembership node,
       Supplier<Channel> leader,
       IdSource ids,
-      SwarmEvents swarmEvents,
+      SwarmEventWatcher swarmEventWatcher,
       Clock clock,
       List<String> open,
       Context serving) {
     SwarmClient client = new SwarmClient(node, leader);
-    SystemRoutes system = new SystemRoutes(versions, node, client, versions.engine(), open);
+    SystemRoutes system =
+        new SystemRoutes(advertisedApiVersions, node, client, advertisedApiVersions.engine(), open);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     HealthRoutes health = new HealthRoutes(node);
     RecoveryRoutes recovery = new RecoveryRoutes(node, client);
-    InvitationRoutes invitations = new InvitationRoutes(client);
-    NodeRoutes nodes = new NodeRoutes(client, new RoleChange(client, clock));
-    ServiceRoutes services = new ServiceRoutes(client, ids, versions.engine());
+    JoinTokenRoutes invitations = new JoinTokenRoutes(client);
+    NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
+    ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
     TaskRoutes tasks = new TaskRoutes(client);
-    var secrets = new PayloadRoutes<>(new Secrets(client));
-    var configs = new PayloadRoutes<>(new Configs(client));
-    NetworkRoutes networks = new NetworkRoutes(client, node, versions.engine());
-    NetworkPruning pruning = new NetworkPruning(client, node, versions.engine(), clock);
-    ContainerRoutes containers = new ContainerRoutes(node, versions.engine());
-    PlaceRoutes places = new PlaceRoutes(node, versions.engine());
-    EventRoutes events = new EventRoutes(swarmEvents, versions.engine(), clock, serving);
+    var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
+    var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
+    NetworkRoutes networks = new NetworkRoutes(client, node, advertisedApiVersions.engine());
+    NetworkPruneRoute pruning =
+        new NetworkPruneRoute(client, node, advertisedApiVersions.engine(), clock);
+    ContainerRoutes containers = new ContainerRoutes(node, advertisedApiVersions.engine());
+    NetworkAttachmentRoutes places =
+        new NetworkAttachmentRoutes(node, advertisedApiVersions.engine());
+    EventRoutes events =
+        new EventRoutes(swarmEventWatcher, advertisedApiVersions.engine(), clock, serving);
     LogRoutes logs = new LogRoutes(client, serving);
     return List.of(
         Route.of("GET", "/_ping", system::ping),
@@ -61,13 +65,13 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/join-tokens", invitations::create),
         Route.extension("DELETE", "/swarm/join-tokens/{id}", invitations::remove),
         Route.extension("POST", "/swarm/backup", recovery::backup),
-        Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEvents)),
+        Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEventWatcher)),
         Route.extension("GET", "/swarm/restore", recovery::describe),
         Route.extension("POST", "/swarm/restore/finish", recovery::finish),
-        Route.of("POST", "/swarm/init", watched(swarm::init, swarmEvents)),
-        Route.of("POST", "/swarm/join", watched(swarm::join, swarmEvents)),
+        Route.of("POST", "/swarm/init", watched(swarm::init, swarmEventWatcher)),
+        Route.of("POST", "/swarm/join", watched(swarm::join, swarmEventWatcher)),
         Route.extension("POST", "/swarm/rejoin", swarm::rejoin),
-        Route.extension("POST", "/swarm/address", swarm::move),
+        Route.extension("POST", "/swarm/address", swarm::changeAddress),
         Route.of("POST", "/swarm/leave", swarm::leave),
         Route.of("POST", "/swarm/update", swarm::update),
         Route.of("GET", "/swarm/unlockkey", swarm::unlockKey),
@@ -113,10 +117,10 @@ public final class RouteTable {
    * Starts the event watch right after {@code action}, so that a new swarm's first events are
    * recorded.
    */
-  private static Route.Action watched(Route.Action action, SwarmEvents events) {
-    return exchange -> {
-      action.run(exchange);
-      events.attend();
+  private static Route.Action watched(Route.Action action, SwarmEventWatcher events) {
+    return apiExchange -> {
+      action.run(apiExchange);
+      events.ensureWatching();
     };
   }
 }

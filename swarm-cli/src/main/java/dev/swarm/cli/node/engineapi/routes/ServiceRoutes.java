@@ -3,11 +3,11 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.ServiceShapes;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
+import dev.swarm.cli.node.engineapi.json.ServiceJsonMappings;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.control.service.AttachmentWarnings;
 import dev.swarm.core.control.service.HostAddressWarning;
 import dev.swarm.core.control.service.LocalVolumeWarning;
@@ -50,17 +50,17 @@ final class ServiceRoutes {
 
   private final SwarmClient swarm;
   private final IdSource ids;
-  private final Optional<InnerEngine> engine;
+  private final Optional<LocalEngineClient> engine;
 
-  ServiceRoutes(SwarmClient swarm, IdSource ids, Optional<InnerEngine> engine) {
+  ServiceRoutes(SwarmClient swarm, IdSource ids, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.ids = ids;
     this.engine = engine;
   }
 
-  void list(Exchange exchange) throws IOException {
-    QueryFilters filters = QueryFilters.of(exchange, FILTERS);
-    boolean withStatus = exchange.strictFlag("status") && exchange.apiMinor() >= STATUS_SINCE;
+  void list(ApiExchange apiExchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(apiExchange, FILTERS);
+    boolean withStatus = apiExchange.strictFlag("status") && apiExchange.apiMinor() >= STATUS_SINCE;
     List<String> runtimes = filters.get("runtime");
     var wanted =
         ListServicesRequest.Filters.newBuilder()
@@ -77,7 +77,7 @@ final class ServiceRoutes {
             .stream()
             .filter(service -> modes.isEmpty() || modes.contains(mode(service)))
             .toList();
-    exchange.reply(200, withStatus ? withStatuses(services) : plain(services));
+    apiExchange.reply(200, withStatus ? withStatuses(services) : plain(services));
   }
 
   private static String mode(Service service) {
@@ -91,7 +91,7 @@ final class ServiceRoutes {
 
   private static ArrayNode plain(List<Service> services) {
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    services.forEach(service -> out.add(ServiceShapes.SERVICE.write(service)));
+    services.forEach(service -> out.add(ServiceJsonMappings.SERVICE.write(service)));
     return out;
   }
 
@@ -106,28 +106,28 @@ final class ServiceRoutes {
         .forEach(status -> statuses.put(status.getServiceId(), status));
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
     for (Service service : services) {
-      ObjectNode json = ServiceShapes.SERVICE.write(service);
+      ObjectNode json = ServiceJsonMappings.SERVICE.write(service);
       ServiceStatus status = statuses.get(service.getId());
       if (status != null) {
-        json.set("ServiceStatus", ServiceShapes.SERVICE_STATUS.write(status));
+        json.set("ServiceStatus", ServiceJsonMappings.SERVICE_STATUS.write(status));
       }
       out.add(json);
     }
     return out;
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    boolean insertDefaults = exchange.strictFlag("insertDefaults");
-    Service service = swarm.service(exchange.variable("id"), insertDefaults);
-    exchange.reply(200, ServiceShapes.SERVICE.write(service));
+  void inspect(ApiExchange apiExchange) throws IOException {
+    boolean insertDefaults = apiExchange.strictFlag("insertDefaults");
+    Service service = swarm.service(apiExchange.variable("id"), insertDefaults);
+    apiExchange.reply(200, ServiceJsonMappings.SERVICE.write(service));
   }
 
-  void create(Exchange exchange) throws IOException {
-    ServiceSpec.Builder spec = spec(exchange);
+  void create(ApiExchange apiExchange) throws IOException {
+    ServiceSpec.Builder spec = spec(apiExchange);
     if (spec.getAnnotations().getName().isEmpty()) {
-      spec.getAnnotationsBuilder().setName(ServiceNames.draw(ids.next()));
+      spec.getAnnotationsBuilder().setName(ServiceNameGenerator.generate(ids.next()));
     }
-    exchange.header(REGISTRY_AUTH).ifPresent(auth -> authenticate(spec, auth));
+    apiExchange.header(REGISTRY_AUTH).ifPresent(auth -> authenticate(spec, auth));
     Map<String, Network> networks = resolveNetworks(spec);
     Service created =
         swarm
@@ -136,19 +136,19 @@ final class ServiceRoutes {
             .getService();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getId());
-    exchange.reply(201, withWarnings(out, created, networks));
+    apiExchange.reply(201, withWarnings(out, created, networks));
   }
 
-  void update(Exchange exchange) throws IOException {
-    ServiceSpec.Builder spec = spec(exchange);
-    long version = exchange.objectVersion("service");
-    UpdateServiceRequest.Rollback rollback = rollback(exchange);
-    boolean authFromPrevious = authFromPrevious(exchange);
-    Service current = swarm.service(exchange.variable("id"), false);
+  void update(ApiExchange apiExchange) throws IOException {
+    ServiceSpec.Builder spec = spec(apiExchange);
+    long version = apiExchange.objectVersion("service");
+    UpdateServiceRequest.Rollback rollback = rollback(apiExchange);
+    boolean authFromPrevious = authFromPrevious(apiExchange);
+    Service current = swarm.service(apiExchange.variable("id"), false);
     if (spec.getAnnotations().getName().isEmpty()) {
       spec.getAnnotationsBuilder().setName(current.getSpec().getAnnotations().getName());
     }
-    exchange
+    apiExchange
         .header(REGISTRY_AUTH)
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
@@ -164,7 +164,7 @@ final class ServiceRoutes {
                     .setRollback(rollback)
                     .build())
             .getService();
-    exchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated, networks));
+    apiExchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated, networks));
   }
 
   private ObjectNode withWarnings(
@@ -197,18 +197,18 @@ final class ServiceRoutes {
     }
   }
 
-  void remove(Exchange exchange) throws IOException {
-    String id = swarm.service(exchange.variable("id"), false).getId();
+  void remove(ApiExchange apiExchange) throws IOException {
+    String id = swarm.service(apiExchange.variable("id"), false).getId();
     swarm.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
-  private static ServiceSpec.Builder spec(Exchange exchange) throws IOException {
-    return exchange.body(ServiceShapes.SERVICE_SPEC, ServiceSpec.class).toBuilder();
+  private static ServiceSpec.Builder spec(ApiExchange apiExchange) throws IOException {
+    return apiExchange.body(ServiceJsonMappings.SERVICE_SPEC, ServiceSpec.class).toBuilder();
   }
 
-  private static UpdateServiceRequest.Rollback rollback(Exchange exchange) {
-    String asked = exchange.parameter("rollback").orElse("none");
+  private static UpdateServiceRequest.Rollback rollback(ApiExchange apiExchange) {
+    String asked = apiExchange.parameter("rollback").orElse("none");
     return switch (asked) {
       case "none" -> UpdateServiceRequest.Rollback.NONE;
       case "previous" -> UpdateServiceRequest.Rollback.PREVIOUS;
@@ -216,8 +216,8 @@ final class ServiceRoutes {
     };
   }
 
-  private static boolean authFromPrevious(Exchange exchange) {
-    String source = exchange.parameter("registryAuthFrom").orElse("spec");
+  private static boolean authFromPrevious(ApiExchange apiExchange) {
+    String source = apiExchange.parameter("registryAuthFrom").orElse("spec");
     return switch (source) {
       case "spec" -> false;
       case "previous-spec" -> true;

@@ -96,7 +96,7 @@ final class SwarmClient {
   }
 
   Node node(String name) {
-    return one(
+    return findOne(
         "node",
         name,
         () -> control().getNode(GetNodeRequest.newBuilder().setNodeId(name).build()).getNode(),
@@ -112,7 +112,7 @@ final class SwarmClient {
 
   Service service(String name, boolean insertDefaults) {
     Service found =
-        one(
+        findOne(
             "service",
             name,
             () -> serviceById(name, insertDefaults),
@@ -138,7 +138,7 @@ final class SwarmClient {
   }
 
   Task task(String name) {
-    return one(
+    return findOne(
         "task",
         name,
         () -> control().getTask(GetTaskRequest.newBuilder().setTaskId(name).build()).getTask(),
@@ -153,7 +153,7 @@ final class SwarmClient {
   }
 
   Network network(String name) {
-    return one(
+    return findOne(
         "network",
         name,
         () ->
@@ -171,16 +171,16 @@ final class SwarmClient {
   }
 
   /** Finds an object by ID, name or ID prefix. Fails with 404 for no match, and 400 for several. */
-  static <T> T one(
+  static <T> T findOne(
       String kind,
       String name,
       Supplier<T> byId,
       Supplier<List<T>> byName,
       Supplier<List<T>> byIdPrefix) {
     if (name.isBlank()) {
-      throw ApiRejection.unnamed(kind);
+      throw ApiRejection.missingName(kind);
     }
-    Optional<T> exact = unlessUnknown(byId);
+    Optional<T> exact = emptyIfNotFound(byId);
     if (exact.isPresent()) {
       return exact.get();
     }
@@ -197,7 +197,7 @@ final class SwarmClient {
     };
   }
 
-  private static <T> Optional<T> unlessUnknown(Supplier<T> call) {
+  private static <T> Optional<T> emptyIfNotFound(Supplier<T> call) {
     try {
       return Optional.of(call.get());
     } catch (StatusRuntimeException e) {

@@ -75,7 +75,7 @@ public final class SwarmNodeAdapter implements LocalMembership {
   }
 
   @Override
-  public void move(String advertise, String listen) {
+  public void changeAddress(String advertise, String listen) {
     run(() -> node.changeAddress(advertise, listen));
   }
 
@@ -85,12 +85,12 @@ public final class SwarmNodeAdapter implements LocalMembership {
   }
 
   @Override
-  public Optional<ContainerAttachment> takePlace(AttachmentRequest request) {
+  public Optional<ContainerAttachment> attachContainer(AttachmentRequest request) {
     return call(() -> node.attachContainer(request));
   }
 
   @Override
-  public void returnPlace(ContainerAttachment attachment) {
+  public void releaseAttachment(ContainerAttachment attachment) {
     run(() -> node.releaseAttachment(attachment));
   }
 

@@ -3,13 +3,13 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
-import dev.swarm.cli.node.engineapi.json.ClusterShapes;
+import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
 import dev.swarm.cli.node.engineapi.json.EnumNames;
-import dev.swarm.cli.node.engineapi.json.JsonIn;
-import dev.swarm.cli.node.engineapi.json.Scalar;
-import dev.swarm.cli.node.engineapi.json.Times;
+import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonScalar;
+import dev.swarm.cli.node.engineapi.json.TimeFormats;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.node.InitRequest;
 import dev.swarm.worker.address.AddressRules;
@@ -41,17 +41,17 @@ final class SwarmRoutes {
     this.node = node;
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    exchange.reply(200, ClusterShapes.SWARM.write(swarm.cluster()));
+  void inspect(ApiExchange apiExchange) throws IOException {
+    apiExchange.reply(200, ClusterJsonMappings.SWARM.write(swarm.cluster()));
   }
 
-  void init(Exchange exchange) throws IOException {
-    JsonIn body = exchange.body();
-    JsonIn.Members in = body.members();
+  void init(ApiExchange apiExchange) throws IOException {
+    JsonInput body = apiExchange.body();
+    JsonInput.Members in = body.members();
     List<String> pool = strings(in, "DefaultAddrPool");
-    int subnetSize = number(in, "SubnetSize", Scalar.COUNT);
+    int subnetSize = number(in, "SubnetSize", JsonScalar.COUNT);
     AddressRules.requirePool(pool, subnetSize);
-    int dataPathPort = number(in, "DataPathPort", Scalar.COUNT);
+    int dataPathPort = number(in, "DataPathPort", JsonScalar.COUNT);
     AddressRules.requireDataPathPort(dataPathPort);
     // Parse the spec now, so that an invalid one fails before anything changes.
     var _ = settings(in, ClusterSpec.getDefaultInstance());
@@ -70,23 +70,23 @@ final class SwarmRoutes {
                 availability(in),
                 pool,
                 subnetSize));
-    exchange.reply(200, TextNode.valueOf(id));
+    apiExchange.reply(200, TextNode.valueOf(id));
   }
 
-  private static ClusterSpec settings(JsonIn.Members in, ClusterSpec defaults) {
+  private static ClusterSpec settings(JsonInput.Members in, ClusterSpec defaults) {
     ClusterSpec.Builder spec = defaults.toBuilder();
-    in.get("Spec").ifPresent(json -> ClusterShapes.CLUSTER_SPEC.merge(json, spec));
-    return settled(spec, defaults.getRaft());
+    in.get("Spec").ifPresent(json -> ClusterJsonMappings.CLUSTER_SPEC.merge(json, spec));
+    return normalized(spec, defaults.getRaft());
   }
 
-  private static ClusterSpec settled(ClusterSpec.Builder spec, RaftConfig before) {
-    keepUnsaid(spec, before);
-    liftHeartbeat(spec);
+  private static ClusterSpec normalized(ClusterSpec.Builder spec, RaftConfig before) {
+    keepUnsetRaftSettings(spec, before);
+    enforceMinHeartbeat(spec);
     return named(spec);
   }
 
   /** Keeps the previous Raft settings for fields that are zero, which clients send for "unset". */
-  private static void keepUnsaid(ClusterSpec.Builder spec, RaftConfig before) {
+  private static void keepUnsetRaftSettings(ClusterSpec.Builder spec, RaftConfig before) {
     RaftConfig.Builder raft = spec.getRaftBuilder();
     if (raft.getElectionTick() == 0) {
       raft.setElectionTick(before.getElectionTick());
@@ -99,11 +99,11 @@ final class SwarmRoutes {
     }
   }
 
-  private static void liftHeartbeat(ClusterSpec.Builder spec) {
-    long nanos = Times.nanos(spec.getDispatcher().getHeartbeatPeriod());
+  private static void enforceMinHeartbeat(ClusterSpec.Builder spec) {
+    long nanos = TimeFormats.nanos(spec.getDispatcher().getHeartbeatPeriod());
     if (nanos > 0 && nanos < Defaults.HEARTBEAT_MIN.toNanos()) {
       spec.getDispatcherBuilder()
-          .setHeartbeatPeriod(Times.duration(Defaults.HEARTBEAT_MIN.toNanos()));
+          .setHeartbeatPeriod(TimeFormats.duration(Defaults.HEARTBEAT_MIN.toNanos()));
     }
   }
 
@@ -116,8 +116,8 @@ final class SwarmRoutes {
     return spec.build();
   }
 
-  void join(Exchange exchange) throws IOException {
-    JsonIn.Members in = exchange.body().members();
+  void join(ApiExchange apiExchange) throws IOException {
+    JsonInput.Members in = apiExchange.body().members();
     List<String> remotes = remotes(in);
     String token = text(in, "JoinToken");
     node.join(
@@ -128,25 +128,25 @@ final class SwarmRoutes {
             remotes,
             token,
             availability(in)));
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
-  void rejoin(Exchange exchange) throws IOException {
-    JsonIn.Members in = exchange.body().members();
+  void rejoin(ApiExchange apiExchange) throws IOException {
+    JsonInput.Members in = apiExchange.body().members();
     node.rejoin(remotes(in), text(in, "JoinToken"));
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
-  void move(Exchange exchange) throws IOException {
-    JsonIn.Members in = exchange.body().members();
+  void changeAddress(ApiExchange apiExchange) throws IOException {
+    JsonInput.Members in = apiExchange.body().members();
     String advertise = AddressRules.require("AdvertiseAddr", text(in, "AdvertiseAddr"));
-    node.move(
+    node.changeAddress(
         AddressRules.specific("AdvertiseAddr", "advertise address", advertise),
         AddressRules.optional("ListenAddr", text(in, "ListenAddr")));
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
-  private static List<String> remotes(JsonIn.Members in) {
+  private static List<String> remotes(JsonInput.Members in) {
     List<String> remotes = strings(in, "RemoteAddrs");
     if (remotes.isEmpty()) {
       throw ApiRejection.badRequest("at least 1 RemoteAddr is required to join");
@@ -155,37 +155,37 @@ final class SwarmRoutes {
     return remotes;
   }
 
-  void leave(Exchange exchange) throws IOException {
-    node.leave(exchange.flag("force"));
-    exchange.reply(200);
+  void leave(ApiExchange apiExchange) throws IOException {
+    node.leave(apiExchange.flag("force"));
+    apiExchange.reply(200);
   }
 
-  void update(Exchange exchange) throws IOException {
-    JsonIn body = exchange.body();
-    long version = exchange.objectVersion("swarm");
+  void update(ApiExchange apiExchange) throws IOException {
+    JsonInput body = apiExchange.body();
+    long version = apiExchange.objectVersion("swarm");
     KeyRotation rotation =
         KeyRotation.newBuilder()
-            .setWorkerJoinToken(exchange.strictFlag("rotateWorkerToken"))
-            .setManagerJoinToken(exchange.strictFlag("rotateManagerToken"))
-            .setManagerUnlockKey(exchange.strictFlag("rotateManagerUnlockKey"))
+            .setWorkerJoinToken(apiExchange.strictFlag("rotateWorkerToken"))
+            .setManagerJoinToken(apiExchange.strictFlag("rotateManagerToken"))
+            .setManagerUnlockKey(apiExchange.strictFlag("rotateManagerUnlockKey"))
             .build();
     Cluster cluster = swarm.cluster();
     ClusterSpec.Builder spec = cluster.getSpec().toBuilder();
-    ClusterShapes.CLUSTER_SPEC.merge(body, spec);
-    exchange.noteUnknown(body);
+    ClusterJsonMappings.CLUSTER_SPEC.merge(body, spec);
+    apiExchange.logUnknownFields(body);
     UpdateClusterRequest.Builder request =
         UpdateClusterRequest.newBuilder()
             .setClusterId(cluster.getId())
             .setClusterVersion(Version.newBuilder().setIndex(version))
-            .setSpec(settled(spec, cluster.getSpec().getRaft()))
+            .setSpec(normalized(spec, cluster.getSpec().getRaft()))
             .setRotation(rotation);
-    exchange
+    apiExchange
         .parameter("featureLevel")
         .map(SwarmRoutes::level)
         .ifPresent(request::setFeatureLevelMax);
     Cluster updated = swarm.control().updateCluster(request.build()).getCluster();
     node.awaitKeysStored(updated.getMeta().getVersion().getIndex());
-    exchange.reply(200);
+    apiExchange.reply(200);
   }
 
   private static int level(String text) {
@@ -195,42 +195,43 @@ final class SwarmRoutes {
     return Integer.parseInt(text);
   }
 
-  void unlockKey(Exchange exchange) throws IOException {
+  void unlockKey(ApiExchange apiExchange) throws IOException {
     node.requireManager();
-    exchange.reply(200, JsonNodeFactory.instance.objectNode().put("UnlockKey", node.unlockKey()));
+    apiExchange.reply(
+        200, JsonNodeFactory.instance.objectNode().put("UnlockKey", node.unlockKey()));
   }
 
-  void unlock(Exchange exchange) throws IOException {
-    node.unlock(text(exchange.body().members(), "UnlockKey"));
-    exchange.reply(200);
+  void unlock(ApiExchange apiExchange) throws IOException {
+    node.unlock(text(apiExchange.body().members(), "UnlockKey"));
+    apiExchange.reply(200);
   }
 
-  private static NodeSpec.Availability availability(JsonIn.Members in) {
+  private static NodeSpec.Availability availability(JsonInput.Members in) {
     return in.get("Availability")
         .map(value -> ((EnumValueDescriptor) AVAILABILITIES.read(value)).getNumber())
         .map(NodeSpec.Availability::forNumber)
         .orElse(NodeSpec.Availability.ACTIVE);
   }
 
-  private static String text(JsonIn.Members in, String name) {
-    return in.get(name).map(value -> (String) Scalar.STRING.read(value)).orElse("");
+  private static String text(JsonInput.Members in, String name) {
+    return in.get(name).map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
   }
 
-  private static boolean flag(JsonIn.Members in, String name) {
-    return in.get(name).map(value -> (Boolean) Scalar.BOOL.read(value)).orElse(false);
+  private static boolean flag(JsonInput.Members in, String name) {
+    return in.get(name).map(value -> (Boolean) JsonScalar.BOOL.read(value)).orElse(false);
   }
 
-  private static int number(JsonIn.Members in, String name, Scalar type) {
+  private static int number(JsonInput.Members in, String name, JsonScalar type) {
     return in.get(name).map(value -> (Integer) type.read(value)).orElse(0);
   }
 
-  private static List<String> strings(JsonIn.Members in, String name) {
+  private static List<String> strings(JsonInput.Members in, String name) {
     return in.get(name)
         .map(
             list ->
                 list.elements().stream()
                     .filter(each -> !each.isNull())
-                    .map(each -> (String) Scalar.STRING.read(each))
+                    .map(each -> (String) JsonScalar.STRING.read(each))
                     .toList())
         .orElse(List.of());
   }

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.Exchange;
 import dev.swarm.cli.node.engineapi.http.GrpcErrors;
 import dev.swarm.cli.node.engineapi.http.ServerIdentity;
-import dev.swarm.cli.node.engineapi.json.ClusterShapes;
-import dev.swarm.cli.node.engineapi.proxy.EngineFacts;
-import dev.swarm.cli.node.engineapi.proxy.InnerEngine;
-import dev.swarm.cli.node.engineapi.proxy.Versions;
+import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
+import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
+import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.ListNodesRequest;
@@ -26,52 +26,52 @@ import java.util.Optional;
 
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
-  private final Versions versions;
+  private final AdvertisedApiVersions advertisedApiVersions;
   private final LocalMembership node;
   private final SwarmClient swarm;
-  private final Optional<InnerEngine> engine;
+  private final Optional<LocalEngineClient> engine;
   private final List<String> open;
 
   /**
    * @param open the host:port of each non-loopback address without TLS
    */
   SystemRoutes(
-      Versions versions,
+      AdvertisedApiVersions advertisedApiVersions,
       LocalMembership node,
       SwarmClient swarm,
-      Optional<InnerEngine> engine,
+      Optional<LocalEngineClient> engine,
       List<String> open) {
-    this.versions = versions;
+    this.advertisedApiVersions = advertisedApiVersions;
     this.node = node;
     this.swarm = swarm;
     this.engine = engine;
     this.open = List.copyOf(open);
   }
 
-  void ping(Exchange exchange) throws IOException {
-    pingHeaders(exchange);
-    exchange.reply(200, "OK".getBytes(StandardCharsets.UTF_8));
+  void ping(ApiExchange apiExchange) throws IOException {
+    pingHeaders(apiExchange);
+    apiExchange.reply(200, "OK".getBytes(StandardCharsets.UTF_8));
   }
 
-  void pingHead(Exchange exchange) throws IOException {
-    pingHeaders(exchange);
-    exchange.reply(200);
+  void pingHead(ApiExchange apiExchange) throws IOException {
+    pingHeaders(apiExchange);
+    apiExchange.reply(200);
   }
 
-  private void pingHeaders(Exchange exchange) {
-    exchange.setHeader("Content-Type", "text/plain; charset=utf-8");
-    exchange.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
-    exchange.setHeader("Pragma", "no-cache");
-    exchange.setHeader("Swarm", swarmStatus(node.status()));
-    versions.facts().ifPresent(facts -> copyHeaders(facts, exchange));
+  private void pingHeaders(ApiExchange apiExchange) {
+    apiExchange.setHeader("Content-Type", "text/plain; charset=utf-8");
+    apiExchange.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
+    apiExchange.setHeader("Pragma", "no-cache");
+    apiExchange.setHeader("Swarm", swarmStatus(node.status()));
+    advertisedApiVersions.facts().ifPresent(facts -> copyHeaders(facts, apiExchange));
   }
 
   /** Copies the engine's ping headers from which clients choose a builder and a platform. */
-  private static void copyHeaders(EngineFacts facts, Exchange exchange) {
+  private static void copyHeaders(EngineVersionInfo facts, ApiExchange apiExchange) {
     for (String name : List.of("Builder-Version", "Docker-Experimental", "Ostype")) {
       String value = facts.ping().get(name.toLowerCase(Locale.ROOT));
       if (value != null) {
-        exchange.setHeader(name, value);
+        apiExchange.setHeader(name, value);
       }
     }
   }
@@ -88,10 +88,10 @@ final class SystemRoutes {
    * Returns the engine's version with Swarm added as a component, or only Swarm's without an
    * engine.
    */
-  void version(Exchange exchange) throws IOException {
-    ServerIdentity advertised = versions.advertised();
+  void version(ApiExchange apiExchange) throws IOException {
+    ServerIdentity advertised = advertisedApiVersions.advertised();
     ObjectNode out =
-        versions
+        advertisedApiVersions
             .facts()
             .filter(facts -> facts.version().isObject())
             .map(facts -> (ObjectNode) facts.version().deepCopy())
@@ -105,7 +105,7 @@ final class SystemRoutes {
     ObjectNode own = out.withArray("Components").addObject();
     own.put("Name", "Swarm").put("Version", advertised.program());
     versionDetails(advertised, own.putObject("Details"));
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
   private static ObjectNode bareVersion(ServerIdentity identity) {
@@ -130,10 +130,10 @@ final class SystemRoutes {
     out.put("MinAPIVersion", identity.minApiVersion());
   }
 
-  void info(Exchange exchange) throws IOException {
+  void info(ApiExchange apiExchange) throws IOException {
     LocalNodeStatus status = node.status();
     ObjectNode out =
-        engine.map(inner -> engineInfo(inner, exchange)).orElseGet(() -> bareInfo(status));
+        engine.map(inner -> engineInfo(inner, apiExchange)).orElseGet(() -> bareInfo(status));
     ObjectNode swarmBlock = swarmInfo(status);
     out.set("Swarm", swarmBlock);
     List<String> ours = new ArrayList<>();
@@ -146,7 +146,7 @@ final class SystemRoutes {
           out.path("Warnings") instanceof ArrayNode own ? own : out.putArray("Warnings");
       ours.forEach(warnings::add);
     }
-    exchange.reply(200, out);
+    apiExchange.reply(200, out);
   }
 
   private static String warning(String address) {
@@ -156,8 +156,8 @@ final class SystemRoutes {
         + " daemon\n         with --tlsverify, or without that --host.";
   }
 
-  private static ObjectNode engineInfo(InnerEngine engine, Exchange exchange) {
-    if (engine.get(exchange.target()) instanceof ObjectNode info) {
+  private static ObjectNode engineInfo(LocalEngineClient engine, ApiExchange apiExchange) {
+    if (engine.get(apiExchange.target()) instanceof ObjectNode info) {
       return info;
     }
     throw ApiRejection.unavailable(
@@ -168,7 +168,7 @@ final class SystemRoutes {
    * Builds a minimal {@code /info} response that clients can print, for a daemon without an engine.
    */
   private ObjectNode bareInfo(LocalNodeStatus status) {
-    ServerIdentity identity = versions.advertised();
+    ServerIdentity identity = advertisedApiVersions.advertised();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", status.nodeId());
     for (String count :
@@ -205,9 +205,9 @@ final class SystemRoutes {
       try {
         clusterInfo(out);
       } catch (StatusRuntimeException e) {
-        out.put("Error", GrpcErrors.rejection(e).sentence());
+        out.put("Error", GrpcErrors.rejection(e).message());
       } catch (ApiRejection e) {
-        out.put("Error", e.sentence());
+        out.put("Error", e.message());
       }
     }
     return out;
@@ -226,14 +226,15 @@ final class SystemRoutes {
 
   private void clusterInfo(ObjectNode out) {
     ListClustersResponse told = swarm.clusters();
-    out.set("Cluster", ClusterShapes.CLUSTER_INFO.write(SwarmClient.cluster(told)));
+    out.set("Cluster", ClusterJsonMappings.CLUSTER_INFO.write(SwarmClient.cluster(told)));
     List<Node> nodes =
         swarm.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
     long managers = nodes.stream().filter(Node::hasManagerStatus).count();
     out.put("Nodes", nodes.size());
     out.put("Managers", managers);
     List<String> warnings =
-        new ArrayList<>(told.getSetAsideList().stream().map(SystemRoutes::setAside).toList());
+        new ArrayList<>(
+            told.getSetAsideList().stream().map(SystemRoutes::quarantineWarning).toList());
     if (managers == 2) {
       warnings.add(
           "WARNING: Running Swarm in a two-manager configuration. This configuration provides\n"
@@ -245,7 +246,7 @@ final class SystemRoutes {
     }
   }
 
-  private static String setAside(String what) {
+  private static String quarantineWarning(String what) {
     return "WARNING: "
         + what
         + ": quarantined (skipped by the leader) after an internal error. Other objects are not"

@@ -2,9 +2,9 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.node.engineapi.http.Exchange;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.TaskShapes;
+import dev.swarm.cli.node.engineapi.json.TaskJsonMappings;
 import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
@@ -28,8 +28,8 @@ final class TaskRoutes {
     this.swarm = swarm;
   }
 
-  void list(Exchange exchange) throws IOException {
-    QueryFilters filters = QueryFilters.of(exchange, FILTERS);
+  void list(ApiExchange apiExchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(apiExchange, FILTERS);
     var wanted =
         ListTasksRequest.Filters.newBuilder()
             .addAllNamePrefixes(filters.get("name"))
@@ -51,11 +51,11 @@ final class TaskRoutes {
         .control()
         .listTasks(ListTasksRequest.newBuilder().setFilters(wanted).build())
         .getTasksList()
-        .forEach(task -> out.add(TaskShapes.TASK.write(task)));
-    exchange.reply(200, out);
+        .forEach(task -> out.add(TaskJsonMappings.TASK.write(task)));
+    apiExchange.reply(200, out);
   }
 
-  void inspect(Exchange exchange) throws IOException {
-    exchange.reply(200, TaskShapes.TASK.write(swarm.task(exchange.variable("id"))));
+  void inspect(ApiExchange apiExchange) throws IOException {
+    apiExchange.reply(200, TaskJsonMappings.TASK.write(swarm.task(apiExchange.variable("id"))));
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.spec.References;
+import dev.swarm.cli.client.command.spec.ObjectIdResolver;
 import dev.swarm.cli.http.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,8 +35,8 @@ class StackConversionTest {
   private static final String C = "/TaskTemplate/ContainerSpec";
 
   /** Resolves every name to the ID {@code id-name}. */
-  private static final References REFERENCES =
-      new References() {
+  private static final ObjectIdResolver REFERENCES =
+      new ObjectIdResolver() {
         @Override
         public String networkId(String name) {
           return "id-" + name;
@@ -73,15 +73,16 @@ class StackConversionTest {
 
   @TempDir Path folder = Path.of("");
 
-  private static Project project(String yaml) throws IOException {
+  private static ComposeProject project(String yaml) throws IOException {
     var in = new ByteArrayInputStream(yaml.getBytes(StandardCharsets.UTF_8));
-    return Project.load(List.of("-"), in, VARIABLES, true);
+    return ComposeProject.load(List.of("-"), in, VARIABLES, true);
   }
 
   /** Converts a service with the given keys, in a file that declares the objects it may use. */
   private static JsonNode web(String keys) throws IOException {
-    Project project = project("services:\n  web:\n    image: nginx\n" + keys.indent(4) + DECLARED);
-    StackServices services = new StackServices(project, new Stack("app"));
+    ComposeProject composeProject =
+        project("services:\n  web:\n    image: nginx\n" + keys.indent(4) + DECLARED);
+    StackServiceSpecs services = new StackServiceSpecs(composeProject, new StackNamespace("app"));
     services.check();
     return services.specs(REFERENCES).getOrDefault("web", Json.object());
   }
@@ -299,7 +300,8 @@ class StackConversionTest {
     String text = own.startsWith("image:") ? "hostname: x\n" : own;
     JsonNode spec =
         own.startsWith("image:")
-            ? new StackServices(project("services: {web: {" + own + "}}"), new Stack("app"))
+            ? new StackServiceSpecs(
+                    project("services: {web: {" + own + "}}"), new StackNamespace("app"))
                 .specs(REFERENCES)
                 .getOrDefault("web", Json.object())
             : web(text);
@@ -386,7 +388,8 @@ class StackConversionTest {
   void invalidFileStructureIsRejected(String yaml, String message) {
     ComposeError error =
         assertThrows(
-            ComposeError.class, () -> new StackServices(project(yaml), new Stack("app")).check());
+            ComposeError.class,
+            () -> new StackServiceSpecs(project(yaml), new StackNamespace("app")).check());
     String text = String.valueOf(error.getMessage());
     assertTrue(text.contains(message), text);
   }
@@ -434,7 +437,7 @@ class StackConversionTest {
 
   @Test
   void eachIgnoredOptionIsReportedOnce() throws IOException {
-    Project project =
+    ComposeProject composeProject =
         project(
             "services:\n  a: {image: x, build: ., links: [b], container_name: n}\n"
                 + "  b: {image: x, build: ., ports: ['1.2.3.4:1:1']}\n");
@@ -443,12 +446,12 @@ class StackConversionTest {
             "Ignoring unsupported options: build, links\n\n",
             "Ignoring deprecated options:\n\n"
                 + "container_name: Setting the container name is not supported.\n\n"),
-        project.warnings());
+        composeProject.warnings());
   }
 
   @Test
   void onlyNetworksThatServicesUseAreCreated() throws IOException {
-    Project project =
+    ComposeProject composeProject =
         project(
             """
             services:
@@ -459,7 +462,8 @@ class StackConversionTest {
               out: {external: true, name: real}
               unused: {}
             """);
-    StackObjects objects = new StackObjects(project, new Stack("app"));
+    StackResourceRequests objects =
+        new StackResourceRequests(composeProject, new StackNamespace("app"));
     assertEquals(List.of("real"), objects.externalNetworks());
     assertEquals(
         "[{\"Name\":\"app_back\",\"CheckDuplicate\":true,\"Driver\":\"overlay\","
@@ -483,7 +487,8 @@ class StackConversionTest {
         configs:
           text: {content: "hello\\n", name: n, labels: {a: 1}}
         """);
-    StackObjects objects = new StackObjects(load("c.yml"), new Stack("app"));
+    StackResourceRequests objects =
+        new StackResourceRequests(load("c.yml"), new StackNamespace("app"));
     String labels = "\"Labels\":{\"com.docker.stack.namespace\":\"app\"}";
     assertEquals(
         List.of(
@@ -515,15 +520,16 @@ class StackConversionTest {
           assertThrows(
               ComposeError.class,
               () ->
-                  new StackObjects(project("secrets: {s: {" + pair[0] + "}}"), new Stack("app"))
+                  new StackResourceRequests(
+                          project("secrets: {s: {" + pair[0] + "}}"), new StackNamespace("app"))
                       .secrets());
       assertTrue(String.valueOf(error.getMessage()).contains(pair[1]), error.getMessage());
     }
   }
 
-  private Project load(String... files) throws IOException {
+  private ComposeProject load(String... files) throws IOException {
     List<String> paths = Stream.of(files).map(f -> folder.resolve(f).toString()).toList();
-    return Project.load(paths, new ByteArrayInputStream(new byte[0]), VARIABLES, true);
+    return ComposeProject.load(paths, new ByteArrayInputStream(new byte[0]), VARIABLES, true);
   }
 
   @Test
@@ -630,7 +636,8 @@ class StackConversionTest {
   void environmentVariablesAreInterpolated(String text, String expected) throws IOException {
     ObjectNode file = Json.object();
     file.putObject("services").putObject("a").put("image", "x").put("hostname", text + "!");
-    Project project = project(Json.text(file));
-    assertTrue(project.yaml().contains("hostname: " + expected + "!\n"), project.yaml());
+    ComposeProject composeProject = project(Json.text(file));
+    assertTrue(
+        composeProject.yaml().contains("hostname: " + expected + "!\n"), composeProject.yaml());
   }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class ConcurrentChangesTest {
    */
   private Outcome run(int others, IntFunction<String> object, String... words) throws IOException {
     AtomicInteger version = new AtomicInteger(1);
-    return new CommandRun(
+    return new CommandRunner(
             folder,
             request -> {
               if (request.method().equals("GET")) {
@@ -129,8 +129,8 @@ class ConcurrentChangesTest {
     JsonNode before = Json.parse("{\"Check\":{\"Test\":1}}");
     JsonNode ours = Json.parse("{}");
     JsonNode theirs = Json.parse("{\"Check\":{\"Test\":1,\"Retries\":2}}");
-    assertEquals(Optional.of("Check"), Overlap.first(before, ours, theirs));
-    assertEquals(Optional.empty(), Overlap.first(before, ours, before));
+    assertEquals(Optional.of("Check"), EditConflicts.first(before, ours, theirs));
+    assertEquals(Optional.empty(), EditConflicts.first(before, ours, before));
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +60,7 @@ class ConvergenceTest {
    */
   private Outcome create(String mode, List<List<String>> looks) throws IOException {
     AtomicInteger look = new AtomicInteger();
-    return new CommandRun(
+    return new CommandRunner(
             folder,
             request -> {
               if (request.path().startsWith("/tasks?")) {
@@ -203,7 +203,7 @@ class ConvergenceTest {
   void severalServicesAreAwaitedConcurrently() throws IOException {
     AtomicInteger looks = new AtomicInteger();
     Outcome outcome =
-        new CommandRun(
+        new CommandRunner(
                 folder,
                 request -> {
                   String path = request.path();
@@ -249,15 +249,15 @@ class ConvergenceTest {
 
   @Test
   void interruptMessageListsOnlyUnfinishedServices() {
-    Convergence.Watched web = new Convergence.Watched("1", "web");
-    Convergence.Watched db = new Convergence.Watched("2", "db");
-    OpenWaits waits = new OpenWaits(List.of(web, db));
+    ConvergenceWaiter.WatchedService web = new ConvergenceWaiter.WatchedService("1", "web");
+    ConvergenceWaiter.WatchedService db = new ConvergenceWaiter.WatchedService("2", "db");
+    UnconvergedServices waits = new UnconvergedServices(List.of(web, db));
     waits.ended(web);
     assertEquals(
         "\n"
             + "Service db continues in the background; run 'swarm service ps db' to check its"
             + " progress.\n",
-        waits.goesOn());
+        waits.interruptMessage());
   }
 
   /**
@@ -273,7 +273,7 @@ class ConvergenceTest {
             + "','Message':'"
             + what
             + " due to failure or early termination of task t7'}}";
-    return new CommandRun(
+    return new CommandRunner(
             folder,
             request ->
                 switch (request.path().replaceAll("\\?.*", "")) {
@@ -294,11 +294,11 @@ class ConvergenceTest {
     Outcome paused = stopped("paused", "update paused", task);
     assertEquals(
         "service update paused: task x.2 on node one: task: non-zero exit (1)\n"
-            + UpdateFailure.advice("x")
+            + UpdateFailureExplainer.advice("x")
             + "\n",
         paused.err());
     assertEquals(1, paused.code());
-    assertTrue(UpdateFailure.advice("x").contains("swarm service rollback x"));
+    assertTrue(UpdateFailureExplainer.advice("x").contains("swarm service rollback x"));
     Outcome rollback = stopped("rollback_paused", "rollback paused", task);
     assertTrue(
         rollback.err().startsWith("service rollback paused: task x.2 on node one: "),
@@ -334,7 +334,7 @@ class ConvergenceTest {
               case "/nodes" -> FakeDaemon.ok("[{'ID':'n1','Status':{'State':'ready'}}]");
               default -> FakeDaemon.ok("{}");
             };
-    Outcome outcome = new CommandRun(folder, daemon).run("service", "update", "--force", "x");
+    Outcome outcome = new CommandRunner(folder, daemon).run("service", "update", "--force", "x");
     assertEquals(rolledBack("x", "task x.1: exit 3"), outcome.err());
     assertEquals(1, outcome.code());
   }
@@ -350,10 +350,10 @@ class ConvergenceTest {
    * @param statusBefore the service's update status until a request changes it
    * @param history the tasks besides the running one
    */
-  private CommandRun instantRollback(String name, String statusBefore, String history) {
+  private CommandRunner instantRollback(String name, String statusBefore, String history) {
     AtomicBoolean updated = new AtomicBoolean();
     String running = task("t1", 1, "running", "running", "");
-    return new CommandRun(
+    return new CommandRunner(
         folder,
         request -> {
           updated.compareAndSet(false, request.path().contains("/update"));
@@ -404,8 +404,8 @@ class ConvergenceTest {
     assertEquals(0, outcome.code(), outcome.err());
   }
 
-  private static Outcome deploy(CommandRun run) throws IOException {
-    return run.typing("services: {x: {image: bb}}")
+  private static Outcome deploy(CommandRunner run) throws IOException {
+    return run.withStdin("services: {x: {image: bb}}")
         .run("stack", "deploy", "--detach=false", "--resolve-image=never", "-c", "-", "s");
   }
 

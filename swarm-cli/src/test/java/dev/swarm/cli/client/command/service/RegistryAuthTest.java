@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,7 +155,9 @@ class RegistryAuthTest {
     String service =
         "{'ID':'s1','Spec':{'Name':'web','TaskTemplate':{'ContainerSpec':{'Image':'old'}}}}";
     Outcome outcome =
-        new CommandRun(folder, _ -> FakeDaemon.ok(service)).in(environment).run(words);
+        new CommandRunner(folder, _ -> FakeDaemon.ok(service))
+            .withEnvironment(environment)
+            .run(words);
     assertEquals(0, outcome.code(), outcome.err());
     return outcome.requests().stream()
         .filter(request -> request.method().equals("POST") || request.path().contains("/distrib"))

@@ -33,8 +33,8 @@ class ServiceFlagsTest {
   private static final String C = "/TaskTemplate/ContainerSpec";
 
   /** Resolves names to the ID {@code id-name}. The secret and the config "none" do not exist. */
-  private static final References REFERENCES =
-      new References() {
+  private static final ObjectIdResolver REFERENCES =
+      new ObjectIdResolver() {
         @Override
         public String networkId(String name) {
           return "id-" + name;
@@ -58,16 +58,17 @@ class ServiceFlagsTest {
       };
 
   private static ObjectNode create(String... words) throws IOException {
-    CommandLineParser.Parsed parsed =
+    CommandLineParser.ParsedArguments parsedArguments =
         CommandLineParser.parse(ServiceFlags.create(), true, List.of(words));
-    return CreateSpec.of(parsed.flags(), parsed.operands(), ENVIRONMENT, REFERENCES);
+    return ServiceSpecBuilder.of(
+        parsedArguments.flags(), parsedArguments.operands(), ENVIRONMENT, REFERENCES);
   }
 
   private static ObjectNode update(String spec, String... words) throws IOException {
     ObjectNode edited = (ObjectNode) Json.parse(spec.replace('\'', '"'));
-    CommandLineParser.Parsed parsed =
+    CommandLineParser.ParsedArguments parsedArguments =
         CommandLineParser.parse(ServiceFlags.update(), false, List.of(words));
-    UpdateSpec.apply(parsed.flags(), edited, ENVIRONMENT, REFERENCES);
+    ServiceSpecUpdater.apply(parsedArguments.flags(), edited, ENVIRONMENT, REFERENCES);
     return edited;
   }
 

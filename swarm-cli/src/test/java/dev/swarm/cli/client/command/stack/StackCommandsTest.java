@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,11 +76,11 @@ class StackCommandsTest {
     String[] words = new String[more.length + 6];
     System.arraycopy(new String[] {"stack", "deploy", "-d", "-c", "-", "app"}, 0, words, 0, 6);
     System.arraycopy(more, 0, words, 6, more.length);
-    return new CommandRun(folder, daemon()).typing(file).run(words);
+    return new CommandRunner(folder, daemon()).withStdin(file).run(words);
   }
 
   private Outcome run(String... words) throws IOException {
-    return new CommandRun(folder, daemon()).run(words);
+    return new CommandRunner(folder, daemon()).run(words);
   }
 
   @Test
@@ -243,7 +243,7 @@ class StackCommandsTest {
         "[{'ID':'t1','ServiceID':'s1','Slot':1,'NodeID':'n1','DesiredState':'running',"
             + "'Status':{'State':'running'}}]");
     Outcome outcome =
-        new CommandRun(folder, daemon()).typing(FILE).run("stack", "up", "-c", "-", "app");
+        new CommandRunner(folder, daemon()).withStdin(FILE).run("stack", "up", "-c", "-", "app");
     assertEquals("mind the gap\n", outcome.err());
     assertTrue(outcome.out().endsWith("verify: Service app_web converged\n"), outcome.out());
     assertEquals(0, outcome.code());
@@ -276,13 +276,13 @@ class StackCommandsTest {
   void daemonErrorDuringDeployNamesTheObject() throws IOException {
     Function<FakeDaemon.Request, String> rest = daemon();
     Outcome outcome =
-        new CommandRun(
+        new CommandRunner(
                 folder,
                 request ->
                     request.path().equals("/services/create")
                         ? FakeDaemon.error(400, "bad spec")
                         : rest.apply(request))
-            .typing(FILE)
+            .withStdin(FILE)
             .run("stack", "deploy", "-d", "-c", "-", "app");
     assertEquals(1, outcome.code());
     assertEquals(
@@ -359,7 +359,7 @@ class StackCommandsTest {
   @Test
   void stackConfigInterpolatesUnlessSkipped() throws IOException {
     Path file = Files.writeString(folder.resolve("c.yml"), "services: {a: {image: 'x:${TAG}'}}\n");
-    CommandRun run = new CommandRun(folder, daemon()).in(Map.of("TAG", "7"));
+    CommandRunner run = new CommandRunner(folder, daemon()).withEnvironment(Map.of("TAG", "7"));
     assertEquals(
         "services:\n  a:\n    image: x:7\n",
         run.run("stack", "config", "-c", file.toString()).out());

@@ -3,8 +3,8 @@ package dev.swarm.cli.client.command.task;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.client.command.CommandRun;
-import dev.swarm.cli.client.command.CommandRun.Outcome;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,7 +49,7 @@ class TaskWarningsTest {
   }
 
   private String warnings(String... words) throws IOException {
-    Outcome outcome = new CommandRun(folder, TaskWarningsTest::answer).run(words);
+    Outcome outcome = new CommandRunner(folder, TaskWarningsTest::answer).run(words);
     assertEquals(0, outcome.code(), outcome.err());
     return outcome.err();
   }

@@ -18,35 +18,36 @@ import net.jqwik.api.Property;
 /** Tests that arbitrary JSON is either parsed or rejected with an "invalid request" error. */
 class ArbitraryJsonProperties {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final List<Shape> SHAPES =
+  private static final List<JsonMapping> SHAPES =
       List.of(
-          ServiceShapes.SERVICE_SPEC,
-          NodeShapes.NODE_SPEC,
-          ClusterShapes.CLUSTER_SPEC,
-          StoredShapes.SECRET_SPEC,
-          StoredShapes.CONFIG_SPEC,
-          NetworkShapes.CREATE);
+          ServiceJsonMappings.SERVICE_SPEC,
+          NodeJsonMappings.NODE_SPEC,
+          ClusterJsonMappings.CLUSTER_SPEC,
+          SecretAndConfigJsonMappings.SECRET_SPEC,
+          SecretAndConfigJsonMappings.CONFIG_SPEC,
+          NetworkJsonMappings.CREATE);
 
   @Property(tries = 1000)
   void mutatedServiceSpecIsParsedOrRejectedCleanly(@ForAll long seed) {
     Random random = new Random(seed);
-    ObjectNode spec = ServiceShapes.SERVICE_SPEC.write(new RandomMessages(seed, 0.8).serviceSpec());
+    ObjectNode spec =
+        ServiceJsonMappings.SERVICE_SPEC.write(new RandomMessages(seed, 0.8).serviceSpec());
     damage(random, spec);
-    readOrRefused(ServiceShapes.SERVICE_SPEC, spec);
+    readOrRefused(ServiceJsonMappings.SERVICE_SPEC, spec);
   }
 
   @Property(tries = 500)
   void randomJsonIsParsedOrRejectedCleanly(@ForAll long seed) {
     JsonNode anything = anything(new Random(seed), 3);
-    SHAPES.forEach(shape -> readOrRefused(shape, anything));
+    SHAPES.forEach(jsonMapping -> readOrRefused(jsonMapping, anything));
   }
 
-  private static void readOrRefused(Shape shape, JsonNode json) {
+  private static void readOrRefused(JsonMapping jsonMapping, JsonNode json) {
     try {
-      var message = shape.read(JsonIn.body(json, 99));
+      var message = jsonMapping.read(JsonInput.body(json, 99));
       // Any accepted message must be writable as JSON.
-      var _ = MAPPER.writeValueAsString(shape.write(message));
-    } catch (BadJson e) {
+      var _ = MAPPER.writeValueAsString(jsonMapping.write(message));
+    } catch (InvalidJsonException e) {
       assertTrue(String.valueOf(e.getMessage()).startsWith("invalid request: "));
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);

@@ -98,7 +98,7 @@ public final class RandomMessages {
   Message message(Message prototype) {
     return switch (prototype) {
       case GenericRuntimeSpec _ -> process();
-      case Duration _ -> Times.duration(1 + (random.nextLong() >>> 2));
+      case Duration _ -> TimeFormats.duration(1 + (random.nextLong() >>> 2));
       case Timestamp _ -> Timestamp.newBuilder().setSeconds(random.nextInt(1 << 30)).build();
       case BoolValue _ -> BoolValue.of(random.nextBoolean());
       case Int64Value _ -> Int64Value.of(random.nextLong());
@@ -124,7 +124,7 @@ public final class RandomMessages {
   private GenericRuntimeSpec process() {
     ProcessSpec spec = (ProcessSpec) anyMessage(ProcessSpec.getDefaultInstance());
     return GenericRuntimeSpec.newBuilder()
-        .setKind(RuntimeMember.PROCESS_KIND)
+        .setKind(TaskRuntimeMapping.PROCESS_KIND)
         .setPayload(Any.pack(spec.toBuilder().addCommand("run").build()))
         .build();
   }

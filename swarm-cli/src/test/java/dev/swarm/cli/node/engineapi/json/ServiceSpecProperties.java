@@ -23,20 +23,21 @@ class ServiceSpecProperties {
   @Property(tries = 300)
   void serviceSpecSurvivesJsonRoundTrip(@ForAll long seed) throws JsonProcessingException {
     ServiceSpec spec = new RandomMessages(seed, 0.6).serviceSpec();
-    JsonIn json = throughText(ServiceShapes.SERVICE_SPEC.write(spec));
-    assertEquals(spec, ServiceShapes.SERVICE_SPEC.read(json));
+    JsonInput json = throughText(ServiceJsonMappings.SERVICE_SPEC.write(spec));
+    assertEquals(spec, ServiceJsonMappings.SERVICE_SPEC.read(json));
     assertEquals(List.of(), json.unknownFields());
   }
 
   @Property(tries = 50)
   void jsonIsUnchangedAfterParsingAndWritingAgain(@ForAll long seed)
       throws JsonProcessingException {
-    JsonNode first = ServiceShapes.SERVICE_SPEC.write(new RandomMessages(seed, 1).serviceSpec());
-    JsonIn again = throughText(first);
+    JsonNode first =
+        ServiceJsonMappings.SERVICE_SPEC.write(new RandomMessages(seed, 1).serviceSpec());
+    JsonInput again = throughText(first);
     assertEquals(
         MAPPER.writeValueAsString(first),
         MAPPER.writeValueAsString(
-            ServiceShapes.SERVICE_SPEC.write(ServiceShapes.SERVICE_SPEC.read(again))));
+            ServiceJsonMappings.SERVICE_SPEC.write(ServiceJsonMappings.SERVICE_SPEC.read(again))));
   }
 
   /** A new protobuf field without a JSON mapping would be dropped silently. */
@@ -46,9 +47,9 @@ class ServiceSpecProperties {
     Set<String> lost = new TreeSet<>();
     for (FieldDescriptor field : ContainerSpec.getDescriptor().getFields()) {
       ContainerSpec without = full.toBuilder().clearField(field).build();
-      if (ContainerShapes.CONTAINER_SPEC
+      if (ContainerJsonMappings.CONTAINER_SPEC
           .write(full)
-          .equals(ContainerShapes.CONTAINER_SPEC.write(without))) {
+          .equals(ContainerJsonMappings.CONTAINER_SPEC.write(without))) {
         lost.add(field.getName());
       }
     }
@@ -62,12 +63,12 @@ class ServiceSpecProperties {
         .getContainerBuilder()
         .getPullOptionsBuilder()
         .setRegistryAuth("top-secret");
-    JsonNode json = ServiceShapes.SERVICE_SPEC.write(spec.build());
+    JsonNode json = ServiceJsonMappings.SERVICE_SPEC.write(spec.build());
     assertEquals(-1, json.toString().indexOf("top-secret"));
     assertNotEquals("{}", json.toString());
   }
 
-  private static JsonIn throughText(JsonNode json) throws JsonProcessingException {
-    return JsonIn.body(MAPPER.readTree(MAPPER.writeValueAsString(json)), NEWEST);
+  private static JsonInput throughText(JsonNode json) throws JsonProcessingException {
+    return JsonInput.body(MAPPER.readTree(MAPPER.writeValueAsString(json)), NEWEST);
   }
 }

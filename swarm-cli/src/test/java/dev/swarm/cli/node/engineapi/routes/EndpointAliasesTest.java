@@ -17,7 +17,7 @@ class EndpointAliasesTest {
     EndpointAliases.hide(endpoint);
     assertFalse(endpoint.has("Aliases"));
     endpoint.putArray("DNSNames").add("name").add("0123456789ab");
-    NetworkIds.NONE.translate(container);
+    NetworkIdTranslator.NONE.translate(container);
 
     assertEquals(
         "{'DriverOpts':null,'DNSNames':['name','db','a,b','0123456789ab'],'Aliases':['db','a,b']}",

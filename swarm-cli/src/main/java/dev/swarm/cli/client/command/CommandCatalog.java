@@ -1,0 +1,242 @@
+package dev.swarm.cli.client.command;
+
+import dev.swarm.cli.client.command.backup.BackupCommand;
+import dev.swarm.cli.client.command.backup.RestoreCommand;
+import dev.swarm.cli.client.command.cluster.CaCommand;
+import dev.swarm.cli.client.command.cluster.InitCommand;
+import dev.swarm.cli.client.command.cluster.JoinCommand;
+import dev.swarm.cli.client.command.cluster.JoinTokenCommand;
+import dev.swarm.cli.client.command.cluster.JoinTokenCreateCommand;
+import dev.swarm.cli.client.command.cluster.JoinTokenLsCommand;
+import dev.swarm.cli.client.command.cluster.JoinTokenRmCommand;
+import dev.swarm.cli.client.command.cluster.LeaveCommand;
+import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
+import dev.swarm.cli.client.command.cluster.UnlockCommand;
+import dev.swarm.cli.client.command.cluster.UnlockKeyCommand;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.network.NetworkCreateCommand;
+import dev.swarm.cli.client.command.network.NetworkInspectCommand;
+import dev.swarm.cli.client.command.network.NetworkLsCommand;
+import dev.swarm.cli.client.command.network.NetworkPruneCommand;
+import dev.swarm.cli.client.command.network.NetworkRmCommand;
+import dev.swarm.cli.client.command.node.NodeAddCommand;
+import dev.swarm.cli.client.command.node.NodeInspectCommand;
+import dev.swarm.cli.client.command.node.NodeLsCommand;
+import dev.swarm.cli.client.command.node.NodePsCommand;
+import dev.swarm.cli.client.command.node.NodeReadmitCommand;
+import dev.swarm.cli.client.command.node.NodeRmCommand;
+import dev.swarm.cli.client.command.node.NodeRoleCommands;
+import dev.swarm.cli.client.command.node.NodeUpdateCommand;
+import dev.swarm.cli.client.command.node.NodeUpgradeOrderCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfig;
+import dev.swarm.cli.client.command.secret.SecretOrConfigCreateCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfigInspectCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
+import dev.swarm.cli.client.command.service.ServiceCreateCommand;
+import dev.swarm.cli.client.command.service.ServiceInspectCommand;
+import dev.swarm.cli.client.command.service.ServiceLogsCommand;
+import dev.swarm.cli.client.command.service.ServiceLsCommand;
+import dev.swarm.cli.client.command.service.ServicePsCommand;
+import dev.swarm.cli.client.command.service.ServiceRmCommand;
+import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
+import dev.swarm.cli.client.command.service.ServiceScaleCommand;
+import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
+import dev.swarm.cli.client.command.stack.StackConfigCommand;
+import dev.swarm.cli.client.command.stack.StackDeployCommand;
+import dev.swarm.cli.client.command.stack.StackLsCommand;
+import dev.swarm.cli.client.command.stack.StackPsCommand;
+import dev.swarm.cli.client.command.stack.StackRmCommand;
+import dev.swarm.cli.client.command.stack.StackServicesCommand;
+import dev.swarm.cli.client.command.system.DoctorCommand;
+import dev.swarm.cli.client.command.system.HealthCommand;
+import dev.swarm.cli.client.command.system.InfoCommand;
+import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.client.command.task.TaskInspectCommand;
+import dev.swarm.cli.client.command.task.TaskLsCommand;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Looks up client commands by name, such as {@code node ls}. Only the requested command is
+ * instantiated.
+ */
+final class CommandCatalog {
+  /** All command names, in the order of the help pages. */
+  static final List<String> PATHS =
+      List.of(
+          "init",
+          "join",
+          "join-token",
+          "join-token create",
+          "join-token ls",
+          "join-token rm",
+          "leave",
+          "info",
+          "health",
+          "doctor",
+          "backup",
+          "restore",
+          "update",
+          "ca",
+          "unlock",
+          "unlock-key",
+          "node add",
+          "node ls",
+          "node inspect",
+          "node ps",
+          "node update",
+          "node promote",
+          "node demote",
+          "node rm",
+          "node readmit",
+          "node upgrade-order",
+          "service create",
+          "service ls",
+          "service ps",
+          "service inspect",
+          "service update",
+          "service scale",
+          "service rollback",
+          "service logs",
+          "service rm",
+          "task ls",
+          "task inspect",
+          "secret create",
+          "secret ls",
+          "secret inspect",
+          "secret rm",
+          "config create",
+          "config ls",
+          "config inspect",
+          "config rm",
+          "network create",
+          "network ls",
+          "network inspect",
+          "network rm",
+          "network prune",
+          "stack deploy",
+          "stack ls",
+          "stack ps",
+          "stack services",
+          "stack rm",
+          "stack config",
+          "version",
+          "completion");
+
+  static final List<String> GROUPS =
+      List.of("node", "service", "task", "secret", "config", "network", "stack");
+
+  /** A section of {@code swarm --help}: its heading and the first words of its commands. */
+  record HelpSection(String title, List<String> words) {}
+
+  static final List<HelpSection> HELP_SECTIONS =
+      List.of(
+          new HelpSection(
+              "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
+          new HelpSection(
+              "Workloads", List.of("stack", "service", "task", "network", "secret", "config")),
+          new HelpSection("Monitoring", List.of("health", "info", "dashboard")),
+          new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
+          new HelpSection("Backup", List.of("backup", "restore")),
+          new HelpSection(
+              "This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
+
+  private CommandCatalog() {}
+
+  /** Returns the first word of every command, in the order of {@code swarm --help}. */
+  static List<String> topLevelWords() {
+    return HELP_SECTIONS.stream().flatMap(helpSection -> helpSection.words().stream()).toList();
+  }
+
+  static Optional<Command> find(String path) {
+    return Optional.ofNullable(
+        switch (path) {
+          case "init" -> InitCommand.command();
+          case "join" -> JoinCommand.command();
+          case "join-token" -> JoinTokenCommand.command();
+          case "join-token create" -> JoinTokenCreateCommand.command();
+          case "join-token ls", "join-token list" -> JoinTokenLsCommand.command();
+          case "join-token rm", "join-token remove" -> JoinTokenRmCommand.command();
+          case "leave" -> LeaveCommand.command();
+          case "info" -> InfoCommand.command();
+          case "health" -> HealthCommand.command();
+          case "doctor" -> DoctorCommand.command();
+          case "backup" -> BackupCommand.command();
+          case "restore" -> RestoreCommand.command();
+          case "update" -> SwarmUpdateCommand.command();
+          case "ca" -> CaCommand.command();
+          case "unlock" -> UnlockCommand.command();
+          case "unlock-key" -> UnlockKeyCommand.command();
+          case "node add" -> NodeAddCommand.command();
+          case "node ls", "node list" -> NodeLsCommand.command();
+          case "node inspect" -> NodeInspectCommand.command();
+          case "node ps" -> NodePsCommand.command();
+          case "node update" -> NodeUpdateCommand.command();
+          case "node promote" -> NodeRoleCommands.promote();
+          case "node demote" -> NodeRoleCommands.demote();
+          case "node rm", "node remove" -> NodeRmCommand.command();
+          case "node readmit" -> NodeReadmitCommand.command();
+          case "node upgrade-order" -> NodeUpgradeOrderCommand.command();
+          case "service create" -> ServiceCreateCommand.command();
+          case "service ls", "service list" -> ServiceLsCommand.command();
+          case "service ps" -> ServicePsCommand.command();
+          case "service inspect" -> ServiceInspectCommand.command();
+          case "service update" -> ServiceUpdateCommand.command();
+          case "service scale" -> ServiceScaleCommand.command();
+          case "service rollback" -> ServiceRollbackCommand.command();
+          case "service logs" -> ServiceLogsCommand.command();
+          case "service rm", "service remove" -> ServiceRmCommand.command();
+          case "task ls", "task list" -> TaskLsCommand.command();
+          case "task inspect" -> TaskInspectCommand.command();
+          case "secret create" -> SecretOrConfigCreateCommand.command(SecretOrConfig.SECRET);
+          case "secret ls", "secret list" -> SecretOrConfigLsCommand.command(SecretOrConfig.SECRET);
+          case "secret inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfig.SECRET);
+          case "secret rm", "secret remove" ->
+              SecretOrConfigRmCommand.command(SecretOrConfig.SECRET);
+          case "config create" -> SecretOrConfigCreateCommand.command(SecretOrConfig.CONFIG);
+          case "config ls", "config list" -> SecretOrConfigLsCommand.command(SecretOrConfig.CONFIG);
+          case "config inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfig.CONFIG);
+          case "config rm", "config remove" ->
+              SecretOrConfigRmCommand.command(SecretOrConfig.CONFIG);
+          case "network create" -> NetworkCreateCommand.command();
+          case "network ls", "network list" -> NetworkLsCommand.command();
+          case "network inspect" -> NetworkInspectCommand.command();
+          case "network rm", "network remove" -> NetworkRmCommand.command();
+          case "network prune" -> NetworkPruneCommand.command();
+          case "stack deploy", "stack up" -> StackDeployCommand.command();
+          case "stack ls", "stack list" -> StackLsCommand.command();
+          case "stack ps" -> StackPsCommand.command();
+          case "stack services" -> StackServicesCommand.command();
+          case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
+          case "stack config" -> StackConfigCommand.command();
+          case "version" -> VersionCommand.command();
+          case "completion" -> CompletionCommand.command();
+          default -> null;
+        });
+  }
+
+  /**
+   * Returns how many leading words name the command: 1 for {@code join-token}, 2 for {@code
+   * join-token ls}.
+   */
+  static int length(List<String> words) {
+    boolean pair =
+        words.size() > 1
+            && (GROUPS.contains(words.getFirst())
+                || find(words.getFirst() + " " + words.get(1)).isPresent());
+    return pair ? 2 : 1;
+  }
+
+  /** Returns the last word of each subcommand of {@code path}. */
+  static List<String> subcommands(String path) {
+    return PATHS.stream()
+        .filter(known -> known.startsWith(path + " "))
+        .map(known -> known.substring(path.length() + 1))
+        .toList();
+  }
+
+  static Command get(String path) {
+    return find(path).orElseThrow(() -> new IllegalStateException("no command " + path));
+  }
+}

@@ -1,0 +1,271 @@
+package dev.swarm.cli.client.command;
+
+import dev.swarm.cli.client.command.compose.ComposeError;
+import dev.swarm.cli.client.command.flag.CommandLineParser;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.template.TemplateError;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Parses the client's command line, runs the named command and prints any error. */
+public final class CommandDispatcher {
+  private static final String COMPLETE = "__complete";
+  private static final Flag HOST =
+      Flag.value("host", "string", "Daemon to connect to").withLetter('H');
+
+  private final CommandContext.ClientEnvironment clientEnvironment;
+  private String host;
+
+  private CommandDispatcher(String host, CommandContext.ClientEnvironment clientEnvironment) {
+    this.host = host;
+    this.clientEnvironment = clientEnvironment;
+  }
+
+  /**
+   * Runs one command line.
+   *
+   * @param arguments the arguments after the executable's name
+   * @param host the daemon's address, unless {@code --host} overrides it
+   * @return the exit code: usually 0, 1 for a failure, or 125 for a malformed flag
+   */
+  public static int run(
+      List<String> arguments, String host, CommandContext.ClientEnvironment clientEnvironment) {
+    return new CommandDispatcher(host, clientEnvironment).run(arguments);
+  }
+
+  private int run(List<String> arguments) {
+    try {
+      return dispatch(globals(arguments));
+    } catch (UsageError e) {
+      printUsageError(String.valueOf(e.getMessage()), "swarm");
+      return e.exitCode();
+    }
+  }
+
+  /** Prints a usage error that refers to the help of the command {@code helper}, and returns 1. */
+  private int printUsageError(String message, String helper) {
+    clientEnvironment
+        .err()
+        .print("swarm: " + message + "\n\nRun '" + helper + " --help' for more information\n");
+    return 1;
+  }
+
+  /** Consumes the leading {@code --host} flags and returns the remaining arguments. */
+  private List<String> globals(List<String> arguments) {
+    int at = 0;
+    while (at < arguments.size() && arguments.get(at).startsWith("-")) {
+      String word = arguments.get(at);
+      if (word.equals("-H") || word.equals("--host")) {
+        if (at + 1 >= arguments.size()) {
+          throw UsageError.flag("--host needs a value");
+        }
+        host = arguments.get(at + 1);
+        at += 2;
+      } else if (word.startsWith("--host=")) {
+        host = word.substring("--host=".length());
+        at++;
+      } else if (word.startsWith("-H") && !word.startsWith("--")) {
+        host = word.substring(word.startsWith("-H=") ? 3 : 2);
+        at++;
+      } else {
+        break;
+      }
+    }
+    return arguments.subList(at, arguments.size());
+  }
+
+  private int dispatch(List<String> words) {
+    if (words.isEmpty() || (isHelp(words.getFirst()) && words.size() == 1)) {
+      clientEnvironment.out().print(HelpText.program());
+      return 0;
+    }
+    if (isHelp(words.getFirst())) {
+      return helpOn(words.subList(1, words.size()));
+    }
+    String first = words.getFirst();
+    if (first.equals("--version") || first.equals("-v")) {
+      clientEnvironment.out().print("swarm version " + VersionCommand.CLIENT + "\n");
+      return 0;
+    }
+    if (first.startsWith("-")) {
+      throw UsageError.flag("unknown flag: " + first);
+    }
+    if (first.equals(COMPLETE)) {
+      return complete(words.subList(1, words.size()));
+    }
+    boolean group = CommandCatalog.GROUPS.contains(first);
+    if (group && (words.size() == 1 || isHelp(words.get(1)))) {
+      clientEnvironment.out().print(HelpText.group(first));
+      return 0;
+    }
+    int length = CommandCatalog.length(words);
+    String path = String.join(" ", words.subList(0, length));
+    Optional<Command> command = CommandCatalog.find(path);
+    if (command.isEmpty()) {
+      if (group) {
+        return printUsageError(
+            "unknown command: swarm " + path + CommandSuggester.hint(path), "swarm " + first);
+      }
+      String hint =
+          first.equals("swarm")
+              ? ": omit the second 'swarm', as in 'swarm init' or 'swarm join'"
+              : CommandSuggester.hint(path);
+      throw UsageError.conflict("unknown command: swarm " + path + hint);
+    }
+    return run(command.get(), words.subList(length, words.size()));
+  }
+
+  /** Treats {@code swarm help service create} as {@code swarm service create --help}. */
+  private int helpOn(List<String> words) {
+    Optional<Command> node = DaemonCommandDescriptions.find(words.getFirst());
+    if (node.isPresent()) {
+      String path = node.get().path();
+      clientEnvironment
+          .out()
+          .print(node.get().summary() + "\n\nRun 'swarm " + path + " --help' for its options.\n");
+      return 0;
+    }
+    List<String> asked = new ArrayList<>(words);
+    asked.add("--help");
+    return dispatch(asked);
+  }
+
+  /** Prints the completion candidates for the last word, one per line, for the shell scripts. */
+  private int complete(List<String> words) {
+    List<String> rest = words.size() > 1 ? globals(words) : words;
+    try (ApiClient api = new ApiClient(endpoint())) {
+      for (String word : new ShellCompleter(api::get).of(rest)) {
+        clientEnvironment.out().print(word + "\n");
+      }
+    } catch (IOException e) {
+      return 1;
+    }
+    return 0;
+  }
+
+  private static boolean isHelp(String word) {
+    return word.equals("--help") || word.equals("-h") || word.equals("help");
+  }
+
+  private int run(Command command, List<String> words) {
+    try {
+      CommandLineParser.ParsedArguments parsedArguments =
+          CommandLineParser.parse(flags(command), command.flagsFirst(), words);
+      if (parsedArguments.help()) {
+        clientEnvironment.out().print(HelpText.command(command));
+        return 0;
+      }
+      if (!command.path().equals("service create") && parsedArguments.flags().has("host")) {
+        host = parsedArguments.flags().text("host");
+      }
+      checkCount(command, parsedArguments.operands().size());
+      checkEmpty(command, parsedArguments.operands());
+      try (ApiClient api = new ApiClient(endpoint())) {
+        return command
+            .action()
+            .run(
+                new CommandContext(api, clientEnvironment),
+                parsedArguments.flags(),
+                parsedArguments.operands());
+      }
+    } catch (UsageError e) {
+      report(command, e);
+      return e.exitCode();
+    } catch (TemplateError | ComposeError e) {
+      clientEnvironment.err().print(e.getMessage() + "\n");
+      return 1;
+    } catch (IOException e) {
+      CommandContext.report(clientEnvironment.err(), e);
+      return 1;
+    } catch (InvalidPathException e) {
+      clientEnvironment.err().print(TextFiles.explain(e) + "\n");
+      return 1;
+    } catch (UncheckedIOException e) {
+      clientEnvironment.err().print(Printable.lines(String.valueOf(e.getMessage())) + "\n");
+      return 1;
+    }
+  }
+
+  /** Returns the command's flags plus the global {@code --host}, unless the command has its own. */
+  private static List<Flag> flags(Command command) {
+    List<Flag> flags = new ArrayList<>(command.flags());
+    for (Flag flag : flags) {
+      if (flag.name().equals(HOST.name())) {
+        return flags;
+      }
+    }
+    flags.add(HOST);
+    return flags;
+  }
+
+  private Endpoint endpoint() {
+    try {
+      return Endpoint.parse(host);
+    } catch (IllegalArgumentException e) {
+      throw UsageError.flag(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void checkCount(Command command, int count) {
+    if (count >= command.minOperands() && count <= command.maxOperands()) {
+      return;
+    }
+    throw UsageError.conflict("'swarm " + command.path() + "' " + countRule(command, count));
+  }
+
+  /**
+   * Rejects empty operands. In a request path, an empty name would address the whole collection.
+   */
+  private static void checkEmpty(Command command, List<String> operands) {
+    int checked = command.flagsFirst() ? Math.min(1, operands.size()) : operands.size();
+    if (operands.subList(0, checked).stream().anyMatch(String::isBlank)) {
+      throw UsageError.conflict(
+          "'swarm "
+              + command.path()
+              + "' takes "
+              + command.operands()
+              + ", but an argument is empty");
+    }
+  }
+
+  private static String countRule(Command command, int count) {
+    if (command.maxOperands() == 0) {
+      return "accepts no arguments";
+    }
+    if (command.maxOperands() == command.minOperands()) {
+      return "requires " + arguments(command.minOperands());
+    }
+    return count < command.minOperands()
+        ? "requires at least " + arguments(command.minOperands())
+        : "takes at most " + arguments(command.maxOperands());
+  }
+
+  private static String arguments(int count) {
+    return count == 1 ? "1 argument" : count + " arguments";
+  }
+
+  private void report(Command command, UsageError e) {
+    clientEnvironment
+        .err()
+        .print(
+            "swarm: "
+                + e.getMessage()
+                + "\n\nUsage:  "
+                + command.usage()
+                + "\n\nRun 'swarm "
+                + command.path()
+                + " --help' for more information\n");
+  }
+}

@@ -1,0 +1,139 @@
+package dev.swarm.cli.client.command.backup;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.Download;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.backup.BackupHead;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Implements {@code swarm backup}, which saves the swarm's state to a file or inspects such a file.
+ */
+public final class BackupCommand {
+  private static final String INSPECT = "inspect";
+
+  private BackupCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "backup",
+        "[inspect] FILE",
+        0,
+        2,
+        "Back up the swarm's state to a file, or inspect a backup",
+        List.of(
+            Flag.value("keep", "number", "With --to: number of this swarm's backups to keep"),
+            Flag.value(
+                    "key-file",
+                    "file",
+                    "File with the backup's encryption key; created with a new key if it does not"
+                        + " exist")
+                .notEmpty(),
+            Flag.value(
+                    "to",
+                    "directory",
+                    "Directory to write the backup to, in a file named by swarm ID and time;"
+                        + " created if missing")
+                .notEmpty()),
+        BackupCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    if (operands.size() == 2) {
+      if (!operands.getFirst().equals(INSPECT)) {
+        throw UsageError.conflict("'swarm backup' takes one file");
+      }
+      if (parsedFlags.has("key-file")) {
+        throw UsageError.conflict(
+            "'swarm backup inspect' does not accept --key-file: it neither needs nor checks the"
+                + " key");
+      }
+      return inspect(commandContext, Path.of(operands.getLast()));
+    }
+    if (operands.equals(List.of(INSPECT))) {
+      throw UsageError.conflict("'swarm backup inspect' requires a backup file");
+    }
+    if (operands.isEmpty() != parsedFlags.has("to")) {
+      throw UsageError.conflict("'swarm backup' takes either a file or --to with a directory");
+    }
+    if (parsedFlags.has("keep") && !parsedFlags.has("to")) {
+      throw UsageError.conflict("--keep requires --to");
+    }
+    if (parsedFlags.has("to") && !parsedFlags.has("key-file")) {
+      throw UsageError.conflict(
+          "--to needs --key-file, so that all backups in the directory use the same key; the key"
+              + " file is created if it does not exist");
+    }
+    Optional<Long> keep = parsedFlags.value("keep", BackupCommand::atLeastOne);
+    Optional<Path> keyFile =
+        parsedFlags.has("key-file")
+            ? Optional.of(Path.of(parsedFlags.text("key-file")))
+            : Optional.empty();
+    Optional<Path> file = operands.stream().findFirst().map(Path::of);
+    if (file.isPresent()) {
+      BackupFiles.requireOverwritable(file.get(), keyFile);
+    }
+    Path directory =
+        file.map(to -> to.resolveSibling(".")).orElseGet(() -> Path.of(parsedFlags.text("to")));
+    ObjectNode request = Json.object();
+    if (keyFile.isPresent() && Files.exists(keyFile.get())) {
+      request.put("Key", BackupKeys.read(keyFile.get()));
+    }
+    try (Download download =
+            commandContext.api().download(RequestTarget.of("swarm", "backup"), request);
+        BackupFiles.TemporaryBackup temporaryBackup =
+            BackupFiles.receive(
+                file.isPresent() ? directory : BackupFiles.createDirectory(directory),
+                download.body())) {
+      String key = download.header(BackupKeys.HEADER);
+      if (!key.isEmpty() && keyFile.isPresent()) {
+        BackupKeys.store(keyFile.get(), key);
+      }
+      BackupHead head = temporaryBackup.head();
+      Path made = file.orElseGet(() -> BackupFiles.pathFor(directory, head));
+      temporaryBackup.publish(made);
+      if (keep.isPresent()) {
+        BackupFiles.removeOld(made, head, keep.get());
+      }
+      commandContext.line(
+          made + " contains the swarm state as of version " + head.fact(BackupHead.VERSION) + ".");
+      if (!key.isEmpty()) {
+        commandContext.print("\n" + BackupKeys.advice(key, keyFile));
+      }
+    }
+    return 0;
+  }
+
+  private static long atLeastOne(String text) {
+    long count = NumberParser.uint(text);
+    if (count < 1) {
+      throw new InvalidValueException("a whole number of 1 or more", text);
+    }
+    return count;
+  }
+
+  private static int inspect(CommandContext commandContext, Path file) throws IOException {
+    try (InputStream in = BackupKeys.open(file)) {
+      BackupHead head = BackupFiles.read(in);
+      commandContext.print(Printable.lines(head.text()));
+      commandContext.line("Size: " + Files.size(file) + " bytes, checksum verified");
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package dev.swarm.cli.client.command.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
+import dev.swarm.cli.http.RequestBody;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Implements {@code swarm restore}, which recovers a swarm from a backup after its managers are
+ * lost.
+ */
+public final class RestoreCommand {
+  private RestoreCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "restore",
+        "FILE",
+        0,
+        1,
+        "Restore the swarm from a backup, with this node as its only manager",
+        List.of(
+            Flag.value(
+                "advertise-addr",
+                "string",
+                "Address to advertise to other nodes (<ip|interface>[:port])"),
+            Flag.value(
+                "data-path-addr", "string", "Address or interface for overlay network traffic"),
+            Flag.toggle(
+                "finish",
+                "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
+            Flag.toggle("force", "With --finish: do not prompt for confirmation").withLetter('f'),
+            Flag.value(
+                    "key-file",
+                    "file",
+                    "File with the backup's encryption key; if omitted, the key is prompted for")
+                .notEmpty(),
+            Flag.value(
+                "listen-addr",
+                "address",
+                "Address to listen on as a manager (<ip|interface>[:port]) (default"
+                    + " 0.0.0.0:2377)")),
+        RestoreCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    if (parsedFlags.on("finish")) {
+      if (!operands.isEmpty()
+          || parsedFlags.hasAny("advertise-addr", "data-path-addr", "key-file", "listen-addr")) {
+        throw UsageError.conflict("--finish takes no backup file and no other flag except --force");
+      }
+      return finish(commandContext, parsedFlags);
+    }
+    if (operands.isEmpty()) {
+      throw UsageError.conflict(
+          "'swarm restore' requires a backup file, or --finish to complete a restore");
+    }
+    Path file = Path.of(operands.getFirst());
+    try (InputStream backup = BackupKeys.open(file)) {
+      String key =
+          parsedFlags.has("key-file")
+              ? BackupKeys.read(Path.of(parsedFlags.text("key-file")))
+              : BackupKeys.ask(commandContext);
+      RequestTarget requestTarget =
+          RequestTarget.of("swarm", "restore")
+              .with("listenAddr", SwarmSpecFlags.listenAddress(parsedFlags))
+              .with("advertiseAddr", parsedFlags.text("advertise-addr"))
+              .with("dataPathAddr", parsedFlags.text("data-path-addr"));
+      RequestBody requestBody =
+          new RequestBody("application/octet-stream", Files.size(file), backup);
+      String id =
+          commandContext
+              .api()
+              .upload(requestTarget, requestBody, Map.of(BackupKeys.HEADER, key))
+              .asText();
+      explain(commandContext, id);
+    }
+    return 0;
+  }
+
+  private static void explain(CommandContext commandContext, String id) throws IOException {
+    String address = commandContext.node(id).path("ManagerStatus").path("Addr").asText();
+    commandContext.print(
+        """
+        Swarm restored: this node (%s) is now its only manager. Orchestration is paused: no tasks are
+        started, stopped or moved, and running tasks keep running.
+
+        Workers that already use the manager address %s reconnect automatically. On every other worker, run
+
+            swarm join --rejoin %s
+
+        On any remaining old managers, run 'swarm leave --force' and join them again.
+        When 'swarm node ls' shows all surviving nodes as Ready, run 'swarm restore --finish'.
+        """
+            .formatted(id, address, address));
+  }
+
+  /**
+   * Describes the nodes that have not reconnected and the tasks that are missing from the backup.
+   * Returns an empty string if there are none.
+   */
+  private static String losses(CommandContext commandContext) throws IOException {
+    Map<String, String> names = new HashMap<>();
+    List<String> missing = new ArrayList<>();
+    for (JsonNode node : commandContext.api().get(RequestTarget.of("nodes"))) {
+      String id = node.path("ID").asText();
+      String name = node.path("Description").path("Hostname").asText();
+      names.put(id, name.isEmpty() ? id : name);
+      if (!node.path("Status").path("State").asText().equals("ready")) {
+        missing.add(name.isEmpty() ? id : name);
+      }
+    }
+    StringBuilder losses = new StringBuilder();
+    if (!missing.isEmpty()) {
+      losses
+          .append("Nodes that have not reconnected: ")
+          .append(String.join(", ", missing))
+          .append(
+              ".\n"
+                  + "Their tasks will be rescheduled on other nodes, and will run twice if these"
+                  + " nodes are still running.\n");
+    }
+    for (JsonNode task :
+        commandContext.api().get(RequestTarget.of("swarm", "restore")).path("UnknownTasks")) {
+      String node = task.path("NodeID").asText();
+      losses.append(
+          "A task of %s on %s will be stopped: %s.\n"
+              .formatted(
+                  task.path("Service").asText(),
+                  names.getOrDefault(node, node),
+                  task.path("Reason").asText()));
+    }
+    return Printable.lines(losses.toString());
+  }
+
+  private static int finish(CommandContext commandContext, ParsedFlags parsedFlags)
+      throws IOException {
+    String losses = losses(commandContext);
+    if (!losses.isEmpty() && !parsedFlags.on("force")) {
+      commandContext.print(losses);
+      if (!ConfirmationPrompt.confirm(commandContext, "Are you sure you want to continue?")) {
+        throw new IOException("cancelled: orchestration is still paused");
+      }
+    }
+    commandContext.api().post(RequestTarget.of("swarm", "restore", "finish"), null);
+    commandContext.line("Restore finished: orchestration has resumed.");
+    return 0;
+  }
+}

@@ -1,0 +1,94 @@
+package dev.swarm.cli.client.command.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm join}. */
+public final class JoinCommand {
+  private JoinCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "join",
+        "HOST:PORT",
+        1,
+        1,
+        "Join a swarm as a worker or manager, depending on the token",
+        List.of(
+            Flag.value(
+                "advertise-addr",
+                "string",
+                "Address to advertise to other nodes (<ip|interface>[:port])"),
+            Flag.value(
+                    "availability",
+                    "string",
+                    "Availability of this node (\"active\", \"pause\", \"drain\") (default"
+                        + " \"active\")")
+                .withChoices("active", "pause", "drain"),
+            Flag.value(
+                "data-path-addr", "string", "Address or interface for overlay network traffic"),
+            Flag.toggle(
+                "rejoin",
+                "Reconnect to this node's swarm at the given address, after a restore or with a"
+                    + " token from 'swarm node readmit'"),
+            Flag.value(
+                "listen-addr",
+                "address",
+                "Address to listen on as a manager (<ip|interface>[:port]) (default 0.0.0.0:2377)"),
+            Flag.value(
+                "token", "string", "Join token, as printed by 'swarm join-token' on a manager")),
+        JoinCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    if (parsedFlags.on("rejoin")) {
+      return rejoin(commandContext, parsedFlags, operands);
+    }
+    ObjectNode request =
+        Json.object()
+            .put("ListenAddr", SwarmSpecFlags.listenAddress(parsedFlags))
+            .put("AdvertiseAddr", parsedFlags.text("advertise-addr"))
+            .put("DataPathAddr", parsedFlags.text("data-path-addr"));
+    request.set("RemoteAddrs", Json.strings(operands));
+    request
+        .put("JoinToken", parsedFlags.text("token"))
+        .put("Availability", SwarmSpecFlags.availability(parsedFlags));
+    if (commandContext.clientEnvironment().terminal()) {
+      commandContext.warn("Joining the swarm at " + operands.getFirst() + " …");
+    }
+    try {
+      commandContext.api().post(RequestTarget.of("swarm", "join"), request);
+    } catch (DaemonErrorException e) {
+      throw PendingJoinErrors.explained(commandContext, e);
+    }
+    boolean manager = commandContext.info().path("Swarm").path("ControlAvailable").asBoolean();
+    commandContext.line("This node joined a swarm as a " + (manager ? "manager." : "worker."));
+    return 0;
+  }
+
+  private static int rejoin(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    if (parsedFlags.hasAny("advertise-addr", "availability", "data-path-addr", "listen-addr")) {
+      throw UsageError.conflict(
+          "--rejoin cannot be combined with any flag except --token: the node keeps its role and"
+              + " settings");
+    }
+    ObjectNode request = Json.object().put("JoinToken", parsedFlags.text("token"));
+    request.set("RemoteAddrs", Json.strings(operands));
+    commandContext.api().post(RequestTarget.of("swarm", "rejoin"), request);
+    commandContext.line("This node rejoined its swarm. Its tasks were not interrupted.");
+    return 0;
+  }
+}

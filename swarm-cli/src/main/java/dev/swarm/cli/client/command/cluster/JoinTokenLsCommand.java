@@ -1,0 +1,42 @@
+package dev.swarm.cli.client.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.render.JoinTokenTable;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm join-token ls}. */
+public final class JoinTokenLsCommand {
+  private JoinTokenLsCommand() {}
+
+  public static Command command() {
+    List<Flag> flags =
+        ListFlags.all().stream().filter(flag -> !flag.name().equals("filter")).toList();
+    return Command.of(
+        "join-token ls",
+        "",
+        0,
+        0,
+        "List the join tokens created with 'swarm join-token create'",
+        flags,
+        JoinTokenLsCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    JsonNode tokens = commandContext.api().get(RequestTarget.of("swarm", "join-tokens"));
+    commandContext.print(
+        JoinTokenTable.render(
+            tokens,
+            ListFlags.format(parsedFlags),
+            commandContext.clientEnvironment().clock().instant()));
+    return 0;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.swarm.cli.client.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.HelpPage;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Implements {@code swarm update}, which changes the swarm's settings or this node's address. */
+public final class SwarmUpdateCommand {
+  private static final List<String> OF_THIS_NODE = List.of("advertise-addr", "listen-addr", "host");
+
+  private SwarmUpdateCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "update",
+        "",
+        0,
+        0,
+        "Change the swarm's settings",
+        Stream.concat(SwarmSpecFlags.cluster().stream().map(Flag::withoutDefault), own().stream())
+            .toList(),
+        SwarmUpdateCommand::run);
+  }
+
+  private static List<Flag> own() {
+    return List.of(
+        Flag.value(
+            "advertise-addr",
+            "string",
+            "New address to advertise to other nodes (<ip|interface>[:port])"),
+        Flag.value(
+            "feature-level",
+            "number",
+            "Pin the feature level (the version of the stored data format) so that managers can be"
+                + " downgraded; \"newest\" removes the pin"),
+        Flag.value(
+            "listen-addr",
+            "address",
+            "Address to listen on as a manager, with --advertise-addr (<ip|interface>[:port])"));
+  }
+
+  private static int move(CommandContext commandContext, ParsedFlags parsedFlags)
+      throws IOException {
+    for (String name : parsedFlags.names()) {
+      if (!OF_THIS_NODE.contains(name)) {
+        throw UsageError.conflict(
+            "--advertise-addr changes this node and --%s changes the swarm: run them as separate commands"
+                .formatted(name));
+      }
+    }
+    if (!parsedFlags.has("advertise-addr")) {
+      throw UsageError.conflict("--listen-addr requires --advertise-addr");
+    }
+    ObjectNode request = Json.object().put("AdvertiseAddr", parsedFlags.text("advertise-addr"));
+    if (parsedFlags.has("listen-addr")) {
+      request.put("ListenAddr", SwarmSpecFlags.listenAddress(parsedFlags));
+    }
+    commandContext.api().post(RequestTarget.of("swarm", "address"), request);
+    commandContext.line(
+        "This node's address is now "
+            + commandContext.info().path("Swarm").path("NodeAddr").asText()
+            + ".");
+    return 0;
+  }
+
+  private static String highest(String text) {
+    if (text.equals("newest")) {
+      return "0";
+    }
+    long level = NumberParser.uint(text);
+    if (level == 0) {
+      throw new InvalidValueException("the feature level that 'swarm info' shows, or newest", text);
+    }
+    return Long.toString(level);
+  }
+
+  /** Returns the request target that updates the cluster at the version that was read. */
+  static RequestTarget target(JsonNode swarm) {
+    return RequestTarget.of("swarm", "update")
+        .with("version", swarm.path("Version").path("Index").asText());
+  }
+
+  /** Applies {@code edit} to the cluster's spec, and retries after a version conflict. */
+  static void change(
+      CommandContext commandContext,
+      JsonNode swarm,
+      OptimisticUpdate.Edit edit,
+      Function<JsonNode, RequestTarget> target)
+      throws IOException {
+    new OptimisticUpdate(
+            "the swarm",
+            commandContext::swarm,
+            edit,
+            now -> commandContext.api().post(target.apply(now), now.path("Spec")))
+        .run(commandContext, swarm, OptimisticUpdate.ConflictPolicy.MERGE);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    if (!parsedFlags.names().iterator().hasNext()) {
+      Command command = command();
+      commandContext.print(HelpPage.of(command.usage(), command.summary(), command.flags()));
+      return 0;
+    }
+    if (parsedFlags.hasAny("advertise-addr", "listen-addr")) {
+      return move(commandContext, parsedFlags);
+    }
+    JsonNode swarm = commandContext.swarm();
+    String root = swarm.path("TLSInfo").path("TrustRoot").asText();
+    boolean locked =
+        swarm.path("Spec").path("EncryptionConfig").path("AutoLockManagers").asBoolean();
+    change(
+        commandContext,
+        swarm,
+        spec -> {
+          SwarmSpecFlags.apply(parsedFlags, spec);
+          SwarmSpecFlags.applyCa(parsedFlags, spec, root);
+        },
+        now ->
+            parsedFlags
+                .value("feature-level", SwarmUpdateCommand::highest)
+                .map(level -> target(now).with("featureLevel", level))
+                .orElseGet(() -> target(now)));
+    commandContext.line("Swarm updated.");
+    SwarmSpecFlags.warnIfHeartbeatTooShort(commandContext, parsedFlags);
+    if (parsedFlags.on("autolock") && !locked) {
+      UnlockKeyCommand.print(commandContext);
+    }
+    return 0;
+  }
+}

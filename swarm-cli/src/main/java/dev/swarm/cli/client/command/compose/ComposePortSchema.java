@@ -1,0 +1,98 @@
+package dev.swarm.cli.client.command.compose;
+
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.Sequence;
+import dev.swarm.cli.client.command.spec.PublishedPorts;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Validates a Compose service's {@code ports} and converts them to the long syntax. */
+final class ComposePortSchema {
+  static final ComposeSchema PORTS = ComposePortSchema::read;
+
+  private static final int PORT_MAX = 65535;
+
+  private static final MappingSchema LONG =
+      new MappingSchema()
+          .field("target", ComposePortSchema::number)
+          .field("published", ComposePortSchema::number)
+          .field("protocol", BasicSchemas.oneOf("tcp", "udp", "sctp"))
+          .field("mode", BasicSchemas.oneOf("ingress", "host"))
+          .field("host_ip", BasicSchemas.TEXT)
+          .ignored("name", "app_protocol");
+
+  private ComposePortSchema() {}
+
+  private static YamlValue read(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    if (!(yamlValue instanceof Sequence list)) {
+      throw yamlValue.place().error("must be a list, not " + yamlValue.typeName());
+    }
+    List<YamlValue> ports = new ArrayList<>();
+    for (YamlValue item : list.items()) {
+      if (item instanceof Mapping) {
+        ports.add(longSyntax(item, composeWarnings));
+      } else {
+        ports.addAll(shortSyntax((Scalar) BasicSchemas.TEXT.read(item, composeWarnings)));
+      }
+    }
+    return new Sequence(list.place(), ports);
+  }
+
+  private static Mapping longSyntax(YamlValue item, ComposeWarnings composeWarnings) {
+    Mapping port = LONG.read(item, composeWarnings);
+    if (port.get("target").isEmpty()) {
+      throw port.place().error("\"target:\" is missing: specify the container port");
+    }
+    port.scalar("target").ifPresent(target -> range(target, 1));
+    port.scalar("published").ifPresent(published -> range(published, 0));
+    try {
+      return on(port.without("host_ip"), PublishedPorts.address(port.text("host_ip").orElse("")));
+    } catch (IllegalArgumentException e) {
+      throw port.place().error("\"host_ip:\": " + e.getMessage());
+    }
+  }
+
+  private static Mapping on(Mapping port, String address) {
+    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.place(), address));
+  }
+
+  private static YamlValue number(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    boolean digits = yamlValue instanceof Scalar scalar && scalar.text().matches("\\d{1,5}");
+    return digits
+        ? Scalar.integer(yamlValue.place(), Long.parseLong(((Scalar) yamlValue).text()))
+        : BasicSchemas.INTEGER.read(yamlValue, composeWarnings);
+  }
+
+  private static void range(Scalar port, int least) {
+    long number = Long.parseLong(port.text());
+    if (number < least || number > PORT_MAX) {
+      throw port.place().error(number + " must be between " + least + " and " + PORT_MAX);
+    }
+  }
+
+  /** Parses the short syntax, {@code [address:][published:]target[/protocol]}, including ranges. */
+  private static List<Mapping> shortSyntax(Scalar scalar) {
+    String text = scalar.text();
+    List<Mapping> all = new ArrayList<>();
+    try {
+      SourcePosition sourcePosition = scalar.place();
+      for (var port : PublishedPorts.parse(text)) {
+        Mapping mapping =
+            Mapping.empty(sourcePosition)
+                .with("mode", Scalar.text(sourcePosition, port.path("PublishMode").asText()))
+                .with("protocol", Scalar.text(sourcePosition, port.path("Protocol").asText()))
+                .with("target", Scalar.integer(sourcePosition, port.path("TargetPort").asLong()));
+        mapping = on(mapping, port.path(PublishedPorts.HOST_IP).asText());
+        long number = port.path("PublishedPort").asLong();
+        all.add(
+            number == 0
+                ? mapping
+                : mapping.with("published", Scalar.integer(sourcePosition, number)));
+      }
+    } catch (IllegalArgumentException e) {
+      throw scalar.place().error("\"" + text + "\": " + e.getMessage());
+    }
+    return all;
+  }
+}

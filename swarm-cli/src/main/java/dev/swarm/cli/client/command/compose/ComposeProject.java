@@ -1,0 +1,120 @@
+package dev.swarm.cli.client.command.compose;
+
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.core.text.TextDecoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The validated and merged contents of one or more Compose files. */
+public final class ComposeProject {
+  /** The file name that stands for standard input. */
+  private static final String STDIN = "-";
+
+  private static final int FILE_BYTES_MAX = 4 << 20;
+
+  private final Mapping tree;
+  private final Map<String, String> variables;
+  private final List<String> warnings;
+
+  private ComposeProject(Mapping tree, Map<String, String> variables, List<String> warnings) {
+    this.tree = tree;
+    this.variables = variables;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Reads and merges {@code files}. Later files override earlier ones.
+   *
+   * @param files at least one file name; {@code -} reads from {@code in}
+   * @param variables the client's environment variables
+   * @param interpolate whether to substitute variables
+   * @throws ComposeError if a file is invalid
+   */
+  public static ComposeProject load(
+      List<String> files, InputStream in, Map<String, String> variables, boolean interpolate)
+      throws IOException {
+    Path folder = folder(files.getFirst());
+    ComposeWarnings composeWarnings = new ComposeWarnings();
+    VariableInterpolator variableInterpolator = new VariableInterpolator(variables);
+    EnvironmentFiles environment = new EnvironmentFiles(folder, variables);
+    Optional<Mapping> merged = Optional.empty();
+    for (String file : files) {
+      String name = file.equals(STDIN) ? "stdin" : file;
+      String text =
+          file.equals(STDIN)
+              ? TextDecoder.read(in, name, FILE_BYTES_MAX)
+              : TextFiles.read(Path.of(file), FILE_BYTES_MAX);
+      Mapping raw = YamlReader.read(name, text, composeWarnings);
+      Mapping read =
+          ComposeFileSchema.FILE.read(
+              interpolate ? variableInterpolator.mapping(raw) : raw, composeWarnings);
+      Mapping resolved =
+          located(resolve(read, environment), new ComposePathResolver(folder, variables));
+      merged =
+          Optional.of(merged.map(base -> ComposeFileMerger.merge(base, resolved)).orElse(resolved));
+    }
+    return new ComposeProject(merged.orElseThrow(), variables, composeWarnings.texts());
+  }
+
+  /**
+   * Returns the base directory for relative paths: that of the file, or the current one for stdin.
+   */
+  private static Path folder(String file) {
+    Path here = Path.of("").toAbsolutePath();
+    if (file.equals(STDIN)) {
+      return here;
+    }
+    Path parent = here.resolve(file).normalize().getParent();
+    return parent == null ? here : parent;
+  }
+
+  private static Mapping located(Mapping file, ComposePathResolver paths) {
+    Mapping located = ComposePathResolver.each(file, "services", paths::binds);
+    for (String section : List.of("secrets", "configs")) {
+      located = ComposePathResolver.each(located, section, paths::file);
+    }
+    return located;
+  }
+
+  private static Mapping resolve(Mapping file, EnvironmentFiles environment) throws IOException {
+    Mapping services = file.child("services");
+    Map<String, YamlValue> resolved = new LinkedHashMap<>();
+    for (var service : services.entries().entrySet()) {
+      resolved.put(service.getKey(), environment.resolve((Mapping) service.getValue()));
+    }
+    return file.with("services", new Mapping(services.place(), resolved, services.keys()));
+  }
+
+  Mapping tree() {
+    return tree;
+  }
+
+  Mapping services() {
+    return tree.child("services");
+  }
+
+  Map<String, String> variables() {
+    return variables;
+  }
+
+  /** Returns the service names, without the stack's prefix. */
+  public List<String> serviceNames() {
+    return List.copyOf(services().entries().keySet());
+  }
+
+  /** Returns warnings, such as those about ignored options, each ending in a line feed. */
+  public List<String> warnings() {
+    return warnings;
+  }
+
+  /** Returns the merged files as one YAML document. */
+  public String yaml() {
+    return YamlWriter.write(tree);
+  }
+}

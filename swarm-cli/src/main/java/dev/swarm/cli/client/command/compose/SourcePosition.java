@@ -1,0 +1,27 @@
+package dev.swarm.cli.client.command.compose;
+
+/**
+ * The position of a value in a Compose file.
+ *
+ * @param file the file name as the user gave it
+ * @param line counted from 1
+ * @param column counted from 1
+ * @param path the path within the document, such as {@code services.web.ports[0]}; empty for the
+ *     root
+ */
+public record SourcePosition(String file, int line, int column, String path) {
+  ComposeError error(String message) {
+    return new ComposeError(describe(message));
+  }
+
+  /** Returns {@code message} prefixed with this position. */
+  String describe(String message) {
+    String where = file + ":" + line + ":" + column + ": ";
+    return where + (path.isEmpty() ? "" : path + ": ") + message;
+  }
+
+  /** Returns this position with {@code name} appended to the path. */
+  SourcePosition member(String name) {
+    return new SourcePosition(file, line, column, path.isEmpty() ? name : path + "." + name);
+  }
+}

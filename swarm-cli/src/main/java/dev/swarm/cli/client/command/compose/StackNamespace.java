@@ -1,0 +1,64 @@
+package dev.swarm.cli.client.command.compose;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.spec.JsonEdits;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A stack's name, from which the names and labels of its objects are derived. A stack exists only
+ * as a label on its objects.
+ */
+public record StackNamespace(String name) {
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");
+
+  /** The label that identifies the objects of a stack. */
+  public static final String LABEL = "com.docker.stack.namespace";
+
+  /** The label that records a service's image as written in the Compose file. */
+  public static final String IMAGE_LABEL = "com.docker.stack.image";
+
+  /**
+   * Validates a stack name.
+   *
+   * @throws IllegalArgumentException if the name is not a valid prefix for object names
+   */
+  public static StackNamespace named(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          "invalid stack name: \"%s\": use letters, digits, - and _, and begin with a letter or digit"
+              .formatted(name));
+    }
+    return new StackNamespace(name);
+  }
+
+  /** Prefixes a name from the Compose file with the stack's name. */
+  public String scope(String inner) {
+    return name + "_" + inner;
+  }
+
+  /** Removes the stack's prefix from an object name, if it has one. */
+  public String descope(String outer) {
+    String prefix = name + "_";
+    return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
+  }
+
+  /** Returns the name in the cluster of a declared network, volume, secret or config. */
+  String resolve(String inner, Mapping declared) {
+    Optional<String> given = declared.text("name");
+    return given.orElseGet(() -> declared.on("external") ? inner : scope(inner));
+  }
+
+  /** Sets an object's labels to {@code labels} plus the stack's label. */
+  void label(ObjectNode node, Map<String, String> labels) {
+    ObjectNode all = node.putObject("Labels");
+    labels.forEach(all::put);
+    all.put(LABEL, name);
+  }
+
+  static void setMap(ObjectNode node, String field, Map<String, String> values) {
+    JsonEdits.setMap(node, field, values);
+  }
+}

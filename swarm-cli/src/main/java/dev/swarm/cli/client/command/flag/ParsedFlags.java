@@ -1,0 +1,94 @@
+package dev.swarm.cli.client.command.flag;
+
+import dev.swarm.cli.terminal.Flag;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The parsed flag values of one command line. Reading an undeclared flag is a bug and throws. */
+public final class ParsedFlags {
+  private final Map<String, Flag> declared;
+  private final Map<String, List<String>> given;
+
+  /**
+   * Creates the values.
+   *
+   * @param given the values by flag name; {@code "true"} or {@code "false"} for switches
+   */
+  public ParsedFlags(Map<String, Flag> declared, Map<String, List<String>> given) {
+    this.declared = declared;
+    this.given = given;
+  }
+
+  /** Returns whether the command declares the flag. */
+  public boolean isDeclared(String name) {
+    return declared.containsKey(name);
+  }
+
+  /** Returns whether the user gave the flag, with any value. */
+  public boolean has(String name) {
+    return given.containsKey(flag(name).name());
+  }
+
+  public boolean hasAny(String... names) {
+    for (String name : names) {
+      if (isDeclared(name) && has(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the names of the flags that the user gave. */
+  public Iterable<String> names() {
+    return given.keySet();
+  }
+
+  public boolean on(String name) {
+    return last(name).map("true"::equals).orElse(false);
+  }
+
+  public String text(String name) {
+    return last(name).orElse("");
+  }
+
+  /** Returns all values of the flag, in order. */
+  public List<String> all(String name) {
+    return given.getOrDefault(flag(name).name(), List.of());
+  }
+
+  /**
+   * Parses the flag's last value with {@code reader}, which throws {@link IllegalArgumentException}
+   * for an invalid value.
+   */
+  public <T> Optional<T> value(String name, Function<String, T> reader) {
+    return last(name).map(text -> read(name, text, reader));
+  }
+
+  /** Parses all values of the flag with {@code reader}. */
+  public <T> List<T> values(String name, Function<String, T> reader) {
+    return all(name).stream().map(text -> read(name, text, reader)).toList();
+  }
+
+  private <T> T read(String name, String text, Function<String, T> reader) {
+    try {
+      return reader.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw UsageError.value(flag(name), text, e);
+    }
+  }
+
+  private Optional<String> last(String name) {
+    List<String> values = all(name);
+    return values.isEmpty() ? Optional.empty() : Optional.of(values.getLast());
+  }
+
+  private Flag flag(String name) {
+    Flag flag = declared.get(name);
+    if (flag == null) {
+      throw new IllegalStateException("no flag --" + name + " was declared");
+    }
+    return flag;
+  }
+}

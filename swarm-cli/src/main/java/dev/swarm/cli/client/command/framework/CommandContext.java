@@ -1,0 +1,175 @@
+package dev.swarm.cli.client.command.framework;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+
+/** Gives a running command access to the daemon's API and to the terminal. Not thread-safe. */
+public final class CommandContext {
+  /**
+   * The client's standard streams, environment variables and clocks.
+   *
+   * @param terminal whether {@code out} is a terminal, so that lines can be redrawn
+   */
+  public record ClientEnvironment(
+      PrintStream out,
+      PrintStream err,
+      InputStream in,
+      Map<String, String> environment,
+      InstantSource clock,
+      Sleeper sleeper,
+      boolean terminal) {}
+
+  private final ApiClient api;
+  private final ClientEnvironment clientEnvironment;
+
+  public CommandContext(ApiClient api, ClientEnvironment clientEnvironment) {
+    this.api = api;
+    this.clientEnvironment = clientEnvironment;
+  }
+
+  public ApiClient api() {
+    return api;
+  }
+
+  public ClientEnvironment clientEnvironment() {
+    return clientEnvironment;
+  }
+
+  public PrintStream out() {
+    return clientEnvironment.out();
+  }
+
+  public PrintStream err() {
+    return clientEnvironment.err();
+  }
+
+  public void print(String text) {
+    out().print(text);
+    out().flush();
+  }
+
+  /** Prints a line; always with a line feed, on every platform. */
+  public void line(String text) {
+    print(text + "\n");
+  }
+
+  /** Prints the warnings in a daemon's response to standard error. */
+  public void warn(JsonNode answer) {
+    for (JsonNode warning : answer.path("Warnings")) {
+      warn(warning.asText());
+    }
+    if (!answer.path("Warning").asText().isEmpty()) {
+      warn(answer.path("Warning").asText());
+    }
+  }
+
+  public void warn(String warning) {
+    err().print(warning + "\n");
+  }
+
+  public JsonNode info() throws IOException {
+    return api.get(RequestTarget.of("info"));
+  }
+
+  public JsonNode swarm() throws IOException {
+    return api.get(RequestTarget.of("swarm"));
+  }
+
+  public JsonNode service(String reference) throws IOException {
+    return api.get(RequestTarget.of("services", reference));
+  }
+
+  public JsonNode node(String reference) throws IOException {
+    return api.get(RequestTarget.of("nodes", reference));
+  }
+
+  /** Converts the {@code --filter} flags to the API's JSON form. */
+  public static ObjectNode filters(ParsedFlags parsedFlags) {
+    ObjectNode filters = Json.object();
+    for (TextSplitter.Pair pair : parsedFlags.values("filter", CommandContext::filterPair)) {
+      filter(filters, pair.key().strip().toLowerCase(java.util.Locale.ROOT), pair.value().strip());
+    }
+    return filters;
+  }
+
+  private static TextSplitter.Pair filterPair(String text) {
+    TextSplitter.Pair pair = TextSplitter.pair(text);
+    if (!pair.hasValue() || pair.key().isBlank()) {
+      throw new InvalidValueException("KEY=VALUE, as in name=web", text);
+    }
+    return pair;
+  }
+
+  public static void filter(ObjectNode filters, String key, String value) {
+    ObjectNode values =
+        filters.path(key) instanceof ObjectNode known ? known : filters.putObject(key);
+    values.put(value, true);
+  }
+
+  public static RequestTarget filtered(RequestTarget requestTarget, ObjectNode filters) {
+    return filters.isEmpty() ? requestTarget : requestTarget.with("filters", Json.text(filters));
+  }
+
+  /** Resolves {@code self} to this node's ID, and returns any other reference unchanged. */
+  public String nodeReference(String reference) throws IOException {
+    if (!reference.equals("self")) {
+      return reference;
+    }
+    String id = info().path("Swarm").path("NodeID").asText();
+    if (id.isEmpty()) {
+      // List the nodes so that the daemon returns the same error as for other node commands.
+      api.get(RequestTarget.of("nodes"));
+      throw new IOException("this node is not part of a swarm");
+    }
+    return id;
+  }
+
+  /**
+   * Runs {@code each} for every operand. If the daemon rejects one, prints the error and continues.
+   *
+   * @return the exit code
+   */
+  public int forEach(List<String> operands, OperandAction each) throws IOException {
+    int failed = 0;
+    for (String operand : operands) {
+      try {
+        each.run(operand);
+      } catch (DaemonErrorException e) {
+        failed = 1;
+        report(err(), e);
+      }
+    }
+    return failed;
+  }
+
+  /** An action on one operand. */
+  public interface OperandAction {
+    void run(String operand) throws IOException;
+  }
+
+  /** Prints an error, prefixed with "Error response from daemon" if the daemon sent it. */
+  public static void report(PrintStream err, IOException e) {
+    // The message may contain untrusted text from a node or a task.
+    String message = Printable.lines(Reason.of(e));
+    err.print(
+        e instanceof DaemonErrorException
+            ? "Error response from daemon: " + message + "\n"
+            : message + "\n");
+  }
+}

@@ -1,0 +1,58 @@
+package dev.swarm.cli.client.command.framework;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Resolves node, service and network IDs to names through the daemon, and caches them. Returns the
+ * ID itself if it is unknown, and throws {@link UncheckedIOException} if the daemon is unreachable.
+ */
+public final class ObjectNameCache {
+  private final CommandContext commandContext;
+  private final boolean resolve;
+  private final Map<String, String> known = new HashMap<>();
+
+  public ObjectNameCache(CommandContext commandContext, boolean resolve) {
+    this.commandContext = commandContext;
+    this.resolve = resolve;
+  }
+
+  public String node(String id) {
+    return name("nodes", id);
+  }
+
+  public String service(String id) {
+    return name("services", id);
+  }
+
+  public String network(String id) {
+    return name("networks", id);
+  }
+
+  private String name(String kind, String id) {
+    return resolve && !id.isEmpty() ? known.computeIfAbsent(id, key -> ask(kind, key)) : id;
+  }
+
+  private String ask(String kind, String id) {
+    try {
+      JsonNode object = commandContext.api().get(RequestTarget.of(kind, id));
+      String name = object.path("Spec").path("Name").asText();
+      if (name.isEmpty()) {
+        name = object.path("Name").asText();
+      }
+      if (name.isEmpty()) {
+        name = object.path("Description").path("Hostname").asText();
+      }
+      return name.isEmpty() ? id : name;
+    } catch (DaemonErrorException e) {
+      return id;
+    } catch (IOException e) {
+      throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

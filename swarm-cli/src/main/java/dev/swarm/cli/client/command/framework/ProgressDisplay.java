@@ -1,0 +1,117 @@
+package dev.swarm.cli.client.command.framework;
+
+import dev.swarm.cli.client.render.ConvergenceProgress.Line;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Displays progress lines. On a terminal they are redrawn in place; otherwise each change is
+ * printed as a new line.
+ */
+public final class ProgressDisplay {
+  /** The output mode: redraw in place, append lines, or print nothing. */
+  public enum OutputMode {
+    TERMINAL,
+    PLAIN,
+    SILENT
+  }
+
+  private static final int BAR_WIDTH = 50;
+
+  private final PrintStream out;
+  private final OutputMode outputMode;
+  private final DisplayedLines displayedLines;
+  private final String prefix;
+  private final Map<String, Integer> countdowns = new HashMap<>();
+
+  /** The displayed lines, which a display shares with its prefixed views. */
+  private static final class DisplayedLines {
+    private final Map<String, String> shown = new LinkedHashMap<>();
+    private int drawn;
+  }
+
+  public ProgressDisplay(PrintStream out, OutputMode outputMode) {
+    this(out, outputMode, new DisplayedLines(), "");
+  }
+
+  private ProgressDisplay(
+      PrintStream out, OutputMode outputMode, DisplayedLines displayedLines, String prefix) {
+    this.out = out;
+    this.outputMode = outputMode;
+    this.displayedLines = displayedLines;
+    this.prefix = prefix;
+  }
+
+  /** Returns a view of this display that prefixes each line with {@code name}. */
+  public ProgressDisplay of(String name) {
+    return new ProgressDisplay(out, outputMode, displayedLines, name + " ");
+  }
+
+  public void show(List<Line> lines) {
+    switch (outputMode) {
+      case SILENT -> {}
+      case PLAIN -> lines.forEach(this::append);
+      case TERMINAL -> redraw(lines);
+    }
+    out.flush();
+  }
+
+  public void show(Line line) {
+    show(List.of(line));
+  }
+
+  /** Shows a countdown line. Without a terminal, only its first value is printed. */
+  public void countdown(Line line, int value) {
+    if (outputMode == OutputMode.PLAIN && countdowns.getOrDefault(line.id(), 0) >= value) {
+      return;
+    }
+    countdowns.put(line.id(), value);
+    show(line);
+  }
+
+  /** Resets the countdown {@code id}, so that its next value is printed. */
+  public void restart(String id) {
+    countdowns.remove(id);
+  }
+
+  private void append(Line line) {
+    String id = prefix + line.id();
+    String text = line.text().isBlank() ? "" : id + ": " + line.text().strip();
+    if (!text.isEmpty() && !text.equals(displayedLines.shown.put(id, text))) {
+      out.print(text + "\n");
+    }
+  }
+
+  private void redraw(List<Line> lines) {
+    boolean changed = false;
+    for (Line line : lines) {
+      String id = prefix + line.id();
+      String text = id + ": " + line.text() + bar(line);
+      changed |= !text.equals(displayedLines.shown.put(id, text));
+    }
+    if (!changed) {
+      return;
+    }
+    StringBuilder frame = new StringBuilder();
+    if (displayedLines.drawn > 0) {
+      frame.append("\u001b[").append(displayedLines.drawn).append('A');
+    }
+    for (String text : new ArrayList<>(displayedLines.shown.values())) {
+      frame.append("\r\u001b[2K").append(text).append('\n');
+    }
+    displayedLines.drawn = displayedLines.shown.size();
+    out.print(frame);
+  }
+
+  private static String bar(Line line) {
+    if (line.barTotal() == 0) {
+      return "";
+    }
+    int filled = line.bar() * BAR_WIDTH / line.barTotal();
+    return " [" + "=".repeat(filled) + ">" + " ".repeat(BAR_WIDTH - filled) + "]";
+  }
+}

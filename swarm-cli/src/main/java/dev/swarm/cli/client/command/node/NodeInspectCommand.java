@@ -1,0 +1,28 @@
+package dev.swarm.cli.client.command.node;
+
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.InspectSupport;
+import dev.swarm.cli.client.render.NodePage;
+
+/** Implements {@code swarm node inspect}. */
+public final class NodeInspectCommand {
+  private NodeInspectCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "node inspect",
+        "self|NODE [NODE...]",
+        1,
+        Command.ANY,
+        "Display detailed information on one or more nodes",
+        InspectSupport.flags(),
+        (commandContext, parsedFlags, operands) ->
+            InspectSupport.run(
+                commandContext,
+                parsedFlags,
+                operands,
+                "node",
+                reference -> commandContext.node(commandContext.nodeReference(reference)),
+                NodePage::render));
+  }
+}

@@ -1,0 +1,39 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.render.NodeTable;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm node ls}. */
+public final class NodeLsCommand {
+  private NodeLsCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "node ls", "", 0, 0, "List nodes in the swarm", ListFlags.all(), NodeLsCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    JsonNode nodes =
+        commandContext
+            .api()
+            .get(
+                CommandContext.filtered(
+                    RequestTarget.of("nodes"), CommandContext.filters(parsedFlags)));
+    JsonNode info =
+        nodes.isEmpty() || parsedFlags.on("quiet")
+            ? MissingNode.getInstance()
+            : commandContext.info().path("Swarm");
+    commandContext.print(NodeTable.render(nodes, info, ListFlags.format(parsedFlags)));
+    return 0;
+  }
+}

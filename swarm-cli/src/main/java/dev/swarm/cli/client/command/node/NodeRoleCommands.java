@@ -1,0 +1,78 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Implements {@code swarm node promote} and {@code swarm node demote}. */
+public final class NodeRoleCommands {
+  private NodeRoleCommands() {}
+
+  public static Command promote() {
+    return command(
+        "promote", "Promote one or more workers to managers", "manager", "promoted to a manager");
+  }
+
+  public static Command demote() {
+    return command(
+        "demote", "Demote one or more managers to workers", "worker", "demoted in the swarm");
+  }
+
+  private static Command command(String verb, String summary, String role, String done) {
+    return Command.of(
+        "node " + verb,
+        "NODE [NODE...]",
+        1,
+        Command.ANY,
+        summary,
+        List.of(),
+        (commandContext, parsedFlags, operands) -> {
+          for (String reference : thisNodeLast(commandContext, operands)) {
+            change(commandContext, reference, role, done);
+          }
+          return 0;
+        });
+  }
+
+  /** Moves the local node to the end, because after its demotion it cannot update other nodes. */
+  private static List<String> thisNodeLast(CommandContext commandContext, List<String> operands)
+      throws IOException {
+    if (operands.size() == 1) {
+      return operands;
+    }
+    String own = commandContext.nodeReference("self");
+    List<String> ordered = new ArrayList<>();
+    List<String> last = new ArrayList<>();
+    for (String reference : operands) {
+      boolean isOwn =
+          commandContext
+              .node(commandContext.nodeReference(reference))
+              .path("ID")
+              .asText()
+              .equals(own);
+      (isOwn ? last : ordered).add(reference);
+    }
+    ordered.addAll(last);
+    return ordered;
+  }
+
+  private static void change(
+      CommandContext commandContext, String reference, String role, String done)
+      throws IOException {
+    String id = commandContext.nodeReference(reference);
+    JsonNode node = commandContext.node(id);
+    if (node.path("Spec").path("Role").asText().equals(role)) {
+      commandContext.line("Node " + reference + " is already a " + role + ".");
+      return;
+    }
+    NodeUpdateCommand.change(commandContext, id, node, spec -> spec.put("Role", role));
+    boolean manager = role.equals("manager");
+    commandContext.line(
+        manager
+            ? "Node " + reference + " " + done + " in the swarm."
+            : "Manager " + reference + " " + done + ".");
+  }
+}

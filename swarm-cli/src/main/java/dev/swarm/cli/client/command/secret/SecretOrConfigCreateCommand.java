@@ -1,0 +1,114 @@
+package dev.swarm.cli.client.command.secret;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.spec.FlagValueParsers;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** Implements {@code swarm secret create} and {@code swarm config create}. */
+public final class SecretOrConfigCreateCommand {
+  private SecretOrConfigCreateCommand() {}
+
+  public static Command command(SecretOrConfig kind) {
+    List<Flag> flags = new ArrayList<>();
+    flags.add(
+        Flag.list("label", "list", kind.capital() + " labels (\"key=value\")").withLetter('l'));
+    flags.add(
+        Flag.value(
+            "template-driver",
+            "string",
+            "Template driver that expands placeholders in the data (\"golang\")"));
+    if (kind == SecretOrConfig.SECRET) {
+      flags.add(Flag.value("driver", "string", "Secret driver").withLetter('d'));
+    }
+    return Command.of(
+        kind.noun() + " create",
+        kind.operand() + " file|-",
+        kind == SecretOrConfig.SECRET ? 1 : 2,
+        2,
+        "Create a " + kind.noun() + " from a file, or from standard input (-)",
+        List.copyOf(flags),
+        (commandContext, given, operands) -> run(commandContext, given, operands, kind));
+  }
+
+  private static int run(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      List<String> operands,
+      SecretOrConfig kind)
+      throws IOException {
+    ObjectNode spec = Json.object().put("Name", operands.getFirst());
+    ObjectNode labels = spec.putObject("Labels");
+    TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)).forEach(labels::put);
+    String driver = parsedFlags.isDeclared("driver") ? parsedFlags.text("driver") : "";
+    String file = operands.size() > 1 ? operands.get(1) : "";
+    if (driver.isEmpty()) {
+      byte[] data = read(commandContext.clientEnvironment().in(), file, kind);
+      spec.put("Data", Base64.getEncoder().encodeToString(data));
+    } else if (file.isEmpty()) {
+      spec.putObject("Driver").put("Name", driver);
+    } else {
+      throw new IOException(
+          "a file cannot be combined with --driver: the driver supplies the secret's data");
+    }
+    if (!parsedFlags.text("template-driver").isEmpty()) {
+      spec.putObject("Templating").put("Name", parsedFlags.text("template-driver"));
+    }
+    commandContext.line(commandContext.api().post(kind.creation(), spec).path("ID").asText());
+    return 0;
+  }
+
+  private static byte[] read(InputStream in, String file, SecretOrConfig kind) throws IOException {
+    if (file.isEmpty()) {
+      throw new IOException(
+          kind.noun() + " file is required: specify a path, or - to read from standard input");
+    }
+    String source = file.equals("-") ? "STDIN" : file;
+    byte[] data = source.equals(file) ? readFile(file, kind) : readSome(in, kind);
+    if (data.length == 0) {
+      throw new IOException("error reading from " + source + ": data is empty");
+    }
+    if (data.length > kind.kibibytesMax() * 1024) {
+      throw new IOException(
+          "error reading from "
+              + source
+              + ": a "
+              + kind.noun()
+              + " holds at most "
+              + kind.kibibytesMax()
+              + " KiB of data");
+    }
+    return data;
+  }
+
+  private static byte[] readFile(String file, SecretOrConfig kind) throws IOException {
+    Path path = Path.of(file);
+    if (Files.isDirectory(path)) {
+      throw new IOException("error reading from " + file + ": it is a directory");
+    }
+    try (InputStream in = Files.newInputStream(path)) {
+      return readSome(in, kind);
+    } catch (NoSuchFileException e) {
+      throw new IOException("error reading from " + file + ": no such file or directory", e);
+    } catch (java.nio.file.AccessDeniedException e) {
+      throw new IOException("error reading from " + file + ": permission denied", e);
+    }
+  }
+
+  /** Reads at most one byte more than the limit, which is enough to detect oversized data. */
+  private static byte[] readSome(InputStream in, SecretOrConfig kind) throws IOException {
+    return in.readNBytes(kind.kibibytesMax() * 1024 + 1);
+  }
+}

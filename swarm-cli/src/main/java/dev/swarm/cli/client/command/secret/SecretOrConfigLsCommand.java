@@ -1,0 +1,43 @@
+package dev.swarm.cli.client.command.secret;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.render.SecretAndConfigTable;
+import java.io.IOException;
+import java.time.Instant;
+
+/** Implements {@code swarm secret ls} and {@code swarm config ls}. */
+public final class SecretOrConfigLsCommand {
+  private SecretOrConfigLsCommand() {}
+
+  public static Command command(SecretOrConfig kind) {
+    return Command.of(
+        kind.noun() + " ls",
+        "",
+        0,
+        0,
+        "List " + kind.noun() + "s",
+        ListFlags.all(),
+        (commandContext, parsedFlags, operands) -> run(commandContext, parsedFlags, kind));
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, SecretOrConfig kind)
+      throws IOException {
+    JsonNode objects =
+        commandContext
+            .api()
+            .get(CommandContext.filtered(kind.all(), CommandContext.filters(parsedFlags)));
+    Instant now = commandContext.clientEnvironment().clock().instant();
+    String format = ListFlags.format(parsedFlags);
+    commandContext.print(
+        switch (kind) {
+          case SECRET -> SecretAndConfigTable.secrets(objects, format, now);
+          case CONFIG -> SecretAndConfigTable.configs(objects, format, now);
+        });
+    return 0;
+  }
+}

@@ -1,0 +1,62 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.spec.ServiceFlags;
+import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Implements {@code swarm service create}. */
+public final class ServiceCreateCommand {
+  private ServiceCreateCommand() {}
+
+  public static Command command() {
+    return Command.of(
+            "service create",
+            "IMAGE [COMMAND] [ARG...]",
+            1,
+            Command.ANY,
+            "Create a new service",
+            ServiceFlags.create(),
+            ServiceCreateCommand::run)
+        .withFlagsFirst();
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    Map<String, String> environment = commandContext.clientEnvironment().environment();
+    ObjectNode spec =
+        ServiceSpecBuilder.of(
+            parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
+    HostAddressSupport.require(commandContext, spec);
+    Map<String, String> headers =
+        parsedFlags.on("with-registry-auth")
+            ? RegistryAuth.header(operands.getFirst(), environment)
+            : Map.of();
+    Optional<String> unpinned =
+        parsedFlags.on("no-resolve-image")
+            ? Optional.empty()
+            : ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"));
+    JsonNode answer =
+        commandContext.api().post(RequestTarget.of("services", "create"), spec, headers);
+    commandContext.warn(answer);
+    unpinned.ifPresent(commandContext::warn);
+    String id = answer.path("ID").asText();
+    commandContext.line(id);
+    String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;
+    return parsedFlags.on("detach")
+        ? 0
+        : ConvergenceWaiter.await(
+            commandContext,
+            new ConvergenceWaiter.WatchedService(id, name),
+            parsedFlags.on("quiet"));
+  }
+}

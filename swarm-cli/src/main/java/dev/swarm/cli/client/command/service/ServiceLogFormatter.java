@@ -1,0 +1,154 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.text.Printable;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Formats service log lines with the name of the task that wrote them. The daemon prefixes each
+ * line with an optional timestamp and with {@code details}, which include the task's ID.
+ */
+final class ServiceLogFormatter {
+  private static final String NODE = "com.docker.swarm.node.id";
+  private static final String SERVICE = "com.docker.swarm.service.id";
+  private static final String TASK = "com.docker.swarm.task.id";
+  private static final int SHORT_ID = 12;
+
+  private final CommandContext commandContext;
+  private final ParsedFlags parsedFlags;
+  private final int slotDigits;
+  private final ObjectNameCache objectNameCache;
+  private final Map<String, String> taskPrefixes = new HashMap<>();
+
+  ServiceLogFormatter(CommandContext commandContext, ParsedFlags parsedFlags, int slotDigits) {
+    this.commandContext = commandContext;
+    this.parsedFlags = parsedFlags;
+    this.slotDigits = slotDigits;
+    this.objectNameCache = new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
+  }
+
+  /** Formats one line from the daemon, including its line terminator. */
+  byte[] format(byte[] line) throws IOException {
+    int from = parsedFlags.on("timestamps") ? space(line, 0) + 1 : 0;
+    int split = space(line, from);
+    Map<String, String> details = details(text(line, from, split));
+    ByteArrayOutputStream out = new ByteArrayOutputStream(line.length + 64);
+    out.write(line, 0, from);
+    out.writeBytes((taskPrefix(details) + "    | ").getBytes(StandardCharsets.UTF_8));
+    if (parsedFlags.on("details")) {
+      out.writeBytes(extra(details).getBytes(StandardCharsets.UTF_8));
+    }
+    out.write(line, split + 1, line.length - split - 1);
+    return out.toByteArray();
+  }
+
+  private static int space(byte[] line, int from) throws IOException {
+    for (int i = from; i < line.length; i++) {
+      if (line[i] == ' ') {
+        return i;
+      }
+    }
+    throw new IOException("invalid context in log message: " + text(line, 0, line.length));
+  }
+
+  private static String text(byte[] line, int from, int to) {
+    return new String(line, from, to - from, StandardCharsets.UTF_8);
+  }
+
+  private static Map<String, String> details(String text) {
+    Map<String, String> details = new TreeMap<>();
+    for (String field : text.split(",", -1)) {
+      TextSplitter.Pair pair = TextSplitter.pair(field);
+      details.put(decoded(pair.key()), decoded(pair.value()));
+    }
+    return details;
+  }
+
+  private static String decoded(String text) {
+    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  private String taskPrefix(Map<String, String> details) throws IOException {
+    String task = details.getOrDefault(TASK, "");
+    String known = taskPrefixes.get(task);
+    if (known != null) {
+      return known;
+    }
+    String node = objectNameCache.node(details.getOrDefault(NODE, ""));
+    String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
+    JsonNode slot = commandContext.api().get(RequestTarget.of("tasks", task)).path("Slot");
+    StringBuilder speaker =
+        new StringBuilder(Printable.of(service)).append('.').append(slot.asLong());
+    if (!parsedFlags.on("no-task-ids")) {
+      boolean whole = parsedFlags.on("no-trunc") || task.length() <= SHORT_ID;
+      speaker.append('.').append(whole ? task : task.substring(0, SHORT_ID));
+    }
+    speaker.append('@').append(Printable.of(node));
+    speaker.repeat(' ', Math.max(0, slotDigits - Long.toString(slot.asLong()).length()));
+    taskPrefixes.put(task, speaker.toString());
+    return speaker.toString();
+  }
+
+  private static String extra(Map<String, String> details) {
+    StringBuilder extra = new StringBuilder();
+    details.forEach(
+        (key, value) -> {
+          if (!key.equals(NODE) && !key.equals(SERVICE) && !key.equals(TASK) && !key.isEmpty()) {
+            extra
+                .append(extra.isEmpty() ? "" : ",")
+                .append(Printable.of(key))
+                .append('=')
+                .append(Printable.of(value));
+          }
+        });
+    return extra.append(' ').toString();
+  }
+
+  /**
+   * Converts a {@code --since} value to the API's Unix time in seconds.
+   *
+   * @param text a timestamp, a date, a Unix time, or a duration before {@code now}
+   */
+  static String since(String text, Instant now) {
+    if (text.matches("\\d{1,12}(\\.\\d{1,9})?")) {
+      return text;
+    }
+    try {
+      return seconds(now.minusNanos(DurationParser.parseNanos(text)));
+    } catch (IllegalArgumentException e) {
+      return seconds(time(text));
+    }
+  }
+
+  private static Instant time(String text) {
+    try {
+      return text.length() == 10
+          ? LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC)
+          : Instant.parse(text.matches(".*(Z|[+-]\\d\\d:\\d\\d)") ? text : text + "Z");
+    } catch (DateTimeException e) {
+      throw new InvalidValueException(
+          "a time such as 2026-01-02T13:23:37Z or a duration such as 42m", text);
+    }
+  }
+
+  private static String seconds(Instant time) {
+    return "%d.%09d".formatted(time.getEpochSecond(), time.getNano());
+  }
+}

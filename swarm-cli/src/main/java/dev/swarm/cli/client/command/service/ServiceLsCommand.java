@@ -1,0 +1,34 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.render.ServiceTable;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm service ls}. */
+public final class ServiceLsCommand {
+  private ServiceLsCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "service ls", "", 0, 0, "List services", ListFlags.all(), ServiceLsCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    RequestTarget requestTarget =
+        CommandContext.filtered(RequestTarget.of("services"), CommandContext.filters(parsedFlags));
+    JsonNode services =
+        commandContext
+            .api()
+            .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
+    commandContext.print(ServiceTable.render(services, ListFlags.format(parsedFlags)));
+    return 0;
+  }
+}

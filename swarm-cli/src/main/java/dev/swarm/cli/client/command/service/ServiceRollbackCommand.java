@@ -1,0 +1,52 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.spec.ServiceFlags;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm service rollback}. */
+public final class ServiceRollbackCommand {
+  private ServiceRollbackCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "service rollback",
+        "SERVICE",
+        1,
+        1,
+        "Roll back a service to its previous specification",
+        ServiceFlags.waitFlags(),
+        ServiceRollbackCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    String reference = operands.getFirst();
+    return rollback(commandContext, parsedFlags, reference, commandContext.service(reference));
+  }
+
+  static int rollback(
+      CommandContext commandContext, ParsedFlags parsedFlags, String reference, JsonNode service)
+      throws IOException {
+    RequestTarget requestTarget = ServiceUpdateCommand.target(service).with("rollback", "previous");
+    try {
+      commandContext.warn(commandContext.api().post(requestTarget, service.path("Spec")));
+    } catch (DaemonErrorException e) {
+      // Do not retry: after a concurrent update, the previous spec is a different one.
+      throw OptimisticUpdate.explainConflict("service " + reference, e);
+    }
+    commandContext.line(reference);
+    return ServiceUpdateCommand.wait(
+        commandContext,
+        parsedFlags,
+        new ConvergenceWaiter.WatchedService(service.path("ID").asText(), reference));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Implements {@code swarm service scale}. */
+public final class ServiceScaleCommand {
+  private ServiceScaleCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "service scale",
+        "SERVICE=REPLICAS [SERVICE=REPLICAS...]",
+        1,
+        Command.ANY,
+        "Set the number of replicas of one or more services",
+        List.of(Flag.toggle("detach", "Do not wait for the services to converge").withLetter('d')),
+        ServiceScaleCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    for (String operand : operands) {
+      TextSplitter.Pair pair = TextSplitter.pair(operand);
+      if (pair.key().isEmpty() || pair.value().isEmpty()) {
+        throw UsageError.conflict(
+            "'swarm service scale' takes SERVICE=REPLICAS, not " + TextSplitter.quoted(operand));
+      }
+    }
+    int code = 0;
+    List<ConvergenceWaiter.WatchedService> scaled = new ArrayList<>();
+    for (String operand : operands) {
+      TextSplitter.Pair pair = TextSplitter.pair(operand);
+      try {
+        String id = scale(commandContext, pair.key(), pair.value());
+        scaled.add(new ConvergenceWaiter.WatchedService(id, pair.key()));
+      } catch (DaemonErrorException e) {
+        code = failed(commandContext, pair.key(), "Error response from daemon: " + e.getMessage());
+      } catch (IOException | IllegalArgumentException e) {
+        code = failed(commandContext, pair.key(), String.valueOf(e.getMessage()));
+      }
+    }
+    return parsedFlags.on("detach")
+        ? code
+        : Math.max(code, ConvergenceWaiter.await(commandContext, scaled, false));
+  }
+
+  private static int failed(CommandContext commandContext, String service, String why) {
+    commandContext.err().print(service + ": " + why + "\n");
+    return 1;
+  }
+
+  private static String scale(CommandContext commandContext, String reference, String count)
+      throws IOException {
+    long replicas;
+    try {
+      replicas = NumberParser.uint(count);
+    } catch (InvalidValueException e) {
+      throw new IllegalArgumentException("the number of replicas must be " + e.getMessage(), e);
+    }
+    OptimisticUpdate scaling =
+        new OptimisticUpdate(
+            "service " + reference,
+            () -> commandContext.service(reference),
+            spec -> setReplicas(spec.path("Mode"), replicas),
+            service ->
+                commandContext
+                    .api()
+                    .post(ServiceUpdateCommand.target(service), service.path("Spec")));
+    OptimisticUpdate.UpdateResult updateResult =
+        scaling.run(
+            commandContext,
+            commandContext.service(reference),
+            OptimisticUpdate.ConflictPolicy.OVERRIDE);
+    commandContext.warn(updateResult.answer());
+    commandContext.line(reference + " scaled to " + replicas);
+    return updateResult.object().path("ID").asText();
+  }
+
+  private static void setReplicas(JsonNode mode, long replicas) {
+    if (mode.path("Replicated") instanceof ObjectNode replicated) {
+      replicated.put("Replicas", replicas);
+    } else if (mode.path("ReplicatedJob") instanceof ObjectNode job) {
+      job.put("TotalCompletions", replicas);
+    } else {
+      throw new IllegalArgumentException(
+          "a global service cannot be scaled: it runs one task on every node");
+    }
+  }
+}

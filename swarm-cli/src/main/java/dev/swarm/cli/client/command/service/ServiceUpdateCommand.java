@@ -1,0 +1,106 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.spec.ServiceFlags;
+import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Implements {@code swarm service update}. */
+public final class ServiceUpdateCommand {
+  private static final List<String> BESIDE_ROLLBACK =
+      List.of("rollback", "detach", "quiet", "host");
+
+  private ServiceUpdateCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "service update",
+        "SERVICE",
+        1,
+        1,
+        "Update a service",
+        ServiceFlags.update(),
+        ServiceUpdateCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    String reference = operands.getFirst();
+    JsonNode service = commandContext.service(reference);
+    if (parsedFlags.on("rollback")) {
+      for (String name : parsedFlags.names()) {
+        if (!BESIDE_ROLLBACK.contains(name)) {
+          throw UsageError.conflict("--rollback cannot be combined with --" + name);
+        }
+      }
+      return ServiceRollbackCommand.rollback(commandContext, parsedFlags, reference, service);
+    }
+    Map<String, String> environment = commandContext.clientEnvironment().environment();
+    List<String> warnings = new ArrayList<>();
+    OptimisticUpdate update =
+        new OptimisticUpdate(
+            "service " + reference,
+            () -> commandContext.service(reference),
+            spec -> {
+              ServiceSpecUpdater.apply(
+                  parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
+              HostAddressSupport.require(commandContext, spec);
+              warnings.clear();
+              if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
+                ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))
+                    .ifPresent(warnings::add);
+              }
+            },
+            changed -> send(commandContext, parsedFlags, environment, changed));
+    OptimisticUpdate.UpdateResult updateResult =
+        update.run(commandContext, service, OptimisticUpdate.ConflictPolicy.MERGE);
+    commandContext.warn(updateResult.answer());
+    warnings.forEach(commandContext::warn);
+    commandContext.line(reference);
+    return wait(
+        commandContext,
+        parsedFlags,
+        ConvergenceWaiter.WatchedService.updated(updateResult.object(), reference));
+  }
+
+  private static JsonNode send(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      Map<String, String> environment,
+      JsonNode service)
+      throws IOException {
+    JsonNode spec = service.path("Spec");
+    RequestTarget requestTarget = target(service);
+    if (!parsedFlags.on("with-registry-auth")) {
+      return commandContext.api().post(requestTarget.with("registryAuthFrom", "spec"), spec);
+    }
+    String image = spec.path("TaskTemplate").path("ContainerSpec").path("Image").asText();
+    return commandContext.api().post(requestTarget, spec, RegistryAuth.header(image, environment));
+  }
+
+  /** Returns the request target that updates the service at the version that was read. */
+  public static RequestTarget target(JsonNode service) {
+    return RequestTarget.of("services", service.path("ID").asText(), "update")
+        .with("version", service.path("Version").path("Index").asText());
+  }
+
+  static int wait(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      ConvergenceWaiter.WatchedService watchedService)
+      throws IOException {
+    return parsedFlags.on("detach")
+        ? 0
+        : ConvergenceWaiter.await(commandContext, watchedService, parsedFlags.on("quiet"));
+  }
+}

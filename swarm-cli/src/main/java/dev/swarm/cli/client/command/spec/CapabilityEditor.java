@@ -1,0 +1,46 @@
+package dev.swarm.cli.client.command.spec;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.NavigableSet;
+
+/**
+ * Edits a container's Linux capabilities. Each is added, dropped or at the engine's default. Adding
+ * a dropped capability, or dropping an added one, restores the default.
+ */
+final class CapabilityEditor {
+  private static final String RESET = "RESET";
+
+  private CapabilityEditor() {}
+
+  static void edit(ObjectNode container, List<String> add, List<String> drop) {
+    NavigableSet<String> added =
+        FlagValueParsers.capabilities(JsonEdits.strings(container, "CapabilityAdd"));
+    NavigableSet<String> dropped =
+        FlagValueParsers.capabilities(JsonEdits.strings(container, "CapabilityDrop"));
+    NavigableSet<String> toAdd = wanted(add, added);
+    NavigableSet<String> toDrop = wanted(drop, dropped);
+    toDrop.removeAll(toAdd);
+    move(toDrop, added, dropped);
+    move(toAdd, dropped, added);
+    JsonEdits.setStrings(container, "CapabilityAdd", ServiceSpecBuilder.allOr(added));
+    JsonEdits.setStrings(container, "CapabilityDrop", ServiceSpecBuilder.allOr(dropped));
+  }
+
+  private static NavigableSet<String> wanted(List<String> names, NavigableSet<String> current) {
+    NavigableSet<String> wanted = FlagValueParsers.capabilities(names);
+    if (wanted.remove(RESET)) {
+      current.clear();
+    }
+    return wanted;
+  }
+
+  private static void move(
+      NavigableSet<String> names, NavigableSet<String> from, NavigableSet<String> to) {
+    for (String name : names) {
+      if (!from.remove(name)) {
+        to.add(name);
+      }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.swarm.cli.client.command.spec;
+
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.core.port.Reason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads a service's environment variables from flags and files. A name without a value takes its
+ * value from the client's environment.
+ */
+public final class EnvVariableReader {
+  private static final int FILE_BYTES_MAX = 1024 * 1024;
+
+  private final Map<String, String> clientEnvironment;
+
+  /** Creates a reader for the client's environment variables, {@code own}. */
+  public EnvVariableReader(Map<String, String> clientEnvironment) {
+    this.clientEnvironment = clientEnvironment;
+  }
+
+  /**
+   * Returns the variables from {@code files} and then {@code words}. The last value of a name wins.
+   */
+  List<String> collect(List<String> files, List<String> words) throws IOException {
+    List<String> all = new ArrayList<>();
+    for (String file : files) {
+      all.addAll(read(Path.of(file)));
+    }
+    words.forEach(word -> all.add(complete(word)));
+    Map<String, String> last = new LinkedHashMap<>();
+    for (String variable : all) {
+      String key = TextSplitter.pair(variable).key();
+      last.remove(key);
+      last.put(key, variable);
+    }
+    return List.copyOf(last.values());
+  }
+
+  /** Expands {@code NAME} to {@code NAME=value} if the client's environment has that variable. */
+  String complete(String word) {
+    if (word.isEmpty() || word.startsWith("=")) {
+      throw new IllegalArgumentException("a variable needs a name");
+    }
+    String value = word.indexOf('=') < 0 ? clientEnvironment.get(word) : null;
+    return value == null ? word : word + "=" + value;
+  }
+
+  /**
+   * Returns the variables in a file. Skips a name without a value unless the client's environment
+   * has it.
+   *
+   * @throws UsageError if the file cannot be read or has an invalid name
+   */
+  public List<String> read(Path file) throws IOException {
+    List<String> variables = new ArrayList<>();
+    for (String line : lines(file)) {
+      // Files that were concatenated have a byte order mark at the start of each part.
+      String text = line.replaceFirst("^\uFEFF", "").stripLeading();
+      if (text.isEmpty() || text.startsWith("#")) {
+        continue;
+      }
+      TextSplitter.Pair pair = TextSplitter.pair(text);
+      if (pair.key().isEmpty()) {
+        throw UsageError.conflict("no variable name on line '" + text + "' of " + file);
+      }
+      if (pair.key().chars().anyMatch(Character::isWhitespace)) {
+        throw UsageError.conflict("variable '" + pair.key() + "' contains whitespaces in " + file);
+      }
+      if (pair.hasValue()) {
+        variables.add(text);
+      } else if (clientEnvironment.containsKey(pair.key())) {
+        variables.add(complete(pair.key()));
+      }
+    }
+    return variables;
+  }
+
+  private static List<String> lines(Path file) {
+    try {
+      return TextFiles.read(file, FILE_BYTES_MAX).lines().toList();
+    } catch (IOException e) {
+      throw UsageError.conflict(Reason.of(e));
+    }
+  }
+}

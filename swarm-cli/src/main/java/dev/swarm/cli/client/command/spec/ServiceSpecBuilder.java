@@ -1,0 +1,304 @@
+package dev.swarm.cli.client.command.spec;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.http.Json;
+import dev.swarm.core.docker.ImageReference;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+
+/** Builds the Engine API's ServiceSpec from the flags of {@code service create}. */
+public final class ServiceSpecBuilder {
+  static final String JOBS_ONLY = "--max-concurrent is for replicated jobs only";
+
+  private final ParsedFlags parsedFlags;
+  private final List<String> operands;
+  private final ObjectIdResolver objectIdResolver;
+  private final EnvVariableReader envVariableReader;
+  private final ServicePolicyFlags servicePolicyFlags;
+
+  private ServiceSpecBuilder(
+      ParsedFlags parsedFlags,
+      List<String> operands,
+      Map<String, String> envVariableReader,
+      ObjectIdResolver objectIdResolver) {
+    this.parsedFlags = parsedFlags;
+    this.operands = operands;
+    this.objectIdResolver = objectIdResolver;
+    this.envVariableReader = new EnvVariableReader(envVariableReader);
+    this.servicePolicyFlags = new ServicePolicyFlags(parsedFlags);
+  }
+
+  /**
+   * Builds the spec.
+   *
+   * @param operands the image, or the executable with {@code --runtime process}, and its arguments
+   * @param environment the client's environment variables
+   * @throws UsageError for invalid or conflicting flags
+   */
+  public static ObjectNode of(
+      ParsedFlags parsedFlags,
+      List<String> operands,
+      Map<String, String> environment,
+      ObjectIdResolver objectIdResolver)
+      throws IOException {
+    return new ServiceSpecBuilder(parsedFlags, operands, environment, objectIdResolver).spec();
+  }
+
+  private ObjectNode spec() throws IOException {
+    ObjectNode spec = Json.object();
+    JsonEdits.setText(spec, "Name", parsedFlags.text("name"));
+    JsonEdits.setMap(
+        spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
+    ServicePolicyFlags.onDisconnect(parsedFlags, spec);
+    ServicePolicyFlags.rescheduleAfter(parsedFlags, spec);
+    ObjectNode template = spec.putObject("TaskTemplate");
+    switch (parsedFlags.text("runtime")) {
+      case "", "container" -> container(template.putObject("ContainerSpec"));
+      case ProcessRuntimeFlags.NAME -> process(template);
+      default -> throw new IllegalStateException("runtime " + parsedFlags.text("runtime"));
+    }
+    task(template);
+    ObjectNode mode = spec.putObject("Mode");
+    mode(mode);
+    servicePolicyFlags.updatePolicy(spec, "update", "UpdateConfig");
+    servicePolicyFlags.updatePolicy(spec, "rollback", "RollbackConfig");
+    boolean job = mode.has("ReplicatedJob") || mode.has("GlobalJob");
+    if (job && (spec.has("UpdateConfig") || spec.has("RollbackConfig"))) {
+      throw UsageError.conflict("--update-… and --rollback-… flags cannot be used with jobs");
+    }
+    endpoint(spec.putObject("EndpointSpec"));
+    return spec;
+  }
+
+  private void process(ObjectNode template) throws IOException {
+    ProcessRuntimeFlags.check(parsedFlags);
+    template.put("Runtime", ProcessRuntimeFlags.NAME);
+    ObjectNode process = template.putObject("ProcessSpec");
+    process.set("Command", Json.strings(operands));
+    process.set("Env", Json.strings(variables()));
+    process
+        .put("Dir", parsedFlags.text("workdir"))
+        .put("StopSignal", parsedFlags.text("stop-signal"));
+    graceNanos().ifPresent(nanos -> process.put("StopGracePeriod", nanos));
+  }
+
+  private void container(ObjectNode container) throws IOException {
+    container.put("Image", ImageReference.normalized(operands.getFirst()));
+    JsonEdits.setStrings(container, "Args", operands.subList(1, operands.size()));
+    JsonEdits.setStrings(
+        container,
+        "Command",
+        parsedFlags.value("entrypoint", TextSplitter::shell).orElse(List.of()));
+    JsonEdits.setStrings(container, "Env", variables());
+    JsonEdits.setText(container, "Hostname", parsedFlags.text("hostname"));
+    JsonEdits.setMap(
+        container,
+        "Labels",
+        TextSplitter.map(parsedFlags.values("container-label", FlagValueParsers::label)));
+    JsonEdits.setText(container, "Dir", parsedFlags.text("workdir"));
+    JsonEdits.setText(container, "User", parsedFlags.text("user"));
+    JsonEdits.setStrings(container, "Groups", parsedFlags.all("group"));
+    JsonEdits.setText(container, "StopSignal", parsedFlags.text("stop-signal"));
+    graceNanos().ifPresent(nanos -> container.put("StopGracePeriod", nanos));
+    setIfOn(container, "TTY", "tty");
+    setIfOn(container, "ReadOnly", "read-only");
+    container.put("Init", parsedFlags.on("init"));
+    JsonEdits.setText(container, "Isolation", parsedFlags.text("isolation"));
+    parsedFlags
+        .value("oom-score-adj", NumberParser::signed)
+        .ifPresent(n -> container.put("OomScoreAdj", n));
+    JsonEdits.setItems(container, "Mounts", parsedFlags.values("mount", MountParser::parse));
+    names(container);
+    kernel(container);
+    servicePolicyFlags.health(container);
+    files(container);
+  }
+
+  private void names(ObjectNode container) {
+    ObjectNode dns = container.putObject("DNSConfig");
+    JsonEdits.setStrings(dns, "Nameservers", parsedFlags.values("dns", FlagValueParsers::ip));
+    JsonEdits.setStrings(
+        dns, "Search", parsedFlags.values("dns-search", FlagValueParsers::dnsSearch));
+    JsonEdits.setStrings(dns, "Options", parsedFlags.all("dns-option"));
+    JsonEdits.setStrings(
+        container, "Hosts", parsedFlags.values("host", FlagValueParsers::extraHost));
+  }
+
+  private void kernel(ObjectNode container) {
+    JsonEdits.setMap(container, "Sysctls", TextSplitter.map(parsedFlags.all("sysctl")));
+    List<ObjectNode> ulimits =
+        new ArrayList<>(parsedFlags.values("ulimit", FlagValueParsers::ulimit));
+    ulimits.sort(Comparator.comparing(limit -> limit.path("Name").asText()));
+    JsonEdits.setItems(container, "Ulimits", ulimits);
+    NavigableSet<String> added = FlagValueParsers.capabilities(parsedFlags.all("cap-add"));
+    NavigableSet<String> dropped = FlagValueParsers.capabilities(parsedFlags.all("cap-drop"));
+    dropped.removeIf(added::contains);
+    JsonEdits.setStrings(container, "CapabilityAdd", allOr(added));
+    JsonEdits.setStrings(container, "CapabilityDrop", allOr(dropped));
+  }
+
+  static List<String> allOr(NavigableSet<String> capabilities) {
+    return capabilities.contains("ALL") ? List.of("ALL") : List.copyOf(capabilities);
+  }
+
+  private void files(ObjectNode container) throws IOException {
+    var secret = SecretAndConfigReferences.Kind.SECRET;
+    List<ObjectNode> secrets =
+        parsedFlags.values("secret", text -> SecretAndConfigReferences.parse(secret, text));
+    if (!secrets.isEmpty()) {
+      Map<String, String> ids =
+          objectIdResolver.secretIds(SecretAndConfigReferences.names(secret, secrets));
+      JsonEdits.setItems(container, "Secrets", resolved(secret, secrets, ids));
+    }
+    var config = SecretAndConfigReferences.Kind.CONFIG;
+    List<ObjectNode> configs =
+        new ArrayList<>(
+            parsedFlags.values("config", text -> SecretAndConfigReferences.parse(config, text)));
+    Optional<ObjectNode> credential =
+        parsedFlags
+            .value("credential-spec", FlagValueParsers::credentialSpec)
+            .filter(spec -> !spec.isEmpty());
+    credential
+        .map(spec -> spec.path("Config").asText())
+        .filter(name -> !name.isEmpty())
+        .ifPresent(name -> configs.add(runtimeConfig(name)));
+    Map<String, String> ids = Map.of();
+    if (!configs.isEmpty()) {
+      ids = objectIdResolver.configIds(SecretAndConfigReferences.names(config, configs));
+      JsonEdits.setItems(container, "Configs", resolved(config, configs, ids));
+    }
+    if (credential.isPresent()) {
+      ObjectNode spec = credential.get();
+      if (spec.has("Config")) {
+        String name = spec.path("Config").asText();
+        spec.put("Config", ids.getOrDefault(name, name));
+      }
+      container.putObject("Privileges").set("CredentialSpec", spec);
+    }
+  }
+
+  /**
+   * Returns a reference to a config that a credential spec uses and that is not mounted as a file.
+   */
+  static ObjectNode runtimeConfig(String name) {
+    ObjectNode reference = Json.object();
+    reference.putObject("Runtime");
+    return reference.put(SecretAndConfigReferences.Kind.CONFIG.nameField(), name);
+  }
+
+  static List<ObjectNode> resolved(
+      SecretAndConfigReferences.Kind kind, List<ObjectNode> references, Map<String, String> ids) {
+    try {
+      return SecretAndConfigReferences.resolve(kind, references, ids);
+    } catch (IllegalArgumentException e) {
+      throw UsageError.conflict(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void task(ObjectNode template) throws IOException {
+    List<ObjectNode> networks = new ArrayList<>();
+    for (ObjectNode network : parsedFlags.values("network", NetworkAttachmentParser::parse)) {
+      networks.add(
+          network.put("Target", objectIdResolver.networkId(network.path("Target").asText())));
+    }
+    networks.sort(Comparator.comparing(network -> network.path("Target").asText()));
+    JsonEdits.setItems(template, "Networks", networks);
+    ObjectNode resources = template.putObject("Resources");
+    resources.putObject("Limits");
+    resources.putObject("Reservations");
+    servicePolicyFlags.resources(template);
+    List<ObjectNode> generic =
+        parsedFlags.values("generic-resource", FlagValueParsers::genericResource);
+    JsonEdits.setItems(JsonEdits.child(resources, "Reservations"), "GenericResources", generic);
+    servicePolicyFlags.restartPolicy(template);
+    ObjectNode placement = template.putObject("Placement");
+    JsonEdits.setStrings(placement, "Constraints", parsedFlags.all("constraint"));
+    JsonEdits.setItems(
+        placement,
+        "Preferences",
+        parsedFlags.values("placement-pref", FlagValueParsers::placementPreference));
+    parsedFlags
+        .value("replicas-max-per-node", NumberParser::uint)
+        .ifPresent(n -> placement.put("MaxReplicas", n));
+    if (!parsedFlags.text("log-driver").isEmpty()) {
+      ObjectNode driver =
+          template.putObject("LogDriver").put("Name", parsedFlags.text("log-driver"));
+      JsonEdits.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
+    }
+  }
+
+  private void mode(ObjectNode mode) {
+    Optional<Long> replicas = parsedFlags.value("replicas", NumberParser::uint);
+    Optional<Long> concurrent = parsedFlags.value("max-concurrent", NumberParser::uint);
+    String wanted = parsedFlags.text("mode").isEmpty() ? "replicated" : parsedFlags.text("mode");
+    switch (wanted) {
+      case "replicated" -> {
+        reject(concurrent.isPresent(), JOBS_ONLY);
+        ObjectNode replicated = mode.putObject("Replicated");
+        replicas.ifPresent(n -> replicated.put("Replicas", n));
+      }
+      case "replicated-job" -> {
+        ObjectNode job = mode.putObject("ReplicatedJob");
+        concurrent.or(() -> replicas).ifPresent(n -> job.put("MaxConcurrent", n));
+        replicas.ifPresent(n -> job.put("TotalCompletions", n));
+      }
+      case "global", "global-job" -> {
+        reject(
+            replicas.isPresent(),
+            "--replicas cannot be used with --mode "
+                + wanted
+                + ", which runs one task on every node");
+        reject(
+            parsedFlags.value("replicas-max-per-node", NumberParser::uint).orElse(0L) > 0,
+            "--replicas-max-per-node cannot be used with --mode "
+                + wanted
+                + ", which runs one task on every node");
+        reject(concurrent.isPresent(), JOBS_ONLY);
+        mode.putObject(wanted.equals("global") ? "Global" : "GlobalJob");
+      }
+      default -> throw new IllegalStateException("mode " + wanted);
+    }
+  }
+
+  private static void reject(boolean condition, String message) {
+    if (condition) {
+      throw UsageError.conflict(message);
+    }
+  }
+
+  private void endpoint(ObjectNode endpoint) {
+    String mode = parsedFlags.text("endpoint-mode").toLowerCase(Locale.ROOT);
+    endpoint.put("Mode", mode.isEmpty() ? "vip" : mode);
+    List<ObjectNode> ports =
+        parsedFlags.values("publish", PublishedPorts::parse).stream()
+            .flatMap(List::stream)
+            .toList();
+    JsonEdits.setItems(endpoint, "Ports", ports);
+  }
+
+  private List<String> variables() throws IOException {
+    parsedFlags.values("env", envVariableReader::complete);
+    return envVariableReader.collect(parsedFlags.all("env-file"), parsedFlags.all("env"));
+  }
+
+  private Optional<Long> graceNanos() {
+    return parsedFlags.value("stop-grace-period", DurationParser::parseNanos);
+  }
+
+  private void setIfOn(ObjectNode node, String field, String flag) {
+    if (parsedFlags.on(flag)) {
+      node.put(field, true);
+    }
+  }
+}

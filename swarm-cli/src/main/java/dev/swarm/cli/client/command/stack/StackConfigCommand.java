@@ -1,0 +1,57 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.compose.ComposeProject;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Implements {@code swarm stack config}, which prints the merged Compose files. */
+public final class StackConfigCommand {
+  private StackConfigCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack config",
+        "",
+        0,
+        0,
+        "Output the final config file, after doing merges and interpolations",
+        List.of(
+            filesFlag(),
+            Flag.toggle("skip-interpolation", "Skip interpolation and output only merged config")),
+        StackConfigCommand::run);
+  }
+
+  static Flag filesFlag() {
+    return Flag.list("compose-file", "file", "Path to a Compose file, or \"-\" to read from stdin")
+        .withLetter('c');
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    commandContext.print(
+        load(commandContext, parsedFlags, !parsedFlags.on("skip-interpolation")).yaml());
+    return 0;
+  }
+
+  /** Loads the Compose files that {@code -c} names. */
+  static ComposeProject load(
+      CommandContext commandContext, ParsedFlags parsedFlags, boolean interpolate)
+      throws IOException {
+    List<String> files = new ArrayList<>();
+    parsedFlags.values("compose-file", TextSplitter::csv).forEach(files::addAll);
+    if (files.isEmpty()) {
+      throw UsageError.conflict("specify a Compose file (with --compose-file)");
+    }
+    CommandContext.ClientEnvironment clientEnvironment = commandContext.clientEnvironment();
+    return ComposeProject.load(
+        files, clientEnvironment.in(), clientEnvironment.environment(), interpolate);
+  }
+}

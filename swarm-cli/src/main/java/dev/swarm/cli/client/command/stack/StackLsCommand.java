@@ -1,0 +1,49 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.compose.StackNamespace;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.StackTable;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Implements {@code swarm stack ls}. */
+public final class StackLsCommand {
+  private StackLsCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack ls",
+        "",
+        0,
+        0,
+        "List stacks",
+        List.of(
+            Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line")),
+        StackLsCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    ObjectNode filters = Json.object();
+    CommandContext.filter(filters, "label", StackNamespace.LABEL);
+    JsonNode services =
+        commandContext.api().get(CommandContext.filtered(RequestTarget.of("services"), filters));
+    Map<String, Integer> stacks = new TreeMap<>();
+    for (JsonNode service : services) {
+      String name = service.path("Spec").path("Labels").path(StackNamespace.LABEL).asText();
+      stacks.merge(name, 1, Integer::sum);
+    }
+    commandContext.print(StackTable.render(stacks, parsedFlags.text("format")));
+    return 0;
+  }
+}

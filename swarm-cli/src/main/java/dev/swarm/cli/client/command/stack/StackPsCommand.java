@@ -1,0 +1,56 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.compose.StackNamespace;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.task.TaskListPrinter;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Implements {@code swarm stack ps}. */
+public final class StackPsCommand {
+  private StackPsCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack ps",
+        "STACK",
+        1,
+        1,
+        "List the tasks in the stack",
+        TaskListPrinter.flags(),
+        StackPsCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    StackNamespace stackNamespace = StackObjectQuery.named(operands.getFirst());
+    RequestTarget requestTarget =
+        new StackObjectQuery(commandContext, stackNamespace)
+            .target("tasks", CommandContext.filters(parsedFlags));
+    Set<String> services = new TreeSet<>();
+    for (JsonNode service : new StackObjectQuery(commandContext, stackNamespace).all("services")) {
+      services.add(service.path("ID").asText());
+    }
+    // Skip the tasks of removed services: they remain for a while, and their names cannot be
+    // resolved.
+    List<JsonNode> tasks = new ArrayList<>();
+    for (JsonNode task : commandContext.api().get(requestTarget)) {
+      if (services.contains(task.path("ServiceID").asText())) {
+        tasks.add(task);
+      }
+    }
+    if (tasks.isEmpty()) {
+      throw new IOException("nothing found in stack: " + stackNamespace.name());
+    }
+    TaskListPrinter.print(commandContext, parsedFlags, tasks);
+    return 0;
+  }
+}

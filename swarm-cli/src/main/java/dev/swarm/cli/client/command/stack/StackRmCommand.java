@@ -1,0 +1,135 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.compose.StackNamespace;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Implements {@code swarm stack rm}. */
+public final class StackRmCommand {
+  /** The removal order. Services go first, because they use the other objects. */
+  private static final List<String> KINDS = List.of("services", "secrets", "configs", "networks");
+
+  private static final Set<String> ENDED =
+      Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private StackRmCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack rm",
+        "STACK [STACK...]",
+        1,
+        Command.ANY,
+        "Remove one or more stacks",
+        List.of(
+            Flag.toggle("detach", "Do not wait until all tasks have ended (default true)")
+                .withLetter('d')),
+        StackRmCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    List<StackNamespace> stacks = operands.stream().map(StackObjectQuery::named).toList();
+    boolean wait = parsedFlags.has("detach") && !parsedFlags.on("detach");
+    int code = 0;
+    for (StackNamespace stackNamespace : stacks) {
+      code |= remove(commandContext, stackNamespace, wait);
+    }
+    return code;
+  }
+
+  private static int remove(
+      CommandContext commandContext, StackNamespace stackNamespace, boolean wait)
+      throws IOException {
+    StackObjectQuery selection = new StackObjectQuery(commandContext, stackNamespace);
+    Map<String, List<JsonNode>> found = new LinkedHashMap<>();
+    for (String kind : KINDS) {
+      List<JsonNode> objects = new ArrayList<>();
+      selection.all(kind).forEach(objects::add);
+      objects.sort(Comparator.comparing(StackRmCommand::name));
+      found.put(kind, objects);
+    }
+    if (found.values().stream().allMatch(List::isEmpty)) {
+      commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
+      return 0;
+    }
+    boolean failed = false;
+    for (String kind : KINDS) {
+      failed |= !removeAll(commandContext, kind, found.getOrDefault(kind, List.of()));
+    }
+    if (failed) {
+      commandContext
+          .err()
+          .print("failed to remove some resources from stack: " + stackNamespace.name() + "\n");
+      return 1;
+    }
+    if (wait) {
+      await(commandContext, selection);
+    }
+    return 0;
+  }
+
+  static String name(JsonNode object) {
+    String name = object.path("Spec").path("Name").asText();
+    return name.isEmpty() ? object.path("Name").asText() : name;
+  }
+
+  /**
+   * Removes the objects and returns whether every removal succeeded.
+   *
+   * @param kind the collection's name in API paths
+   */
+  static boolean removeAll(CommandContext commandContext, String kind, List<JsonNode> objects)
+      throws IOException {
+    String noun = kind.substring(0, kind.length() - 1);
+    boolean all = true;
+    for (JsonNode object : objects) {
+      String id = object.path(kind.equals("networks") ? "Id" : "ID").asText();
+      commandContext.line("Removing " + noun + " " + name(object));
+      try {
+        commandContext.api().delete(RequestTarget.of(kind, id));
+      } catch (DaemonErrorException e) {
+        all = false;
+        commandContext
+            .err()
+            .print("Failed to remove " + noun + " " + id + ": " + e.getMessage() + "\n");
+      }
+    }
+    return all;
+  }
+
+  private static void await(CommandContext commandContext, StackObjectQuery selection)
+      throws IOException {
+    try {
+      while (!ended(selection.all("tasks"))) {
+        commandContext.clientEnvironment().sleeper().sleep(POLL_INTERVAL);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean ended(JsonNode tasks) {
+    for (JsonNode task : tasks) {
+      if (!ENDED.contains(task.path("Status").path("State").asText())) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.compose.StackNamespace;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.render.ServiceTable;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm stack services}. */
+public final class StackServicesCommand {
+  private StackServicesCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack services",
+        "STACK",
+        1,
+        1,
+        "List the services in the stack",
+        ListFlags.all(),
+        StackServicesCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    StackNamespace stackNamespace = StackObjectQuery.named(operands.getFirst());
+    RequestTarget requestTarget =
+        new StackObjectQuery(commandContext, stackNamespace)
+            .target("services", CommandContext.filters(parsedFlags));
+    JsonNode services =
+        commandContext
+            .api()
+            .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
+    if (services.isEmpty()) {
+      commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
+      return 0;
+    }
+    commandContext.print(ServiceTable.render(services, ListFlags.format(parsedFlags)));
+    return 0;
+  }
+}

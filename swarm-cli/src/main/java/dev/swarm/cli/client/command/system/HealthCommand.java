@@ -1,0 +1,78 @@
+package dev.swarm.cli.client.command.system;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.HealthPage;
+import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.ExitCode;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+
+/**
+ * Implements {@code swarm health}. Exits with 0 if the swarm is healthy, 1 if it is degraded, 2 if
+ * it has no quorum, and 3 if the status is unknown.
+ */
+public final class HealthCommand {
+  private static final List<String> STATUSES = List.of("healthy", "degraded", "no-quorum");
+
+  private HealthCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "health",
+        "",
+        0,
+        0,
+        "Check the swarm's health and suggest remedies",
+        List.of(Flag.value("format", "string", "\"json\" or a Go template").withLetter('f')),
+        HealthCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands) {
+    JsonNode report;
+    try {
+      report = commandContext.api().get(RequestTarget.of("swarm", "health"));
+    } catch (IOException e) {
+      CommandContext.report(commandContext.err(), e);
+      if (e instanceof DaemonErrorException) {
+        nameManagers(commandContext);
+      }
+      return ExitCode.UNKNOWN;
+    }
+    String format = parsedFlags.text("format");
+    if (format.isEmpty()) {
+      commandContext.print(HealthPage.render(report));
+    } else if (format.equals("json")) {
+      commandContext.line(Json.text(report));
+    } else {
+      commandContext.print(InspectOutput.render(List.of(report), format));
+    }
+    int code = STATUSES.indexOf(report.path("Status").asText());
+    return code < 0 ? ExitCode.UNKNOWN : code;
+  }
+
+  /** Prints the managers that this node knows, so that the user can query one of them instead. */
+  private static void nameManagers(CommandContext commandContext) {
+    try {
+      JsonNode managers = commandContext.info().path("Swarm").path("RemoteManagers");
+      if (!managers.isEmpty()) {
+        commandContext.warn(
+            "Managers known to this node: "
+                + StreamSupport.stream(managers.spliterator(), false)
+                    .map(manager -> manager.path("Addr").asText())
+                    .collect(Collectors.joining(", ")));
+      }
+    } catch (IOException e) {
+      CommandContext.report(commandContext.err(), e);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package dev.swarm.cli.client.command.system;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm version}, which shows the versions of the client and the daemon. */
+public final class VersionCommand {
+  /** The client's own version. */
+  public static final String CLIENT = "0.1.0";
+
+  /** The newest Engine API version this client knows. */
+  private static final String API = "1.47";
+
+  private VersionCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "version",
+        "",
+        0,
+        0,
+        "Show the versions of client and daemon",
+        List.of(Flag.value("format", "string", "\"json\" or a Go template").withLetter('f')),
+        VersionCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    ObjectNode all = Json.object();
+    all.putObject("Client")
+        .put("Version", CLIENT)
+        .put("ApiVersion", API)
+        .put("JavaVersion", Runtime.version().toString())
+        .put("Os", System.getProperty("os.name"))
+        .put("Arch", System.getProperty("os.arch"));
+    String format = parsedFlags.text("format");
+    if (format.isEmpty()) {
+      commandContext.print(page("Client", all.path("Client")));
+    }
+    JsonNode server = commandContext.api().get(RequestTarget.of("version"));
+    all.set("Server", server);
+    if (format.isEmpty()) {
+      commandContext.print("\n" + page("Server", server));
+    } else if (format.equals("json")) {
+      commandContext.line(Json.text(all));
+    } else {
+      commandContext.print(InspectOutput.render(List.of(all), format));
+    }
+    return 0;
+  }
+
+  private static String page(String head, JsonNode side) {
+    StringBuilder page = new StringBuilder(head).append(":\n");
+    line(page, "Version:", side.path("Version"));
+    line(page, "API version:", side.path("ApiVersion"));
+    line(page, "Minimum API version:", side.path("MinAPIVersion"));
+    line(page, "Java version:", side.path("JavaVersion"));
+    line(page, "Git commit:", side.path("GitCommit"));
+    String platform = side.path("Os").asText() + "/" + side.path("Arch").asText();
+    return page.append(" OS/Arch:             ").append(platform).append('\n').toString();
+  }
+
+  private static void line(StringBuilder page, String label, JsonNode value) {
+    if (!value.asText().isEmpty()) {
+      page.append(' ').append(label).repeat(' ', 21 - label.length());
+      page.append(value.asText()).append('\n');
+    }
+  }
+}

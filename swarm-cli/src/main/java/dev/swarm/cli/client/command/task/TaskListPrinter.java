@@ -1,0 +1,42 @@
+package dev.swarm.cli.client.command.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.cli.client.render.TaskTable;
+import dev.swarm.cli.terminal.Flag;
+import java.util.List;
+
+/** Provides the flags and the output that {@code task ls} and the {@code ps} commands share. */
+public final class TaskListPrinter {
+  private TaskListPrinter() {}
+
+  public static List<Flag> flags() {
+    return List.of(
+        Flag.list("filter", "filter", "Filter the output (\"desired-state=running\")")
+            .withLetter('f'),
+        Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line"),
+        Flag.toggle("no-resolve", "Show IDs instead of names"),
+        Flag.toggle("no-trunc", "Do not truncate the output"),
+        Flag.toggle("quiet", "Only display task IDs").withLetter('q'));
+  }
+
+  public static void print(
+      CommandContext commandContext, ParsedFlags parsedFlags, Iterable<JsonNode> tasks) {
+    ObjectNameCache objectNameCache =
+        new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
+    TaskTable.Options options =
+        new TaskTable.Options(
+            ListFlags.format(parsedFlags),
+            parsedFlags.on("no-trunc") || parsedFlags.on("quiet"),
+            objectNameCache::service,
+            objectNameCache::node,
+            commandContext.clientEnvironment().clock().instant());
+    commandContext.print(TaskTable.render(tasks, options));
+    if (!parsedFlags.on("quiet") && !parsedFlags.has("format")) {
+      new TaskWarnings(commandContext, objectNameCache).print(tasks);
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package dev.swarm.cli.config;
+
+import dev.swarm.core.text.Nearest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The daemon's effective configuration: the value and the source of every option. */
+public final class DaemonSettings {
+  private static final Pattern FIRST_FLAG = Pattern.compile("--([a-z-]+)");
+
+  /** Values that need no quotes in YAML. */
+  private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9/](?:[\\w/.:=+-]*[\\w/.=+-])?");
+
+  /** Known {@code SWARM_} variables that are not daemon options. */
+  private static final Set<String> OTHER_VARIABLES = Set.of("SWARM_HOST", "SWARM_DAEMON_JAVA_OPTS");
+
+  private final Map<DaemonOption, OptionValue> all;
+
+  private DaemonSettings(Map<DaemonOption, OptionValue> all) {
+    this.all = all;
+  }
+
+  /**
+   * Merges configuration layers. A later layer replaces an option's whole value, even a list.
+   *
+   * @param layers in order of increasing precedence, applied on top of the defaults
+   */
+  public static DaemonSettings of(List<Map<DaemonOption, OptionValue>> layers) {
+    Map<DaemonOption, OptionValue> all = new EnumMap<>(DaemonOption.class);
+    for (DaemonOption option : DaemonOption.values()) {
+      all.put(option, new OptionValue(option.defaults(), OptionValue.BUILT_IN));
+    }
+    layers.forEach(all::putAll);
+    return new DaemonSettings(all);
+  }
+
+  /**
+   * Returns the options that environment variables set. Empty variables are ignored.
+   *
+   * @param problems receives a message for each error
+   */
+  public static Map<DaemonOption, OptionValue> ofEnvironment(
+      Map<String, String> environment, List<String> problems) {
+    Map<DaemonOption, OptionValue> settings = new EnumMap<>(DaemonOption.class);
+    for (DaemonOption option : DaemonOption.values()) {
+      String text = environment.getOrDefault(option.variable(), "").strip();
+      List<String> values = new ArrayList<>();
+      try {
+        for (String word : option.isList() ? text.split("\\s+") : new String[] {text}) {
+          values.addAll(word.isEmpty() ? List.of() : values(option, word));
+        }
+      } catch (IllegalArgumentException e) {
+        problems.add(option.variable() + ": " + e.getMessage());
+      }
+      if (!text.isEmpty()) {
+        settings.put(option, new OptionValue(values, option.variable()));
+      }
+    }
+    return settings;
+  }
+
+  /**
+   * Returns a warning for each variable that looks like a misspelled option. Ignores other
+   * variables.
+   */
+  public static List<String> misspelt(Set<String> variables) {
+    List<String> known = Arrays.stream(DaemonOption.values()).map(DaemonOption::variable).toList();
+    return new TreeSet<>(variables)
+        .stream()
+            .filter(name -> name.startsWith("SWARM_") && !known.contains(name))
+            .filter(name -> !OTHER_VARIABLES.contains(name))
+            .filter(name -> Nearest.isTypo(name, Nearest.to(name, known)))
+            .map(
+                name ->
+                    name
+                        + " is not a known option and is ignored; did you mean "
+                        + Nearest.to(name, known)
+                        + "?")
+            .toList();
+  }
+
+  /**
+   * Normalizes one value. An empty value, or a switch that is off, yields an empty list.
+   *
+   * @throws IllegalArgumentException if the value of a switch is not a boolean
+   */
+  static List<String> values(DaemonOption option, String text) {
+    if (option.isSwitch()) {
+      return switch (text.toLowerCase(Locale.ROOT)) {
+        case "true", "yes", "on", "1" -> List.of("true");
+        case "false", "no", "off", "0" -> List.of();
+        default ->
+            throw new IllegalArgumentException(
+                "\"" + option.key() + "\" must be true or false, not " + text);
+      };
+    }
+    return text.isEmpty() ? List.of() : List.of(text);
+  }
+
+  /** Returns the value of a single-valued option, or an empty string if it is unset. */
+  public String text(DaemonOption option) {
+    List<String> values = list(option);
+    return values.isEmpty() ? "" : values.getLast();
+  }
+
+  public List<String> list(DaemonOption option) {
+    return setting(option).values();
+  }
+
+  public boolean isOn(DaemonOption option) {
+    return !list(option).isEmpty();
+  }
+
+  private OptionValue setting(DaemonOption option) {
+    return all.getOrDefault(option, new OptionValue(List.of(), OptionValue.BUILT_IN));
+  }
+
+  /** Returns the options whose values differ in {@code other}. */
+  public List<DaemonOption> changed(DaemonSettings other) {
+    return Arrays.stream(DaemonOption.values())
+        .filter(option -> !list(option).equals(other.list(option)))
+        .toList();
+  }
+
+  /** Returns a copy whose reloadable options have the values of {@code other}. */
+  public DaemonSettings reloaded(DaemonSettings other) {
+    Map<DaemonOption, OptionValue> merged = new EnumMap<>(all);
+    for (DaemonOption option : DaemonOption.values()) {
+      if (option.reloadable()) {
+        merged.put(option, other.setting(option));
+      }
+    }
+    return new DaemonSettings(merged);
+  }
+
+  /**
+   * Prefixes an error message with the file position or variable that set the option, if any.
+   *
+   * @param sentence a message whose first flag is the option
+   */
+  public String withOrigin(String sentence) {
+    Matcher flag = FIRST_FLAG.matcher(sentence);
+    String origin =
+        flag.find()
+            ? DaemonOption.of(flag.group(1)).map(option -> setting(option).origin()).orElse("")
+            : "";
+    return origin.isEmpty()
+            || origin.equals(OptionValue.BUILT_IN)
+            || origin.equals(OptionValue.COMMAND_LINE)
+        ? sentence
+        : origin + ": " + sentence;
+  }
+
+  /** Returns all options as a YAML configuration file, with their sources as comments. */
+  public String toYaml() {
+    List<String> lines =
+        Arrays.stream(DaemonOption.values())
+            .map(option -> option.key() + ": " + yaml(option))
+            .toList();
+    int width = lines.stream().mapToInt(String::length).max().orElse(0);
+    StringBuilder page = new StringBuilder();
+    for (DaemonOption option : DaemonOption.values()) {
+      String line = lines.get(option.ordinal());
+      page.append(line).repeat(' ', width - line.length() + 2);
+      page.append("# ").append(setting(option).origin()).append('\n');
+    }
+    return page.toString();
+  }
+
+  private String yaml(DaemonOption option) {
+    if (option.isSwitch()) {
+      return String.valueOf(isOn(option));
+    }
+    List<String> values = list(option).stream().map(DaemonSettings::quoted).toList();
+    return option.isList() ? "[" + String.join(", ", values) + "]" : quoted(text(option));
+  }
+
+  private static String quoted(String value) {
+    return PLAIN.matcher(value).matches() ? value : "'" + value.replace("'", "''") + "'";
+  }
+}

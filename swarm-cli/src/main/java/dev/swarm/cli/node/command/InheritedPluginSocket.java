@@ -1,0 +1,47 @@
+package dev.swarm.cli.node.command;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.runtime.EnginePlugin;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Serves the network plugin socket that the daemon inherits from systemd. Docker Engine may already
+ * be waiting on the socket, so serving begins first, and continues for a while if the daemon fails
+ * to start.
+ */
+final class InheritedPluginSocket {
+  private static final Duration SERVE_AFTER_FAILURE = Duration.ofSeconds(30);
+
+  private InheritedPluginSocket() {}
+
+  /** Starts serving the inherited socket, if there is one. */
+  static Optional<EnginePlugin> serve() {
+    try {
+      return EnginePlugin.handedIn();
+    } catch (IOException e) {
+      DaemonCommand.printMessage(
+          "cannot accept Docker Engine's network plugin requests on the socket passed as standard"
+              + " input: "
+              + Reason.of(e));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Keeps answering the engine for 30 s after a failed start. Then systemd restarts the daemon,
+   * which reads its configuration again.
+   */
+  static void serveAfterFailedStart(EnginePlugin plugin) {
+    DaemonCommand.printMessage(
+        "the swarm daemon cannot start; it keeps answering Docker Engine's network plugin requests for another %d s, then exits"
+            .formatted(SERVE_AFTER_FAILURE.toSeconds()));
+    plugin.plugin().disconnect("the swarm daemon on this node cannot start; see the daemon log");
+    try {
+      Thread.sleep(SERVE_AFTER_FAILURE);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.swarm.cli.node.daemon;
+
+import dev.swarm.cli.config.ConfigError;
+import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonOption;
+import dev.swarm.cli.config.DaemonSettings;
+import dev.swarm.cli.node.log.ProgramLog;
+import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.options.DaemonOptionsParser;
+import dev.swarm.core.port.Reason;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads the daemon's configuration on SIGHUP. Applies the reloadable options, and logs which
+ * changes need a restart. An invalid configuration changes nothing.
+ */
+public final class ConfigReloader {
+  private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
+
+  /** Applies reloaded options to a running daemon. */
+  public interface Target {
+    void reload(DaemonOptions options) throws IOException;
+  }
+
+  private final ConfigSources sources;
+  private DaemonSettings current;
+
+  public ConfigReloader(ConfigSources sources, DaemonSettings current) {
+    this.sources = sources;
+    this.current = current;
+  }
+
+  public synchronized String logLevel() {
+    return DaemonOptionsParser.logLevel(current);
+  }
+
+  public void onHangup(Target daemon) {
+    SighupHandler.onSignal(() -> reload(daemon));
+  }
+
+  synchronized void reload(Target daemon) {
+    DaemonSettings next;
+    try {
+      next = sources.read();
+      daemon.reload(DaemonOptionsParser.read(next));
+    } catch (ConfigError e) {
+      e.problems().forEach(problem -> LOG.error("configuration not reloaded: {}", problem));
+      return;
+    } catch (IOException | RuntimeException e) {
+      LOG.error("configuration not reloaded: {}", Reason.of(e));
+      return;
+    }
+    List<DaemonOption> changed = current.changed(next);
+    current = current.reloaded(next);
+    ProgramLog.setLevel(logLevel());
+    LOG.info("reloaded {}", names(changed, true));
+    if (!changed.stream().allMatch(DaemonOption::reloadable)) {
+      LOG.warn("restart this daemon to apply the changed options: {}", names(changed, false));
+    }
+  }
+
+  private static String names(List<DaemonOption> changed, boolean reloadable) {
+    List<String> names =
+        changed.stream()
+            .filter(option -> option.reloadable() == reloadable)
+            .map(DaemonOption::key)
+            .toList();
+    return names.isEmpty() ? "the certificate files" : String.join(", ", names);
+  }
+}

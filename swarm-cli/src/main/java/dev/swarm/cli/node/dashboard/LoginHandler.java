@@ -1,0 +1,141 @@
+package dev.swarm.cli.node.dashboard;
+
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpCookie;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
+import org.eclipse.jetty.util.UrlEncoded;
+
+/**
+ * Handles dashboard sign-in and sign-out. Only authenticated requests and requests for public
+ * assets reach the next handler; others get a sign-in page or an error.
+ */
+final class LoginHandler extends Handler.Wrapper {
+  static final String SIGN_IN = "/sign-in";
+  static final String SIGN_OUT = "/sign-out";
+
+  /** Redirects on the client, because an HTTP redirect after a sign-in may omit the new cookie. */
+  private static final String FORWARD = "forward.html";
+
+  private static final int FORM_BYTES_MAX = 4 * PasswordAuth.LENGTH_MAX;
+
+  private final AuthMethod authMethod;
+  private final LoginSessions loginSessions;
+  private final StaticFiles files;
+
+  LoginHandler(
+      AuthMethod authMethod, LoginSessions loginSessions, StaticFiles files, Handler inside) {
+    super(inside);
+    this.authMethod = authMethod;
+    this.loginSessions = loginSessions;
+    this.files = files;
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    String path = Request.getPathInContext(request);
+    return switch (authMethod) {
+      case AuthMethod.Certificate _ -> super.handle(request, response, callback);
+      case OneTimeLinks links when path.equals(OneTimeLinks.PATH) -> {
+        String key = Request.extractQueryParameters(request).getValue("key");
+        if (key != null && links.take(key)) {
+          startSession(request, response, callback);
+        } else {
+          files.send("link.html", 403, response, callback);
+        }
+        yield true;
+      }
+      case PasswordAuth passwordAuth when path.equals(SIGN_IN) && isPost(request) -> {
+        signIn(passwordAuth, request, response, callback);
+        yield true;
+      }
+      case OneTimeLinks _, PasswordAuth _ -> handleWithSession(path, request, response, callback);
+    };
+  }
+
+  private boolean handleWithSession(
+      String path, Request request, Response response, Callback callback) throws Exception {
+    Optional<String> session = session(request);
+    if (session.isPresent()) {
+      if (path.equals(SIGN_OUT) && isPost(request)) {
+        loginSessions.end(session.get());
+        response.setStatus(204);
+        callback.succeeded();
+        return true;
+      }
+      return super.handle(request, response, callback);
+    }
+    if (path.startsWith(DashboardApiProxy.PREFIX)) {
+      ErrorReply.send(
+          response, new ApiRejection(401, "not signed in: reload the page to sign in"), callback);
+    } else if (StaticFiles.isPublic(path)) {
+      return super.handle(request, response, callback);
+    } else {
+      files.send(
+          authMethod instanceof PasswordAuth ? "sign-in.html" : "link.html",
+          200,
+          response,
+          callback);
+    }
+    return true;
+  }
+
+  private void signIn(
+      PasswordAuth passwordAuth, Request request, Response response, Callback callback)
+      throws Exception {
+    byte[] form;
+    try (var in = Content.Source.asInputStream(request)) {
+      form = in.readNBytes(FORM_BYTES_MAX);
+    }
+    Fields fields = new Fields();
+    UrlEncoded.decodeTo(
+        new String(form, StandardCharsets.UTF_8), fields::add, StandardCharsets.UTF_8);
+    String given = Optional.ofNullable(fields.getValue("password")).orElse("");
+    switch (passwordAuth.attempt(given, Request.getRemoteAddr(request))) {
+      case RIGHT -> startSession(request, response, callback);
+      case WRONG -> files.send("wrong.html", 403, response, callback);
+      case TOO_MANY -> files.send("too-many.html", 429, response, callback);
+    }
+  }
+
+  private void startSession(Request request, Response response, Callback callback) {
+    HttpCookie cookie =
+        HttpCookie.build(cookieName(request), loginSessions.begin())
+            .path("/")
+            .httpOnly(true)
+            .secure(request.isSecure())
+            .sameSite(HttpCookie.SameSite.STRICT)
+            .build();
+    Response.addCookie(response, cookie);
+    files.send(FORWARD, 200, response, callback);
+  }
+
+  private Optional<String> session(Request request) {
+    String name = cookieName(request);
+    return Request.getCookies(request).stream()
+        .filter(cookie -> cookie.getName().equals(name))
+        .map(HttpCookie::getValue)
+        .filter(loginSessions::isOpen)
+        .findFirst();
+  }
+
+  /**
+   * Returns a cookie name that includes the port, because all ports of a host share their cookies.
+   */
+  private static String cookieName(Request request) {
+    return (request.isSecure() ? "__Host-" : "")
+        + "swarm-dashboard-"
+        + Request.getLocalPort(request);
+  }
+
+  private static boolean isPost(Request request) {
+    return request.getMethod().equals("POST");
+  }
+}

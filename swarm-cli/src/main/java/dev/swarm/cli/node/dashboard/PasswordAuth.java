@@ -1,0 +1,109 @@
+package dev.swarm.cli.node.dashboard;
+
+import dev.swarm.cli.config.TextFiles;
+import dev.swarm.core.port.Clock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Checks the dashboard's shared password, and limits failed attempts per client address.
+ * Thread-safe.
+ */
+public final class PasswordAuth implements AuthMethod {
+  /** A shorter human-chosen password could be brute-forced. */
+  static final int LENGTH_MIN = 12;
+
+  static final int LENGTH_MAX = 1000;
+  static final int WRONG_MAX = 10;
+  static final Duration WRONG_PERIOD = Duration.ofMinutes(1);
+  private static final int ADDRESSES_MAX = 10_000;
+
+  /** The result of a sign-in attempt. */
+  enum Outcome {
+    RIGHT,
+    WRONG,
+    TOO_MANY
+  }
+
+  private record FailedAttempts(int count, long sinceNanos) {}
+
+  private final byte[] digest;
+  private final Clock clock;
+  private final Map<String, FailedAttempts> failures =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, FailedAttempts> eldest) {
+          return size() > ADDRESSES_MAX;
+        }
+      };
+
+  PasswordAuth(String password, Clock clock) {
+    this.digest = digest(password);
+    this.clock = clock;
+  }
+
+  /**
+   * Reads the password from a one-line file, which must not be world-readable.
+   *
+   * @throws IOException if the file or the password is unacceptable
+   */
+  public static PasswordAuth read(Path file, Clock clock) throws IOException {
+    if (!Files.isReadable(file)) {
+      throw new IOException("the password file " + file + " does not exist or cannot be read");
+    }
+    if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+      throw new IOException(
+          "all users of this machine can read the password file "
+              + file
+              + ": run 'chmod 600' on it");
+    }
+    if (Files.size(file) > LENGTH_MAX) {
+      throw new IOException(
+          "the password file " + file + " is too large: it must contain a single line");
+    }
+    String password = TextFiles.read(file, LENGTH_MAX).strip();
+    if (password.length() < LENGTH_MIN) {
+      throw new IOException(
+          "the password in " + file + " is too short: use " + LENGTH_MIN + " characters or more");
+    }
+    return new PasswordAuth(password, clock);
+  }
+
+  /**
+   * @param address the client address, for rate limiting
+   */
+  synchronized Outcome attempt(String password, String address) {
+    long now = clock.nanoTime();
+    FailedAttempts before = failures.getOrDefault(address, new FailedAttempts(0, now));
+    if (now - before.sinceNanos() > WRONG_PERIOD.toNanos()) {
+      before = new FailedAttempts(0, now);
+    }
+    if (before.count() >= WRONG_MAX) {
+      return Outcome.TOO_MANY;
+    }
+    if (MessageDigest.isEqual(digest, digest(password))) {
+      failures.remove(address);
+      return Outcome.RIGHT;
+    }
+    failures.put(address, new FailedAttempts(before.count() + 1, before.sinceNanos()));
+    return Outcome.WRONG;
+  }
+
+  private static byte[] digest(String password) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(password.getBytes(StandardCharsets.UTF_8));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
+    }
+  }
+}

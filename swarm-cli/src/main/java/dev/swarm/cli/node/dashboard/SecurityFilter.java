@@ -1,0 +1,98 @@
+package dev.swarm.cli.node.dashboard;
+
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.core.net.HostPort;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * The dashboard's first handler. Adds security headers such as Content-Security-Policy, and rejects
+ * DNS rebinding (an unknown Host header) and cross-site request forgery.
+ */
+final class SecurityFilter extends Handler.Wrapper {
+  /** Required on API requests. Other sites would need a CORS preflight, which is never granted. */
+  static final String CSRF_HEADER = "X-Swarm-Dashboard";
+
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "Content-Security-Policy",
+          "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src"
+              + " 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none';"
+              + " require-trusted-types-for 'script'; trusted-types 'none'",
+          "X-Content-Type-Options",
+          "nosniff",
+          "X-Frame-Options",
+          "DENY",
+          // With no-referrer, browsers would also hide the Origin of form posts.
+          "Referrer-Policy",
+          "same-origin",
+          "Cross-Origin-Opener-Policy",
+          "same-origin",
+          "Cross-Origin-Resource-Policy",
+          "same-origin",
+          "Cache-Control",
+          "no-store");
+
+  private final Predicate<String> ownNames;
+
+  /**
+   * @param ownNames tests whether a host name, without a port, belongs to this server
+   */
+  SecurityFilter(Predicate<String> ownNames, Handler next) {
+    super(next);
+    this.ownNames = ownNames;
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    HEADERS.forEach((name, value) -> response.getHeaders().put(name, value));
+    HttpFields headers = request.getHeaders();
+    String host = String.valueOf(headers.get(HttpHeader.HOST));
+    if (!ownNames.test(name(host))) {
+      ErrorReply.send(
+          response,
+          new ApiRejection(
+              421,
+              "this dashboard is not served under the host name "
+                  + host
+                  + ": use the dashboard's configured address"),
+          callback);
+      return true;
+    }
+    if (isCrossSite(request, host)) {
+      ErrorReply.send(
+          response, new ApiRejection(403, "cross-site requests are not allowed"), callback);
+      return true;
+    }
+    return super.handle(request, response, callback);
+  }
+
+  private static String name(String host) {
+    try {
+      return HostPort.parse(host, 0).host();
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
+  }
+
+  /** Returns whether to reject a request as cross-site. Other sites may only link to pages. */
+  private static boolean isCrossSite(Request request, String host) {
+    HttpFields headers = request.getHeaders();
+    String path = Request.getPathInContext(request);
+    String origin = headers.get(HttpHeader.ORIGIN);
+    boolean sameOrigin =
+        origin == null || origin.equals((request.isSecure() ? "https://" : "http://") + host);
+    if (path.startsWith(DashboardApiProxy.PREFIX)) {
+      return !sameOrigin || headers.get(CSRF_HEADER) == null;
+    }
+    return !HttpMethod.GET.is(request.getMethod()) && (!sameOrigin || origin == null);
+  }
+}

@@ -1,0 +1,227 @@
+package dev.swarm.cli.node.engineapi.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Message;
+import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Fields;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An HTTP request and its response, as seen by an Engine API route. Not thread-safe; calls block.
+ */
+public final class ApiExchange {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);
+
+  private final Request request;
+  private final Response response;
+  private final Map<String, String> variables;
+  private final int apiMinor;
+  private final Fields query;
+  private Optional<byte[]> read = Optional.empty();
+  private boolean proxied;
+
+  ApiExchange(Request request, Response response, Map<String, String> variables, int apiMinor) {
+    this.request = request;
+    this.response = response;
+    this.variables = variables;
+    this.apiMinor = apiMinor;
+    this.query = query(request);
+  }
+
+  private static Fields query(Request request) {
+    try {
+      return Request.extractQueryParameters(request);
+    } catch (RuntimeException e) {
+      throw ApiRejection.badRequest("the query string is not valid: " + e.getMessage());
+    }
+  }
+
+  public Request request() {
+    return request;
+  }
+
+  /** Returns the path as the client sent it, including the version prefix and query. */
+  public String target() {
+    return request.getHttpURI().getPathQuery();
+  }
+
+  /**
+   * Marks the request to be proxied to the engine, with its body even if that was read. The route
+   * must then return.
+   */
+  public void proxyToEngine() {
+    proxied = true;
+    read.ifPresent(body -> request.setAttribute(ProxiedRequestEncoder.BODY, body));
+  }
+
+  /** Marks the request to be proxied to the engine with a different path, query and body. */
+  public void proxyToEngine(String target, JsonNode body) throws IOException {
+    proxied = true;
+    request.setAttribute(ProxiedRequestEncoder.TARGET, target);
+    request.setAttribute(ProxiedRequestEncoder.BODY, HttpBodies.write(body));
+  }
+
+  boolean proxied() {
+    return proxied;
+  }
+
+  public int apiMinor() {
+    return apiMinor;
+  }
+
+  public String variable(String name) {
+    String value = variables.get(name);
+    if (value == null) {
+      throw new IllegalStateException(
+          "no {" + name + "} variable in the path pattern of this API route");
+    }
+    return value;
+  }
+
+  public Optional<String> parameter(String name) {
+    return Optional.ofNullable(query.getValue(name)).filter(value -> !value.isEmpty());
+  }
+
+  /**
+   * Parses a boolean query parameter as Docker does: any value except empty, 0, no, false and none
+   * is true.
+   */
+  public boolean flag(String name) {
+    return switch (parameter(name).orElse("").strip().toLowerCase(Locale.ROOT)) {
+      case "", "0", "no", "false", "none" -> false;
+      default -> true;
+    };
+  }
+
+  /** Parses a boolean query parameter, and rejects anything but true, false, t, f, 1 and 0. */
+  public boolean strictFlag(String name) {
+    String value = parameter(name).orElse("false");
+    return switch (value) {
+      case "1", "t", "T", "true", "TRUE", "True" -> true;
+      case "0", "f", "F", "false", "FALSE", "False" -> false;
+      default -> throw ApiRejection.badRequest("invalid value for " + name + ": " + value);
+    };
+  }
+
+  /** Returns the {@code version} parameter: the object version on which an update is based. */
+  public long objectVersion(String kind) {
+    String raw = parameter("version").orElse("");
+    try {
+      return Long.parseUnsignedLong(raw);
+    } catch (NumberFormatException e) {
+      throw ApiRejection.badRequest(
+          "invalid "
+              + kind
+              + " version '"
+              + raw
+              + "': the query parameter version must be the version of the "
+              + kind
+              + " that this update is based on");
+    }
+  }
+
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(request.getHeaders().get(name)).filter(value -> !value.isEmpty());
+  }
+
+  /**
+   * Reads the body of a request that may be proxied. Returns empty if it is not a JSON object, so
+   * that the engine reports the error.
+   */
+  public Optional<ObjectNode> bodyForProxying() throws IOException {
+    byte[] body = HttpBodies.bytes(request);
+    read = Optional.of(body);
+    try {
+      return HttpBodies.read(request, body) instanceof ObjectNode object
+          ? Optional.of(object)
+          : Optional.empty();
+    } catch (ApiRejection notJson) {
+      return Optional.empty();
+    }
+  }
+
+  /** Reads the body as JSON. An empty body yields an empty object. */
+  public JsonInput body() throws IOException {
+    byte[] body = HttpBodies.bytes(request);
+    read = Optional.of(body);
+    return JsonInput.body(HttpBodies.read(request, body), apiMinor);
+  }
+
+  /**
+   * Returns a non-JSON body as a stream, which the caller must close.
+   *
+   * @param bytesMax longer bodies are rejected
+   */
+  public InputStream bodyStream(long bytesMax) {
+    return HttpBodies.stream(request, bytesMax);
+  }
+
+  public JsonNode cachedBody() {
+    return HttpBodies.read(request, read.orElseThrow());
+  }
+
+  public <M extends Message> M body(JsonMapping jsonMapping, Class<M> type) throws IOException {
+    JsonInput in = body();
+    M message = jsonMapping.readAs(type, in);
+    logUnknownFields(in);
+    return message;
+  }
+
+  /** Logs the body's unknown JSON fields at debug level. As in Docker, they are not an error. */
+  public void logUnknownFields(JsonInput in) {
+    if (!in.unknownFields().isEmpty()) {
+      LOG.debug(
+          "API request {} {}: ignored unknown JSON fields {}",
+          request.getMethod(),
+          request.getHttpURI().getPath(),
+          in.unknownFields());
+    }
+  }
+
+  public void setHeader(String name, String value) {
+    response.getHeaders().put(name, value);
+  }
+
+  public void reply(int status, JsonNode body) throws IOException {
+    setHeader("Content-Type", "application/json");
+    reply(status, HttpBodies.write(body));
+  }
+
+  public void reply(int status) throws IOException {
+    reply(status, new byte[0]);
+  }
+
+  public void reply(int status, byte[] body) throws IOException {
+    response.setStatus(status);
+    if (status != HttpStatus.NO_CONTENT_204) {
+      response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
+    }
+    Content.Sink.write(response, true, ByteBuffer.wrap(body));
+  }
+
+  /**
+   * Sends the 200 status and headers immediately, and returns the body stream, which the caller
+   * must close.
+   */
+  public OutputStream stream(String contentType) throws IOException {
+    setHeader("Content-Type", contentType);
+    response.setStatus(200);
+    Content.Sink.write(response, false, ByteBuffer.allocate(0));
+    return Content.Sink.asOutputStream(response);
+  }
+}

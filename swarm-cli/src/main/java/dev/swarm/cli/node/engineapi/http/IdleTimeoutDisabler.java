@@ -1,0 +1,23 @@
+package dev.swarm.cli.node.engineapi.http;
+
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Disables a connection's idle timeout once it sends a request, because logs, events and terminals
+ * may be idle for days. Until then, the timeout stops idle or slow clients from using up the
+ * connection limit. With mutual TLS, only authenticated clients reach this handler.
+ */
+public final class IdleTimeoutDisabler extends Handler.Wrapper {
+  public IdleTimeoutDisabler(Handler next) {
+    super(next);
+  }
+
+  @Override
+  public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    request.getConnectionMetaData().getConnection().getEndPoint().setIdleTimeout(0);
+    return super.handle(request, response, callback);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.swarm.cli.node.engineapi.json;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.DiscreteGenericResource;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.GenericResource;
+import docker.swarmkit.v1.Meta;
+import docker.swarmkit.v1.NamedGenericResource;
+import docker.swarmkit.v1.Platform;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.Version;
+
+/** JSON mappings that several Engine API objects share, such as metadata, resources and ports. */
+final class CommonJsonMappings {
+  static final JsonMapping VERSION =
+      JsonMapping.of(Version.getDefaultInstance()).field("Index", "index").build();
+
+  static final JsonMapping META =
+      JsonMapping.of(Meta.getDefaultInstance())
+          .always("Version", "version", VERSION)
+          .always("CreatedAt", "created_at")
+          .always("UpdatedAt", "updated_at")
+          .build();
+
+  static final JsonMapping ANNOTATIONS =
+      JsonMapping.of(Annotations.getDefaultInstance())
+          .field("Name", "name")
+          .always("Labels", "labels")
+          .build();
+
+  static final JsonMapping DRIVER =
+      JsonMapping.of(Driver.getDefaultInstance())
+          .field("Name", "name")
+          .field("Options", "options")
+          .build();
+
+  static final JsonMapping PLATFORM =
+      JsonMapping.of(Platform.getDefaultInstance())
+          .field("Architecture", "architecture")
+          .field("OS", "os")
+          .build();
+
+  static final JsonMapping GENERIC_RESOURCE =
+      JsonMapping.of(GenericResource.getDefaultInstance())
+          .field(
+              "NamedResourceSpec",
+              "named_resource_spec",
+              JsonMapping.of(NamedGenericResource.getDefaultInstance())
+                  .field("Kind", "kind")
+                  .field("Value", "value")
+                  .build())
+          .field(
+              "DiscreteResourceSpec",
+              "discrete_resource_spec",
+              JsonMapping.of(DiscreteGenericResource.getDefaultInstance())
+                  .field("Kind", "kind")
+                  .field("Value", "value", JsonScalar.AMOUNT)
+                  .build())
+          .build();
+
+  static final JsonMapping RESOURCES =
+      JsonMapping.of(Resources.getDefaultInstance())
+          .field("NanoCPUs", "nano_cpus", JsonScalar.AMOUNT)
+          .field("MemoryBytes", "memory_bytes", JsonScalar.AMOUNT)
+          .field("GenericResources", "generic", GENERIC_RESOURCE)
+          .build();
+
+  static final JsonMapping PORT =
+      JsonMapping.of(PortConfig.getDefaultInstance())
+          .field("Name", "name")
+          .always("Protocol", "protocol")
+          .field("TargetPort", "target_port", JsonScalar.PORT)
+          .field("PublishedPort", "published_port", JsonScalar.PORT)
+          .always("PublishMode", "publish_mode")
+          .field("HostIP", "host_ip")
+          .check(CommonJsonMappings::targetByDefault)
+          .build();
+
+  private static void targetByDefault(JsonInput.Members in, Message.Builder port) {
+    FieldDescriptor target =
+        port.getDescriptorForType().findFieldByNumber(PortConfig.TARGET_PORT_FIELD_NUMBER);
+    FieldDescriptor published =
+        port.getDescriptorForType().findFieldByNumber(PortConfig.PUBLISHED_PORT_FIELD_NUMBER);
+    if ((Integer) port.getField(target) == 0) {
+      port.setField(target, port.getField(published));
+    }
+  }
+
+  private CommonJsonMappings() {}
+}

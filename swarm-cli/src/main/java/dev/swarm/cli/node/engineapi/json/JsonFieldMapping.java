@@ -1,0 +1,138 @@
+package dev.swarm.cli.node.engineapi.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.MapEntry;
+import com.google.protobuf.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Maps one JSON field to one protobuf field. A null field or list element counts as absent. */
+record JsonFieldMapping(String json, FieldDescriptor proto, JsonType type, EmptyValuePolicy absence)
+    implements JsonMapping.FieldRule {
+
+  /** How an absent or empty protobuf field is written to JSON. */
+  enum EmptyValuePolicy {
+    OMITTED,
+    WRITTEN,
+    NULL,
+    EMPTY_OBJECT,
+    NEVER_WRITTEN
+  }
+
+  @Override
+  public void read(JsonInput.Members in, Message.Builder into) {
+    Optional<JsonInput> found = in.get(json);
+    if (found.isEmpty()) {
+      return;
+    }
+    JsonInput value = found.get();
+    if (proto.isMapField()) {
+      readMap(value, into);
+    } else if (proto.isRepeated()) {
+      into.setField(
+          proto, value.elements().stream().filter(item -> !item.isNull()).map(type::read).toList());
+    } else if (type instanceof JsonMapping jsonMapping) {
+      rejectOneofConflict(value, into);
+      jsonMapping.merge(value, into.getFieldBuilder(proto));
+    } else {
+      readSingle(value, into);
+    }
+  }
+
+  private void readSingle(JsonInput value, Message.Builder into) {
+    Object read = type.read(value);
+    if (type.isEmpty(read)) {
+      into.clearField(proto);
+    } else {
+      rejectOneofConflict(value, into);
+      into.setField(proto, read);
+    }
+  }
+
+  private void readMap(JsonInput value, Message.Builder into) {
+    into.clearField(proto);
+    value.entries().forEach((key, item) -> into.addRepeatedField(proto, entry(into, key, item)));
+  }
+
+  private Message entry(Message.Builder into, String key, JsonInput item) {
+    Message.Builder entry = into.newBuilderForField(proto);
+    FieldDescriptor keyField = proto.getMessageType().findFieldByNumber(1);
+    FieldDescriptor valueField = proto.getMessageType().findFieldByNumber(2);
+    entry.setField(keyField, key);
+    entry.setField(valueField, item.isNull() ? "" : type.read(item));
+    return entry.build();
+  }
+
+  private void rejectOneofConflict(JsonInput value, Message.Builder into) {
+    var oneof = proto.getContainingOneof();
+    if (oneof != null && into.hasOneof(oneof)) {
+      FieldDescriptor first = into.getOneofFieldDescriptor(oneof);
+      if (first != null && !first.equals(proto)) {
+        throw value.bad("conflicts with another field that is also set; set only one of them");
+      }
+    }
+  }
+
+  @Override
+  public void write(Message from, ObjectNode out) {
+    if (absence == EmptyValuePolicy.NEVER_WRITTEN) {
+      return;
+    }
+    if (isAbsent(from)) {
+      writeEmpty(from, out);
+      return;
+    }
+    Object value = from.getField(proto);
+    if (!proto.isRepeated() && type.isEmpty(value)) {
+      writeEmpty(from, out);
+    } else {
+      out.set(json, written(value));
+    }
+  }
+
+  private boolean isAbsent(Message from) {
+    return proto.isRepeated()
+        ? from.getRepeatedFieldCount(proto) == 0
+        : JsonMapping.hasPresence(proto) && !from.hasField(proto);
+  }
+
+  private void writeEmpty(Message from, ObjectNode out) {
+    switch (absence) {
+      case OMITTED, NEVER_WRITTEN -> {}
+      case WRITTEN -> out.set(json, written(from.getField(proto)));
+      case NULL -> out.set(json, NullNode.getInstance());
+      case EMPTY_OBJECT -> out.set(json, JsonMapping.emptyObject());
+    }
+  }
+
+  private JsonNode written(Object value) {
+    if (proto.isMapField()) {
+      return writeMap((List<?>) value);
+    }
+    if (proto.isRepeated()) {
+      ArrayNode list = JsonNodeFactory.instance.arrayNode();
+      ((List<?>) value).forEach(item -> list.add(type.write(item)));
+      return list;
+    }
+    return type.write(value);
+  }
+
+  /** Writes a map with sorted keys, as Go does. */
+  private JsonNode writeMap(List<?> entries) {
+    Map<String, JsonNode> sorted = new TreeMap<>();
+    for (Object entry : entries) {
+      MapEntry<?, ?> pair = (MapEntry<?, ?>) entry;
+      sorted.put((String) pair.getKey(), type.write(pair.getValue()));
+    }
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    sorted.forEach(object::set);
+    return object;
+  }
+}

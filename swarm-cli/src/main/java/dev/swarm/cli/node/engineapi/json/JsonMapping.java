@@ -1,0 +1,286 @@
+package dev.swarm.cli.node.engineapi.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * A two-way mapping between a protobuf message and a JSON object. One list of fields drives both
+ * reading and writing, so the two cannot diverge. An unknown protobuf field name fails at class
+ * initialization.
+ */
+public final class JsonMapping implements JsonType {
+
+  /** One rule of a JSON mapping, which usually reads and writes a single field. */
+  public interface FieldRule {
+    void read(JsonInput.Members in, Message.Builder into);
+
+    void write(Message from, ObjectNode out);
+  }
+
+  private final Message prototype;
+  private final List<FieldRule> members;
+
+  private JsonMapping(Message prototype, List<FieldRule> members) {
+    this.prototype = prototype;
+    this.members = List.copyOf(members);
+  }
+
+  public static Builder of(Message prototype) {
+    return new Builder(prototype);
+  }
+
+  /**
+   * Returns this mapping with an output cache, for messages that are written repeatedly, such as
+   * task specs.
+   */
+  JsonMapping cached() {
+    return new JsonMapping(prototype, List.of(new JsonCache(this)));
+  }
+
+  /** Parses JSON into a new message. Missing fields keep their defaults. */
+  @Override
+  public Message read(JsonInput in) {
+    Message.Builder into = prototype.newBuilderForType();
+    merge(in, into);
+    return into.build();
+  }
+
+  public <M extends Message> M readAs(Class<M> type, JsonInput in) {
+    return type.cast(read(in));
+  }
+
+  /** Merges JSON into {@code into}. Fields that the JSON omits keep their values. */
+  public void merge(JsonInput in, Message.Builder into) {
+    JsonInput.Members object = in.members();
+    merge(object, into);
+    object.reportUnknown();
+  }
+
+  void merge(JsonInput.Members object, Message.Builder into) {
+    for (FieldRule fieldRule : members) {
+      fieldRule.read(object, into);
+    }
+  }
+
+  @Override
+  public ObjectNode write(Object message) {
+    ObjectNode out = JsonNodeFactory.instance.objectNode();
+    write((Message) message, out);
+    return out;
+  }
+
+  private void write(Message message, ObjectNode out) {
+    for (FieldRule fieldRule : members) {
+      fieldRule.write(message, out);
+    }
+  }
+
+  @Override
+  public boolean isEmpty(Object value) {
+    return false;
+  }
+
+  /** Builds a JSON mapping. Fields are written in the order in which they are added. */
+  public static final class Builder {
+    private final Message prototype;
+    private final Descriptor descriptor;
+    private final List<FieldRule> members = new ArrayList<>();
+
+    private Builder(Message prototype) {
+      this.prototype = prototype;
+      this.descriptor = prototype.getDescriptorForType();
+    }
+
+    /** Adds a field that is omitted when empty. */
+    public Builder field(String json, String proto) {
+      return add(json, proto, usual(proto), JsonFieldMapping.EmptyValuePolicy.OMITTED);
+    }
+
+    public Builder field(String json, String proto, JsonType type) {
+      return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.OMITTED);
+    }
+
+    /** Adds a field that is written even when empty. */
+    public Builder always(String json, String proto) {
+      return add(json, proto, usual(proto), JsonFieldMapping.EmptyValuePolicy.WRITTEN);
+    }
+
+    public Builder always(String json, String proto, JsonType type) {
+      return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.WRITTEN);
+    }
+
+    /** Adds a field that is written as null when absent. */
+    public Builder orNull(String json, String proto, JsonType type) {
+      return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.NULL);
+    }
+
+    /** Adds a field that is written as {@code {}} when absent. */
+    public Builder orEmpty(String json, String proto, JsonType type) {
+      return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.EMPTY_OBJECT);
+    }
+
+    public Builder required(String json, String proto) {
+      always(json, proto);
+      return check(
+          (in, into) -> {
+            if (in.get(json).filter(v -> !v.node().asText().isEmpty()).isEmpty()) {
+              throw in.bad(json, "must be set");
+            }
+          });
+    }
+
+    /** Adds an input-only field, such as a private key. */
+    public Builder secret(String json, String proto, JsonType type) {
+      members.add(
+          new JsonFieldMapping(
+              json, find(proto), type, JsonFieldMapping.EmptyValuePolicy.NEVER_WRITTEN));
+      return this;
+    }
+
+    /** Ignores the last added field in requests older than API version 1.{@code minor}. */
+    public Builder since(int minor) {
+      members.add(new MinApiVersionRule(minor, members.removeLast()));
+      return this;
+    }
+
+    /** Flattens a nested message's fields into this JSON object. */
+    public Builder inline(String proto, JsonMapping jsonMapping) {
+      members.add(new InlinedMessageRule(find(proto), jsonMapping));
+      return this;
+    }
+
+    /**
+     * Nests some of this message's fields in a JSON object. {@code shape} maps the same message
+     * type.
+     */
+    public Builder group(String json, JsonMapping jsonMapping) {
+      members.add(new NestedObjectRule(json, jsonMapping));
+      return this;
+    }
+
+    /** Adds a step that runs after the preceding fields are read. */
+    public Builder check(ReadStep readStep) {
+      members.add(readStep);
+      return this;
+    }
+
+    public Builder written(BiConsumer<Message, ObjectNode> writer) {
+      return member(new OutputOnlyRule(writer));
+    }
+
+    public Builder member(FieldRule fieldRule) {
+      members.add(fieldRule);
+      return this;
+    }
+
+    public Builder ignored(String... names) {
+      return check(
+          (in, into) -> {
+            for (String name : names) {
+              var _ = in.get(name);
+            }
+          });
+    }
+
+    public JsonMapping build() {
+      return new JsonMapping(prototype, members);
+    }
+
+    private Builder add(
+        String json,
+        String proto,
+        JsonType type,
+        JsonFieldMapping.EmptyValuePolicy emptyValuePolicy) {
+      members.add(new JsonFieldMapping(json, find(proto), type, emptyValuePolicy));
+      return this;
+    }
+
+    private JsonType usual(String proto) {
+      FieldDescriptor field = find(proto);
+      return field.isMapField() ? JsonScalar.STRING : JsonScalar.defaultFor(field);
+    }
+
+    private FieldDescriptor find(String proto) {
+      FieldDescriptor field = descriptor.findFieldByName(proto);
+      if (field == null) {
+        throw new IllegalArgumentException(descriptor.getFullName() + " has no field " + proto);
+      }
+      return field;
+    }
+  }
+
+  /** An input-only step of a JSON mapping, which validates fields or sets derived values. */
+  @FunctionalInterface
+  public interface ReadStep extends FieldRule {
+    @Override
+    void read(JsonInput.Members in, Message.Builder into);
+
+    @Override
+    default void write(Message from, ObjectNode out) {}
+  }
+
+  private record OutputOnlyRule(BiConsumer<Message, ObjectNode> writer) implements FieldRule {
+    @Override
+    public void read(JsonInput.Members in, Message.Builder into) {}
+
+    @Override
+    public void write(Message from, ObjectNode out) {
+      writer.accept(from, out);
+    }
+  }
+
+  private record InlinedMessageRule(FieldDescriptor field, JsonMapping shape) implements FieldRule {
+    @Override
+    public void read(JsonInput.Members in, Message.Builder into) {
+      shape.merge(in, into.getFieldBuilder(field));
+    }
+
+    @Override
+    public void write(Message from, ObjectNode out) {
+      shape.write((Message) from.getField(field), out);
+    }
+  }
+
+  private record NestedObjectRule(String json, JsonMapping shape) implements FieldRule {
+    @Override
+    public void read(JsonInput.Members in, Message.Builder into) {
+      in.get(json).ifPresent(child -> shape.merge(child, into));
+    }
+
+    @Override
+    public void write(Message from, ObjectNode out) {
+      out.set(json, shape.write(from));
+    }
+  }
+
+  private record MinApiVersionRule(int minor, FieldRule member) implements FieldRule {
+    @Override
+    public void read(JsonInput.Members in, Message.Builder into) {
+      if (in.parent().reading().apiMinor() >= minor) {
+        member.read(in, into);
+      }
+    }
+
+    @Override
+    public void write(Message from, ObjectNode out) {
+      member.write(from, out);
+    }
+  }
+
+  static boolean hasPresence(FieldDescriptor field) {
+    return !field.isRepeated()
+        && (field.getJavaType() == JavaType.MESSAGE || field.getContainingOneof() != null);
+  }
+
+  static JsonNode emptyObject() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+}

@@ -1,0 +1,44 @@
+package dev.swarm.cli.node.engineapi.json;
+
+import docker.swarmkit.v1.Config;
+import docker.swarmkit.v1.ConfigSpec;
+import docker.swarmkit.v1.Secret;
+import docker.swarmkit.v1.SecretSpec;
+
+/** JSON mappings for secrets and configs. Managers return secrets without their data. */
+public final class SecretAndConfigJsonMappings {
+  public static final JsonMapping SECRET_SPEC =
+      JsonMapping.of(SecretSpec.getDefaultInstance())
+          .inline("annotations", CommonJsonMappings.ANNOTATIONS)
+          .field("Data", "data")
+          .field("Driver", "driver", CommonJsonMappings.DRIVER)
+          .field("Templating", "templating", CommonJsonMappings.DRIVER)
+          .since(37)
+          .build();
+
+  public static final JsonMapping CONFIG_SPEC =
+      JsonMapping.of(ConfigSpec.getDefaultInstance())
+          .inline("annotations", CommonJsonMappings.ANNOTATIONS)
+          .field("Data", "data")
+          .field("Templating", "templating", CommonJsonMappings.DRIVER)
+          .since(37)
+          .build();
+
+  /** A secret; output only. */
+  public static final JsonMapping SECRET =
+      JsonMapping.of(Secret.getDefaultInstance())
+          .always("ID", "id")
+          .inline("meta", CommonJsonMappings.META)
+          .always("Spec", "spec", SECRET_SPEC)
+          .build();
+
+  /** A config; output only. */
+  public static final JsonMapping CONFIG =
+      JsonMapping.of(Config.getDefaultInstance())
+          .always("ID", "id")
+          .inline("meta", CommonJsonMappings.META)
+          .always("Spec", "spec", CONFIG_SPEC)
+          .build();
+
+  private SecretAndConfigJsonMappings() {}
+}

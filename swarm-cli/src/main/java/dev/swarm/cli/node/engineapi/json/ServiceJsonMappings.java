@@ -1,0 +1,173 @@
+package dev.swarm.cli.node.engineapi.json;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Message;
+import dev.swarm.core.spec.Defaults;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.EndpointSpec;
+import docker.swarmkit.v1.GlobalJob;
+import docker.swarmkit.v1.GlobalService;
+import docker.swarmkit.v1.JobStatus;
+import docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus;
+import docker.swarmkit.v1.ReplicatedJob;
+import docker.swarmkit.v1.ReplicatedService;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateConfig;
+import docker.swarmkit.v1.UpdateStatus;
+
+/** JSON mappings for services and their specs in the Engine API. */
+public final class ServiceJsonMappings {
+  private static final JsonMapping REPLICATED =
+      JsonMapping.of(ReplicatedService.getDefaultInstance())
+          .check((in, into) -> ((ReplicatedService.Builder) into).setReplicas(Defaults.REPLICAS))
+          .always("Replicas", "replicas")
+          .build();
+
+  private static final JsonMapping REPLICATED_JOB =
+      JsonMapping.of(ReplicatedJob.getDefaultInstance())
+          .check((in, into) -> ((ReplicatedJob.Builder) into).setMaxConcurrent(1))
+          .always("MaxConcurrent", "max_concurrent")
+          .check(
+              (in, into) -> {
+                var job = (ReplicatedJob.Builder) into;
+                job.setTotalCompletions(job.getMaxConcurrent());
+              })
+          .always("TotalCompletions", "total_completions")
+          .build();
+
+  private static final JsonMapping MODE =
+      JsonMapping.of(ServiceSpec.getDefaultInstance())
+          .field("Replicated", "replicated", REPLICATED)
+          .field("Global", "global", JsonMapping.of(GlobalService.getDefaultInstance()).build())
+          .field("ReplicatedJob", "replicated_job", REPLICATED_JOB)
+          .since(41)
+          .field("GlobalJob", "global_job", JsonMapping.of(GlobalJob.getDefaultInstance()).build())
+          .since(41)
+          .build();
+
+  private static final JsonMapping UPDATE_CONFIG =
+      JsonMapping.of(UpdateConfig.getDefaultInstance())
+          .always("Parallelism", "parallelism")
+          .field("Delay", "delay")
+          .always("FailureAction", "failure_action")
+          .field("Monitor", "monitor")
+          .always("MaxFailureRatio", "max_failure_ratio")
+          .always("Order", "order")
+          .build();
+
+  private static final JsonMapping ENDPOINT_SPEC =
+      JsonMapping.of(EndpointSpec.getDefaultInstance())
+          .always("Mode", "mode")
+          .field("Ports", "ports", CommonJsonMappings.PORT)
+          .build();
+
+  public static final JsonMapping SERVICE_SPEC =
+      JsonMapping.of(ServiceSpec.getDefaultInstance())
+          .inline("annotations", CommonJsonMappings.ANNOTATIONS)
+          .always("TaskTemplate", "task", TaskJsonMappings.TASK_SPEC)
+          .check(
+              (in, into) -> {
+                if (!((ServiceSpec.Builder) into).hasTask()) {
+                  throw in.bad("TaskTemplate", "must be set");
+                }
+              })
+          .group("Mode", MODE)
+          .check(ServiceJsonMappings::oneReplicaByDefault)
+          .field("UpdateConfig", "update", UPDATE_CONFIG)
+          .field("RollbackConfig", "rollback", UPDATE_CONFIG)
+          .member(new LegacyNetworks())
+          .field("EndpointSpec", "endpoint", ENDPOINT_SPEC)
+          .build();
+
+  private static final JsonMapping ENDPOINT =
+      JsonMapping.of(Endpoint.getDefaultInstance())
+          .orEmpty("Spec", "spec", ENDPOINT_SPEC)
+          .field("Ports", "ports", CommonJsonMappings.PORT)
+          .field(
+              "VirtualIPs",
+              "virtual_ips",
+              JsonMapping.of(Endpoint.VirtualIP.getDefaultInstance())
+                  .field("NetworkID", "network_id")
+                  .field("Addr", "addr")
+                  .build())
+          .build();
+
+  private static final JsonMapping UPDATE_STATUS =
+      JsonMapping.of(UpdateStatus.getDefaultInstance())
+          .field(
+              "State", "state", EnumNames.withUnderscores(UpdateStatus.UpdateState.getDescriptor()))
+          .field("StartedAt", "started_at")
+          .field("CompletedAt", "completed_at")
+          .field("Message", "message")
+          .build();
+
+  private static final JsonMapping JOB_STATUS =
+      JsonMapping.of(JobStatus.getDefaultInstance())
+          .always("JobIteration", "job_iteration", CommonJsonMappings.VERSION)
+          .always("LastExecution", "last_execution")
+          .build();
+
+  /** A service; output only. */
+  public static final JsonMapping SERVICE =
+      JsonMapping.of(Service.getDefaultInstance())
+          .always("ID", "id")
+          .inline("meta", CommonJsonMappings.META)
+          .always("Spec", "spec", SERVICE_SPEC)
+          .field("PreviousSpec", "previous_spec", SERVICE_SPEC)
+          .orEmpty("Endpoint", "endpoint", ENDPOINT)
+          .field("UpdateStatus", "update_status", UPDATE_STATUS)
+          .field("JobStatus", "job_status", JOB_STATUS)
+          .build()
+          .cached();
+
+  /** Counts of tasks, for lists with {@code status=true}. */
+  public static final JsonMapping SERVICE_STATUS =
+      JsonMapping.of(ServiceStatus.getDefaultInstance())
+          .always("RunningTasks", "running_tasks")
+          .always("DesiredTasks", "desired_tasks")
+          .always("CompletedTasks", "completed_tasks")
+          .build();
+
+  private ServiceJsonMappings() {}
+
+  private static void oneReplicaByDefault(JsonInput.Members in, Message.Builder into) {
+    var spec = (ServiceSpec.Builder) into;
+    if (spec.getModeCase() == ServiceSpec.ModeCase.MODE_NOT_SET) {
+      spec.setReplicated(ReplicatedService.newBuilder().setReplicas(Defaults.REPLICAS));
+    }
+  }
+
+  /**
+   * Maps the deprecated top-level {@code Networks} field (before API 1.44, and in old services)
+   * into the task template.
+   */
+  private static final class LegacyNetworks implements JsonMapping.FieldRule {
+    @Override
+    public void read(JsonInput.Members in, Message.Builder into) {
+      TaskSpec.Builder task = ((ServiceSpec.Builder) into).getTaskBuilder();
+      var networks = in.get("Networks");
+      if (in.parent().reading().apiMinor() < 44 && task.getNetworksCount() == 0) {
+        networks.ifPresent(
+            list ->
+                task.setField(
+                    task.getDescriptorForType().findFieldByName("networks"),
+                    list.elements().stream()
+                        .filter(network -> !network.isNull())
+                        .map(TaskJsonMappings.NETWORK_TARGET::read)
+                        .toList()));
+      }
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public void write(Message from, ObjectNode out) {
+      var spec = (ServiceSpec) from;
+      if (spec.getTask().getNetworksCount() == 0 && spec.getNetworksCount() > 0) {
+        var networks = out.withObject("/TaskTemplate").putArray("Networks");
+        spec.getNetworksList().forEach(n -> networks.add(TaskJsonMappings.NETWORK_TARGET.write(n)));
+      }
+    }
+  }
+}

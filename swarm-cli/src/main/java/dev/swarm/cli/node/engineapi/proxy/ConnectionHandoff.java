@@ -1,0 +1,167 @@
+package dev.swarm.cli.node.engineapi.proxy;
+
+import java.nio.ByteBuffer;
+import org.eclipse.jetty.util.BufferUtil;
+
+/**
+ * Decides whether the daemon or the container engine owns a client's connection after a proxied
+ * request. The engine keeps it after a protocol upgrade or a response without a defined end. The
+ * decision is final, and further client input is held until it is made. Thread-safe.
+ */
+final class ConnectionHandoff {
+  /** Callbacks that hand a client's connection to its next owner, the daemon or the engine. */
+  interface Listener {
+    /**
+     * Called when the request and response are complete, and again if the client then disconnects.
+     */
+    void exchangeEnds(boolean clientHasEnded);
+
+    /** Hands the start of the client's next request to the daemon. Called at most once. */
+    void toDaemon(ByteBuffer first);
+
+    /** Hands the client's input after its request to the engine. Called at most once. */
+    void toEngine(ByteBuffer first);
+  }
+
+  private enum Owner {
+    OPEN,
+    OURS,
+    ENGINES
+  }
+
+  private final boolean inputMayComeFirst;
+  private final Listener listener;
+  private Owner owner = Owner.OPEN;
+  private boolean requestEnds;
+  private boolean requestOver;
+  private boolean replyOver;
+  private boolean engineResponded;
+  private boolean clientEnded;
+  private ByteBuffer waiting = BufferUtil.EMPTY_BUFFER;
+
+  /**
+   * @param inputMayComeFirst whether client bytes that arrive before any response belong to the
+   *     engine
+   */
+  ConnectionHandoff(boolean inputMayComeFirst, Listener listener) {
+    this.inputMayComeFirst = inputMayComeFirst;
+    this.listener = listener;
+  }
+
+  synchronized boolean isOwnedByDaemon() {
+    return owner == Owner.OURS;
+  }
+
+  synchronized void onEngineOutput() {
+    engineResponded = true;
+  }
+
+  /**
+   * Gives the connection to the engine permanently. Returns false if the daemon already owns it.
+   */
+  boolean tryAssignToEngine() {
+    synchronized (this) {
+      if (owner == Owner.OURS) {
+        return false;
+      }
+      owner = Owner.ENGINES;
+    }
+    flushPendingInput();
+    return true;
+  }
+
+  /**
+   * Handles the engine's end of output. Returns true if the engine keeps the connection, and false
+   * if the daemon owns it or will once the request's last write returns.
+   */
+  boolean onEngineEof() {
+    synchronized (this) {
+      if (owner == Owner.OPEN && replyOver && requestEnds) {
+        return false;
+      }
+    }
+    return tryAssignToEngine();
+  }
+
+  /** Records that the request's last bytes are about to be sent to the engine. */
+  synchronized void requestEnds() {
+    requestEnds = true;
+  }
+
+  /** Records that the whole request was sent, or that the engine has stopped reading. */
+  void onRequestSent() {
+    synchronized (this) {
+      requestOver = true;
+    }
+    endIfBothAreOver();
+  }
+
+  /**
+   * Records that the whole response was delivered. Returns true if the daemon now owns the
+   * connection.
+   */
+  boolean onResponseDelivered() {
+    synchronized (this) {
+      replyOver = true;
+    }
+    endIfBothAreOver();
+    return isOwnedByDaemon();
+  }
+
+  private void endIfBothAreOver() {
+    boolean ended;
+    synchronized (this) {
+      if (owner != Owner.OPEN || !requestOver || !replyOver) {
+        return;
+      }
+      owner = Owner.OURS;
+      ended = clientEnded;
+    }
+    listener.exchangeEnds(ended);
+    flushPendingInput();
+  }
+
+  /** Handles client input after the request. The caller must not reuse {@code bytes}. */
+  void clientSent(ByteBuffer bytes) {
+    synchronized (this) {
+      waiting = bytes;
+      if (owner == Owner.OPEN && inputMayComeFirst && !engineResponded) {
+        owner = Owner.ENGINES;
+      }
+    }
+    flushPendingInput();
+  }
+
+  /**
+   * Handles the client's end of input after the request. Returns true if it must be propagated to
+   * the engine.
+   */
+  boolean onClientEof() {
+    synchronized (this) {
+      clientEnded = true;
+      if (owner != Owner.OURS) {
+        return true;
+      }
+    }
+    listener.exchangeEnds(true);
+    return false;
+  }
+
+  private void flushPendingInput() {
+    ByteBuffer first;
+    Owner now;
+    synchronized (this) {
+      now = owner;
+      if (now == Owner.OPEN || !waiting.hasRemaining()) {
+        return;
+      }
+      first = waiting;
+      waiting = BufferUtil.EMPTY_BUFFER;
+    }
+    if (now == Owner.OURS) {
+      listener.toDaemon(first);
+    } else {
+      listener.toEngine(first);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.swarm.cli.node.engineapi.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import java.util.Map;
+
+/**
+ * The container engine's supported API versions, and its version and ping responses.
+ *
+ * @param apiMinorMin the engine's oldest minor API version
+ * @param apiMinorMax the engine's newest minor API version
+ * @param version the response to {@code GET /version}
+ * @param ping the response headers of {@code GET /_ping}, with lower-case names
+ */
+public record EngineVersionInfo(
+    int apiMinorMin, int apiMinorMax, JsonNode version, Map<String, String> ping) {
+  public EngineVersionInfo {
+    ping = Map.copyOf(ping);
+  }
+
+  /** Parses the engine's responses. A missing API version defaults to the daemon's own limit. */
+  static EngineVersionInfo of(JsonNode version, Map<String, String> ping) {
+    return new EngineVersionInfo(
+        minor(version.path("MinAPIVersion").asText(), ServerIdentity.API_MINOR_MIN),
+        minor(version.path("ApiVersion").asText(), ServerIdentity.API_MINOR_MAX),
+        version,
+        ping);
+  }
+
+  private static int minor(String version, int otherwise) {
+    try {
+      return version.startsWith("1.") ? Integer.parseInt(version.substring(2)) : otherwise;
+    } catch (NumberFormatException e) {
+      return otherwise;
+    }
+  }
+
+  /**
+   * Returns the API versions to advertise. The newest is the engine's, so that clients can use all
+   * engine features. Swarm routes treat versions that the daemon does not know as its newest.
+   */
+  ServerIdentity limit(ServerIdentity own) {
+    return own.withApi(
+        Math.min(Math.max(own.apiMinorMin(), apiMinorMin), apiMinorMax), apiMinorMax);
+  }
+}

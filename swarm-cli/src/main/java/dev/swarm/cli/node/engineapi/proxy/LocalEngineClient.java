@@ -1,0 +1,59 @@
+package dev.swarm.cli.node.engineapi.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ProxiedRequestEncoder;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Server;
+
+/**
+ * A client for the local container engine, which serves all non-swarm API requests. Thread-safe;
+ * calls block.
+ */
+public interface LocalEngineClient {
+  /** Called once, when the server has its connectors but has not started. */
+  void startWith(Server server);
+
+  /**
+   * Returns the engine's last reported version information, or empty if it has never answered.
+   * Blocks for seconds at most.
+   */
+  Optional<EngineVersionInfo> facts();
+
+  /**
+   * Sends a GET to the engine and returns the JSON response.
+   *
+   * @param target the encoded path and query, including any version prefix
+   * @throws ApiRejection the engine's error, or 503 if the connection fails
+   */
+  JsonNode get(String target);
+
+  JsonNode post(String target);
+
+  /** Like {@link #get}, but sends a POST. An empty response yields a missing node. */
+  JsonNode post(String target, JsonNode body);
+
+  /**
+   * Sends a GET and returns the response as a stream, which may never end.
+   *
+   * @throws ApiRejection the engine's error
+   * @throws IOException if the connection fails, with a message for the user
+   */
+  StreamingResponse stream(String target) throws IOException;
+
+  /**
+   * Returns the handler that proxies requests to the engine, and may take over the connection. Each
+   * request keeps its version prefix, and its body is unread unless it is in {@link
+   * ProxiedRequestEncoder#BODY}.
+   */
+  Handler passThrough();
+
+  /** A streamed response body from the engine. Closing it, from any thread, aborts the request. */
+  interface StreamingResponse extends Closeable {
+    InputStream body();
+  }
+}

@@ -1,0 +1,168 @@
+package dev.swarm.cli.node.engineapi.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.core.port.Clock;
+import dev.swarm.worker.engine.docker.ApiException;
+import dev.swarm.worker.engine.docker.EngineApi;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.component.LifeCycle;
+
+/**
+ * A client for the local container engine's unix socket. It caches the engine's version
+ * information.
+ */
+public final class UnixSocketEngineClient implements LocalEngineClient {
+  private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(500);
+
+  /**
+   * Longer, because until the first answer the daemon may advertise versions that the engine lacks.
+   */
+  private static final Duration FIRST_QUERY_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration CACHE_TTL = Duration.ofSeconds(10);
+  private static final Duration FAILURE_CACHE_TTL = Duration.ofSeconds(1);
+
+  private record CachedVersionInfo(
+      Optional<EngineVersionInfo> facts, long askedNanos, Duration lasts) {
+    boolean isFresh(long nanos) {
+      return nanos - askedNanos < lasts.toNanos();
+    }
+  }
+
+  private final Path socket;
+  private final Clock clock;
+  private final EngineApi calls;
+  private final EngineApi firstQueryClient;
+  private final EngineApi refreshClient;
+  private final ReentrantLock refreshLock = new ReentrantLock();
+  private volatile CachedVersionInfo cached =
+      new CachedVersionInfo(Optional.empty(), 0, Duration.ZERO);
+
+  public UnixSocketEngineClient(Path socket, Clock clock) {
+    this.socket = socket;
+    this.clock = clock;
+    URI engine = URI.create("unix://" + socket);
+    calls = new EngineApi(engine);
+    firstQueryClient = new EngineApi(engine, FIRST_QUERY_TIMEOUT);
+    refreshClient = new EngineApi(engine, REFRESH_TIMEOUT);
+  }
+
+  @Override
+  public void startWith(Server server) {
+    Http2PassThrough.install(server, socket);
+    server.addEventListener(
+        new LifeCycle.Listener() {
+          @Override
+          public void lifeCycleStopped(LifeCycle stopped) {
+            calls.close();
+            firstQueryClient.close();
+            refreshClient.close();
+          }
+        });
+  }
+
+  @Override
+  public Optional<EngineVersionInfo> facts() {
+    CachedVersionInfo now = cached;
+    if (now.isFresh(clock.nanoTime())) {
+      return now.facts();
+    }
+    if (now.facts().isEmpty()) {
+      refreshLock.lock();
+    } else if (!refreshLock.tryLock()) {
+      return now.facts();
+    }
+    try {
+      if (!cached.isFresh(clock.nanoTime())) {
+        cached = renewed(cached.facts());
+      }
+      return cached.facts();
+    } finally {
+      refreshLock.unlock();
+    }
+  }
+
+  /**
+   * Queries the engine again, and keeps the old values if it does not answer, as during a restart.
+   */
+  private CachedVersionInfo renewed(Optional<EngineVersionInfo> old) {
+    Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? firstQueryClient : refreshClient);
+    return asked.isPresent()
+        ? new CachedVersionInfo(asked, clock.nanoTime(), CACHE_TTL)
+        : new CachedVersionInfo(old, clock.nanoTime(), FAILURE_CACHE_TTL);
+  }
+
+  private static Optional<EngineVersionInfo> ask(EngineApi engine) {
+    try {
+      return Optional.of(EngineVersionInfo.of(engine.get("/version"), engine.headers("/_ping")));
+    } catch (ApiException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public JsonNode get(String target) {
+    return answer(() -> calls.get(target));
+  }
+
+  @Override
+  public JsonNode post(String target) {
+    return answer(() -> calls.post(target));
+  }
+
+  @Override
+  public JsonNode post(String target, JsonNode body) {
+    return answer(() -> calls.post(target, body));
+  }
+
+  private <T> T answer(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (ApiException e) {
+      throw e.isUnanswered() ? engineUnreachable(e) : new ApiRejection(e.status(), e.text());
+    }
+  }
+
+  private ApiRejection engineUnreachable(ApiException e) {
+    return EngineProxyHandler.engineUnreachable(socket, new IOException(e.text(), e));
+  }
+
+  @Override
+  public StreamingResponse stream(String target) throws IOException {
+    try {
+      return new EngineResponseStream(calls.follow(target));
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw new IOException(engineUnreachable(e).message(), e);
+      }
+      throw new ApiRejection(e.status(), e.text());
+    }
+  }
+
+  private record EngineResponseStream(EngineApi.Followed reply) implements StreamingResponse {
+    @Override
+    public InputStream body() {
+      return reply.body();
+    }
+
+    @Override
+    public void close() throws IOException {
+      reply.close();
+    }
+  }
+
+  @Override
+  public Handler passThrough() {
+    return new EngineProxyHandler(socket);
+  }
+}

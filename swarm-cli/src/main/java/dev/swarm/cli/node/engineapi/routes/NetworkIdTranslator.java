@@ -1,0 +1,59 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Translates network ids between the engine and clients. The engine gives its local instance of a
+ * swarm network an id of its own; clients must see only the swarm's id.
+ */
+final class NetworkIdTranslator {
+  static final NetworkIdTranslator NONE = new NetworkIdTranslator(List.of());
+
+  private static final String FILTER = "network";
+
+  private final Map<String, String> swarmIds = new LinkedHashMap<>();
+
+  NetworkIdTranslator(List<JsonNode> instances) {
+    for (JsonNode local : instances) {
+      LocalNetworks.swarmId(local).ifPresent(id -> swarmIds.put(local.path("Id").asText(), id));
+    }
+  }
+
+  boolean isEmpty() {
+    return swarmIds.isEmpty();
+  }
+
+  /** Rewrites an inspected or listed container in place. */
+  void translate(JsonNode container) {
+    for (JsonNode endpoint : container.at("/NetworkSettings/Networks")) {
+      if (endpoint instanceof ObjectNode object) {
+        EndpointAliases.show(object);
+      }
+      String id = swarmIds.get(endpoint.path("NetworkID").asText());
+      if (id != null && endpoint instanceof ObjectNode object) {
+        object.put("NetworkID", id);
+      }
+    }
+  }
+
+  /** Adds the engine's id of each network that the {@code network} filter names by swarm id. */
+  QueryFilters forEngine(QueryFilters filters) {
+    if (!filters.has(FILTER)) {
+      return filters;
+    }
+    List<String> networks = new ArrayList<>(filters.get(FILTER));
+    swarmIds.forEach(
+        (engineId, swarmId) -> {
+          if (filters.get(FILTER).stream().anyMatch(text -> LocalNetworks.isId(text, swarmId))) {
+            networks.add(engineId);
+          }
+        });
+    return filters.with(FILTER, networks);
+  }
+}

@@ -1,0 +1,95 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.core.port.Clock;
+import docker.swarmkit.v1.GetNodeRequest;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeStatus;
+import docker.swarmkit.v1.RaftMemberStatus.Reachability;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Waits for a node's promotion or demotion to take effect, so that the API does not report success
+ * early.
+ */
+final class RoleChangeWaiter {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final SwarmClient swarm;
+  private final Clock clock;
+
+  RoleChangeWaiter(SwarmClient swarm, Clock clock) {
+    this.swarm = swarm;
+    this.clock = clock;
+  }
+
+  /**
+   * Waits until the node has the role. Returns early if the node is not ready, is removed, gets
+   * another desired role, or is this node and was demoted.
+   *
+   * @param before the node before the update
+   * @throws ApiRejection on timeout; the role change continues in the background
+   */
+  void await(Node before, NodeRole wished) {
+    if (hasRole(before, wished) || before.getStatus().getState() != NodeStatus.State.READY) {
+      return;
+    }
+    long startNanos = clock.nanoTime();
+    while (clock.nanoTime() - startNanos < TIMEOUT.toNanos()) {
+      if (isOver(before.getId(), wished)) {
+        return;
+      }
+      try {
+        Thread.sleep(POLL_INTERVAL);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+    throw ApiRejection.unavailable(
+        wished == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
+  }
+
+  private boolean isOver(String id, NodeRole wished) {
+    try {
+      Node now =
+          swarm.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode();
+      return now.getSpec().getDesiredRole() != wished || hasRole(now, wished);
+    } catch (ApiRejection e) {
+      return wished == NodeRole.WORKER; // this node itself was demoted
+    } catch (StatusRuntimeException e) {
+      // The role is unknown during an election.
+      return e.getStatus().getCode() == Status.Code.NOT_FOUND;
+    }
+  }
+
+  private static boolean hasRole(Node node, NodeRole role) {
+    Optional<Reachability> votes =
+        node.hasManagerStatus()
+            ? Optional.of(node.getManagerStatus().getReachability())
+            : Optional.empty();
+    return node.getRole() == role
+        && (role == NodeRole.MANAGER
+            ? votes.equals(Optional.of(Reachability.REACHABLE))
+            : votes.isEmpty());
+  }
+
+  private static String notYetManager(Node node) {
+    String name = node.getDescription().getHostname();
+    return ("node %s is not a manager yet, %d s after the promotion request: check \"docker info\""
+            + " and the daemon log on that node (is its advertised address free and reachable"
+            + " from the managers?). The node keeps trying to become a manager until you demote"
+            + " it.")
+        .formatted(name, TIMEOUT.toSeconds());
+  }
+
+  private static String notYetWorker(Node node) {
+    return "node %s is still a manager, %d s after the demotion request: the managers keep retrying the demotion"
+        .formatted(node.getDescription().getHostname(), TIMEOUT.toSeconds());
+  }
+}

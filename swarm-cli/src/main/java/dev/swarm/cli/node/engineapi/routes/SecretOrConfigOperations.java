@@ -1,0 +1,39 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.google.protobuf.Message;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
+import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import docker.swarmkit.v1.Version;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The operations that differ between secrets and configs, so that both can share one set of routes.
+ *
+ * @param <T> the protobuf type of a secret or config
+ * @param <S> its spec
+ */
+interface SecretOrConfigOperations<T extends Message, S extends Message> {
+  String noun();
+
+  Set<String> filters();
+
+  JsonMapping shape();
+
+  JsonMapping specShape();
+
+  Class<S> specType();
+
+  List<T> list(QueryFilters filters);
+
+  T find(String name);
+
+  String id(T object);
+
+  /** Returns the new object's id. */
+  String create(S spec);
+
+  void update(String id, Version version, S spec);
+
+  void remove(String id);
+}

@@ -1,0 +1,53 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.Message;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
+import docker.swarmkit.v1.Version;
+import java.io.IOException;
+
+/**
+ * Lists, inspects, creates, updates and removes objects under {@code /secrets} or {@code /configs}.
+ */
+final class SecretOrConfigRoutes<T extends Message, S extends Message> {
+  private final SecretOrConfigOperations<T, S> payloads;
+
+  SecretOrConfigRoutes(SecretOrConfigOperations<T, S> payloads) {
+    this.payloads = payloads;
+  }
+
+  void list(ApiExchange apiExchange) throws IOException {
+    QueryFilters filters = QueryFilters.of(apiExchange, payloads.filters());
+    ArrayNode out = JsonNodeFactory.instance.arrayNode();
+    payloads.list(filters).forEach(object -> out.add(payloads.shape().write(object)));
+    apiExchange.reply(200, out);
+  }
+
+  void inspect(ApiExchange apiExchange) throws IOException {
+    apiExchange.reply(200, payloads.shape().write(found(apiExchange)));
+  }
+
+  void create(ApiExchange apiExchange) throws IOException {
+    String id = payloads.create(apiExchange.body(payloads.specShape(), payloads.specType()));
+    apiExchange.reply(201, JsonNodeFactory.instance.objectNode().put("ID", id));
+  }
+
+  void update(ApiExchange apiExchange) throws IOException {
+    S spec = apiExchange.body(payloads.specShape(), payloads.specType());
+    long version = apiExchange.objectVersion(payloads.noun());
+    payloads.update(
+        payloads.id(found(apiExchange)), Version.newBuilder().setIndex(version).build(), spec);
+    apiExchange.reply(200);
+  }
+
+  void remove(ApiExchange apiExchange) throws IOException {
+    payloads.remove(payloads.id(found(apiExchange)));
+    apiExchange.reply(204);
+  }
+
+  private T found(ApiExchange apiExchange) {
+    return payloads.find(apiExchange.variable("id"));
+  }
+}

@@ -1,0 +1,14 @@
+package dev.swarm.cli.node.log;
+
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** Redirects {@code java.util.logging}, which gRPC uses, to the daemon log. */
+public final class JavaLoggingBridge {
+  private JavaLoggingBridge() {}
+
+  /** Installs the redirection for the whole JVM. */
+  public static void bridge() {
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
+  }
+}

@@ -1,0 +1,148 @@
+package dev.swarm.cli.node.options;
+
+import dev.swarm.worker.engine.process.SystemPrograms;
+import dev.swarm.worker.engine.process.TaskUser;
+import dev.swarm.worker.engine.process.TaskUsers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The settings of the process runtime, which runs tasks as plain processes. They are validated when
+ * the daemon starts, so that errors appear before any task runs.
+ *
+ * @param users the users that tasks run as
+ * @param programs the system commands that start tasks
+ */
+public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
+
+  /** The lines of the files in {@code /etc} that assign a host's user and group IDs. */
+  record Accounts(
+      List<String> passwd, List<String> group, List<String> subuid, List<String> subgid) {
+    private static Accounts ofThisHost() throws IOException {
+      return new Accounts(lines("passwd"), lines("group"), lines("subuid"), lines("subgid"));
+    }
+
+    private static List<String> lines(String name) throws IOException {
+      Path file = Path.of("/etc", name);
+      return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
+    }
+  }
+
+  /**
+   * @param user the value of {@code --process-user}, or an empty string
+   * @param range the value of {@code --process-users}, or an empty string
+   * @throws IOException if this host cannot run the process runtime
+   * @throws IllegalArgumentException if the flags are invalid
+   */
+  static ProcessRuntimeOptions of(String user, String range) throws IOException {
+    if (!Files.isDirectory(Path.of("/proc/self"))) {
+      throw new IOException("--runtime process requires Linux with /proc mounted");
+    }
+    boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    return new ProcessRuntimeOptions(
+        users(user, range, root, Accounts.ofThisHost()), SystemPrograms.find());
+  }
+
+  static TaskUsers users(String user, String range, boolean root, Accounts accounts) {
+    if (!user.isEmpty() && !range.isEmpty()) {
+      throw new IllegalArgumentException(
+          "specify either --process-users (one user per task) or --process-user (one user for all"
+              + " tasks), not both");
+    }
+    if (root && user.isEmpty() && range.isEmpty()) {
+      throw new IllegalArgumentException(
+          "--runtime process: a daemon that runs as root must run tasks as another user; add"
+              + " --process-users FIRST-LAST (one user per task, like 200000-265535) or"
+              + " --process-user NAME (one user for all tasks)");
+    }
+    if (!root && !(user.isEmpty() && range.isEmpty())) {
+      throw new IllegalArgumentException(
+          "--process-user and --process-users require a daemon that runs as root; this daemon runs"
+              + " tasks as its own user");
+    }
+    if (!user.isEmpty()) {
+      return shared(user, accounts.passwd());
+    }
+    return range.isEmpty() ? new TaskUsers.Own() : range(range, accounts);
+  }
+
+  private static TaskUsers shared(String user, List<String> passwd) {
+    for (String line : passwd) {
+      String[] fields = line.split(":", -1);
+      if (fields.length > 3 && fields[0].equals(user)) {
+        return new TaskUsers.Shared(user, user(user, fields[2], fields[3]));
+      }
+    }
+    throw new IllegalArgumentException(
+        "--process-user: there is no user " + user + " on this machine");
+  }
+
+  private static TaskUser user(String name, String uid, String gid) {
+    try {
+      return new TaskUser(Integer.parseInt(uid), Integer.parseInt(gid));
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(
+          "--process-user: the user " + name + " has an invalid UID or GID", e);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--process-user: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Parses an ID range and rejects overlaps with existing users and groups, which would share their
+   * permissions with a task.
+   */
+  private static TaskUsers range(String text, Accounts accounts) {
+    TaskUsers.Range range;
+    try {
+      range = TaskUsers.Range.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--process-users: " + e.getMessage(), e);
+    }
+    rejectExistingIds(range, accounts.passwd(), "user");
+    rejectExistingIds(range, accounts.group(), "group");
+    rejectSubordinateIds(range, accounts.subuid(), "/etc/subuid", "users");
+    rejectSubordinateIds(range, accounts.subgid(), "/etc/subgid", "groups");
+    return range;
+  }
+
+  private static void rejectExistingIds(TaskUsers.Range range, List<String> lines, String what) {
+    for (String line : lines) {
+      String[] fields = line.split(":", -1);
+      if (fields.length > 2 && overlaps(range, fields[2], "1")) {
+        throw taken(range, fields[2] + " is already the ID of the " + what + " " + fields[0]);
+      }
+    }
+  }
+
+  private static void rejectSubordinateIds(
+      TaskUsers.Range range, List<String> lines, String file, String what) {
+    for (String line : lines) {
+      String[] fields = line.split(":", -1);
+      if (fields.length > 2 && overlaps(range, fields[1], fields[2])) {
+        throw taken(
+            range,
+            "%s already assigns %s %s starting at %s to %s"
+                .formatted(file, fields[2], what, fields[1], fields[0]));
+      }
+    }
+  }
+
+  private static IllegalArgumentException taken(TaskUsers.Range range, String why) {
+    return new IllegalArgumentException(
+        "--process-users %d-%d: %s".formatted(range.first(), range.last(), why));
+  }
+
+  private static boolean overlaps(TaskUsers.Range range, String first, String count) {
+    try {
+      long begin = Long.parseLong(first.strip());
+      long end = begin + Long.parseLong(count.strip());
+      return begin <= range.last() && end > range.first();
+    } catch (NumberFormatException e) {
+      return false;
+    }
+  }
+}

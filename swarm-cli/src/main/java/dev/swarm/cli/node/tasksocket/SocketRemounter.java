@@ -1,0 +1,144 @@
+package dev.swarm.cli.node.tasksocket;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.engine.docker.ApiException;
+import dev.swarm.worker.engine.docker.EngineApi;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remounts this daemon's API sockets in running containers, because each daemon start creates new
+ * socket files. Not thread-safe.
+ */
+public final class SocketRemounter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SocketRemounter.class);
+  private static final int NOT_FOUND = 404;
+
+  private final TaskSocket taskSocket;
+  private final boolean servesTasks;
+  private final List<Path> clientSockets;
+  private final ThreadFactory threads;
+  private final EngineApi engine;
+  private final Set<String> pending = new LinkedHashSet<>();
+  private boolean listed;
+
+  /**
+   * @param servesTasks if false, containers that mount the task socket get the engine's socket
+   * @param clientSockets the daemon's other sockets
+   * @param threads must create platform threads
+   */
+  public SocketRemounter(
+      TaskSocket taskSocket, boolean servesTasks, List<Path> clientSockets, ThreadFactory threads) {
+    this.taskSocket = taskSocket;
+    this.servesTasks = servesTasks;
+    this.clientSockets = List.copyOf(clientSockets);
+    this.threads = threads;
+    this.engine = new EngineApi(URI.create("unix://" + taskSocket.engine()));
+  }
+
+  /**
+   * Updates the task socket's permissions, and remounts sockets in the containers that existed at
+   * the first successful call. Call it periodically once the daemon listens; if the engine is down,
+   * the next call retries.
+   */
+  public void reconcile() {
+    try {
+      if (servesTasks) {
+        taskSocket.copyPermissions();
+      }
+      if (!listed) {
+        listContainers();
+        listed = true;
+      }
+      for (String id : List.copyOf(pending)) {
+        if (remount(id)) {
+          pending.remove(id);
+        }
+      }
+    } catch (IOException | ApiException e) {
+      LOG.debug(
+          "cannot check yet which containers need the Docker API socket remounted: {}",
+          Reason.of(e));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void listContainers() {
+    for (JsonNode container : engine.get("/containers/json?all=1")) {
+      if (container.path("Mounts").valueStream().anyMatch(mount -> socketOf(mount).isPresent())) {
+        pending.add(container.path("Id").asText());
+      }
+    }
+  }
+
+  /** Remounts a container's sockets. Returns false if the container must be checked again. */
+  private boolean remount(String id) throws InterruptedException {
+    JsonNode container;
+    try {
+      container = engine.get("/containers/" + id + "/json");
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw e;
+      }
+      return e.status() == NOT_FOUND;
+    }
+    long pid = container.at("/State/Pid").asLong();
+    if (pid <= 0) {
+      // A start that the previous daemon requested may already have mounted the old socket.
+      return !container.at("/State/Status").asText().equals("created");
+    }
+    for (JsonNode mount : container.path("Mounts")) {
+      Optional<Path> socket = socketOf(mount);
+      if (socket.isPresent()) {
+        remount(container.path("Name").asText(id).replaceFirst("^/", ""), pid, mount, socket.get());
+      }
+    }
+    return true;
+  }
+
+  private void remount(String container, long pid, JsonNode mount, Path socket)
+      throws InterruptedException {
+    String target = mount.path("Destination").asText();
+    boolean readOnly = !mount.path("RW").asBoolean();
+    try {
+      if (ContainerMounts.replaceDeletedSocket(pid, target, socket, readOnly, threads)) {
+        LOG.info(
+            "remounted the recreated Docker API socket {} at {} in container {}",
+            socket,
+            target,
+            container);
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot remount the Docker API socket at {} in container {}: {}; restart the container to"
+              + " restore its API access",
+          target,
+          container,
+          Reason.of(e));
+    }
+  }
+
+  /** The socket that a mount must refer to, if its source is one of this daemon's sockets. */
+  private Optional<Path> socketOf(JsonNode mount) {
+    String source = mount.path("Source").asText();
+    if (TaskSocket.isPath(source, taskSocket.path())) {
+      return Optional.of(servesTasks ? taskSocket.path() : taskSocket.engine());
+    }
+    return clientSockets.stream().filter(socket -> TaskSocket.isPath(source, socket)).findFirst();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

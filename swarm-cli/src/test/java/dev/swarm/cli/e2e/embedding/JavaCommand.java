@@ -1,0 +1,18 @@
+package dev.swarm.cli.e2e.embedding;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Builds the {@code java} command line for test programs that embed a Swarm node. */
+final class JavaCommand {
+  private JavaCommand() {}
+
+  static List<String> command(String classPath, String... mainClassAndArguments) {
+    List<String> words = new ArrayList<>();
+    words.add(System.getProperty("java.home") + "/bin/java");
+    words.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    words.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", classPath));
+    words.addAll(List.of(mainClassAndArguments));
+    return words;
+  }
+}

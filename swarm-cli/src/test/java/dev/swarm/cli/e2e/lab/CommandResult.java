@@ -1,0 +1,55 @@
+package dev.swarm.cli.e2e.lab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * The exit code, standard output and standard error of a finished command.
+ *
+ * @param command the command line, for failure messages
+ * @param code the exit code
+ */
+public record CommandResult(String command, int code, String out, String err) {
+
+  /** Asserts that the command succeeded and returns its standard output. */
+  public String ok() {
+    assertEquals(0, code, this::toString);
+    return out;
+  }
+
+  /** Like {@link #ok}, but strips surrounding white space. */
+  public String line() {
+    return ok().strip();
+  }
+
+  /** Like {@link #ok}, but parses the output as a table. */
+  public CliTable table() {
+    return CliTable.parse(ok());
+  }
+
+  /** Asserts exit code 1 and a one-line error message that contains all these words. */
+  public void assertRejected(String... words) {
+    assertEquals(1, code, this::toString);
+    assertEquals(1, err.strip().lines().count(), this::toString);
+    for (String word : words) {
+      assertTrue(err.contains(word), () -> "no \"" + word + "\" in " + this);
+    }
+  }
+
+  /** Asserts a usage error: Docker's exit code 125, and a message that contains all these words. */
+  public void assertUsageError(String... words) {
+    assertEquals(125, code, this::toString);
+    for (String word : words) {
+      assertTrue(err.contains(word), () -> "no \"" + word + "\" in " + this);
+    }
+  }
+
+  public boolean succeeded() {
+    return code == 0;
+  }
+
+  @Override
+  public String toString() {
+    return "$ " + command + "  (exit code " + code + ")\n" + out + err;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.swarm.cli.e2e.lab;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Controls the container engine (Docker or Podman) on one host, preloaded with a busybox image. */
+public final class ContainerEngineProcess {
+  /** The distribution's docker CLI, which has the same version as its engine. */
+  static final String CLIENT =
+      Files.isExecutable(Path.of("/usr/bin/docker")) ? "/usr/bin/docker" : "docker";
+
+  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+
+  private final Host host;
+  private final List<String> options = new ArrayList<>();
+  private EngineKind kind = EngineKind.STOCK;
+  private @Nullable Process process;
+
+  ContainerEngineProcess(Host host) {
+    this.host = host;
+  }
+
+  /** Returns the URL of the engine's socket. */
+  public String url() {
+    return "unix://" + host.disk().resolve("docker.sock");
+  }
+
+  /** Selects the kind of engine for later starts. */
+  public ContainerEngineProcess of(EngineKind next) {
+    kind = next;
+    return this;
+  }
+
+  /** Adds a dockerd option for later starts. */
+  public ContainerEngineProcess with(String option) {
+    options.add(option);
+    return this;
+  }
+
+  List<String> options() {
+    return options;
+  }
+
+  /** Stops the engine with SIGTERM and waits for it to exit. */
+  public void stop() {
+    end(ProcessHandle::destroy);
+  }
+
+  /** Kills only the engine, with SIGKILL. Its containers keep running. */
+  public void kill() {
+    end(ProcessHandle::destroyForcibly);
+  }
+
+  private void end(Consumer<ProcessHandle> how) {
+    Process running = process;
+    assertTrue(running != null, "the engine of " + host + " is not running");
+    running.children().forEach(how);
+    try {
+      running.waitFor();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Starts the engine on a host that was just powered on, and waits until it responds.
+   *
+   * @return the startup time
+   */
+  public Duration start() {
+    // A real host keeps this state under /run and loses it on power-off.
+    host.run("rm", "-rf", host.disk().resolve("run").toString()).ok();
+    Duration took = startAgain();
+    if (!quietly("image", "inspect", "busybox:latest").succeeded()) {
+      importImage();
+    }
+    return took;
+  }
+
+  /**
+   * Restarts the engine after it has exited, and waits until it responds.
+   *
+   * @return the startup time
+   */
+  public Duration startAgain() {
+    host.run("rm", "-f", host.disk().resolve("docker.pid").toString()).ok();
+    process = host.start(kind.command(host), Map.of(), host.log("engine"));
+    return Poller.await(
+        "the engine of " + host + " answers",
+        START_LIMIT,
+        () -> {
+          assertTrue(process != null && process.isAlive(), "it ended: see " + host.log("engine"));
+          return quietly("version").succeeded();
+        });
+  }
+
+  private void importImage() {
+    Path root = BusyboxImage.at(host.lab().directory());
+    Path tar = host.disk().resolve("image.tar");
+    ExternalCommands.run(List.of("tar", "-C", root.toString(), "-cf", tar.toString(), ".")).ok();
+    docker("import", "-c", "ENV PATH=/bin", tar.toString(), "busybox:latest").ok();
+  }
+
+  /** Runs the {@code docker} CLI against this engine. */
+  public CommandResult docker(String... arguments) {
+    CommandResult commandResult = quietly(arguments);
+    host.lab().journal().ran(commandResult);
+    return commandResult;
+  }
+
+  private CommandResult quietly(String... arguments) {
+    List<String> words = new ArrayList<>(List.of(CLIENT, "-H", url()));
+    words.addAll(List.of(arguments));
+    return ExternalCommands.run(words);
+  }
+
+  /** Returns the ID and start time of each running task container, sorted by ID. */
+  public List<String> tasks() {
+    List<String> ids =
+        quietly("ps", "-q", "--no-trunc", "--filter", "label=com.docker.swarm.task.id")
+            .ok()
+            .lines()
+            .sorted()
+            .toList();
+    List<String> tasks = new ArrayList<>();
+    for (String id : ids) {
+      tasks.add(id + " " + quietly("inspect", "--format", "{{.State.StartedAt}}", id).line());
+    }
+    return tasks;
+  }
+
+  /** Reads the engine's node certificate from disk. The engine must be in a swarm. */
+  public X509Certificate certificate() {
+    Path file = host.disk().resolve("engine/swarm/certificates/swarm-node.crt");
+    return certificate(file);
+  }
+
+  public static X509Certificate certificate(Path file) {
+    try (InputStream bytes = new ByteArrayInputStream(Files.readAllBytes(file))) {
+      return (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

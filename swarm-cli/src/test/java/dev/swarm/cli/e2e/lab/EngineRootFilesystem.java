@@ -1,0 +1,104 @@
+package dev.swarm.cli.e2e.lab;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+
+/**
+ * A Debian root filesystem with a container engine other than the installed one. It is built with
+ * mmdebstrap and cached in the build directory.
+ */
+enum EngineRootFilesystem {
+  /** The newest Docker Engine, from Debian unstable. */
+  DOCKER("sid", "docker.io,docker-cli"),
+  PODMAN("trixie", "podman,runc,aardvark-dns");
+
+  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final String TOOLS = ",iptables,nftables,iproute2,procps,conntrack";
+
+  /**
+   * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
+   * and /tmp. It uses pivot_root, because a process that enters a container would escape a chroot.
+   */
+  private static final String ENTER =
+      """
+      root=$1; shift
+      mount --bind "$root" "$root" && cd "$root" || exit 1
+      for dir in proc sys dev run tmp; do mount --rbind /$dir $dir || exit 1; done
+      mount --bind /etc/resolv.conf etc/resolv.conf || exit 1
+      pivot_root . mnt && cd / && umount -l /mnt && exec "$@"
+      """;
+
+  private final String suite;
+  private final String packages;
+
+  EngineRootFilesystem(String suite, String packages) {
+    this.suite = suite;
+    this.packages = packages;
+  }
+
+  /** Returns a command line that runs {@code command} in this root filesystem. */
+  List<String> inside(List<String> command) {
+    List<String> words =
+        new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));
+    words.addAll(List.of(ENTER, "root", path().toString()));
+    words.addAll(command);
+    return words;
+  }
+
+  /** Returns the root, building it if needed. A failed build skips the test, or fails it in CI. */
+  synchronized Path path() {
+    Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
+    Path roots = records.toAbsolutePath().resolveSibling("e2e-roots");
+    Path root = roots.resolve(name());
+    try {
+      Files.createDirectories(roots);
+      // Two JVMs run end-to-end tests concurrently.
+      try (FileChannel file = FileChannel.open(roots.resolve(name() + ".lock"), CREATE, WRITE);
+          FileLock _ = file.lock()) {
+        if (!Files.isDirectory(root)) {
+          make(roots, root);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return root;
+  }
+
+  private void make(Path roots, Path root) {
+    Path unfinished = roots.resolve(name() + ".unfinished");
+    ExternalCommands.run(List.of("rm", "-rf", unfinished.toString())).ok();
+    CommandResult made = ExternalCommands.run(program(unfinished), Map.of(), LIMIT);
+    if (!made.succeeded() && !Boolean.parseBoolean(System.getenv("CI"))) {
+      Assumptions.abort("no root for " + this + " can be made: " + made);
+    }
+    made.ok();
+    ExternalCommands.run(List.of("touch", unfinished.resolve("etc/resolv.conf").toString())).ok();
+    ExternalCommands.run(List.of("mv", unfinished.toString(), root.toString())).ok();
+  }
+
+  private List<String> program(Path root) {
+    return List.of(
+        "mmdebstrap",
+        "--quiet",
+        "--variant=minbase",
+        "--include=" + packages + TOOLS,
+        "--keyring=/usr/share/keyrings/debian-archive-keyring.gpg",
+        "--aptopt=Apt::Install-Recommends \"false\"",
+        "--aptopt=Acquire::Check-Valid-Until \"false\"",
+        suite,
+        root.toString());
+  }
+}

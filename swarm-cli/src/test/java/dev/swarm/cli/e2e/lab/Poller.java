@@ -1,0 +1,64 @@
+package dev.swarm.cli.e2e.lab;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/** Polls a condition until it holds or a timeout expires. A timeout reports the last failure. */
+public final class Poller {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private Poller() {}
+
+  /**
+   * Waits until {@code condition} returns true. An exception counts as false.
+   *
+   * @return the time waited
+   */
+  public static Duration await(String what, Duration limit, Callable<Boolean> condition) {
+    long start = System.nanoTime();
+    while (true) {
+      Throwable why = evaluate(condition);
+      Duration waited = Duration.ofNanos(System.nanoTime() - start);
+      if (why == null) {
+        return waited;
+      }
+      if (waited.compareTo(limit) > 0) {
+        throw new AssertionError(
+            "waited %d s for: %s (%.500s)".formatted(limit.toSeconds(), what, why.getMessage()),
+            why);
+      }
+      pause(POLL_INTERVAL);
+    }
+  }
+
+  /** Asserts repeatedly that {@code condition} holds, for the duration {@code time}. */
+  public static void assertStaysTrue(String what, Duration time, Callable<Boolean> condition) {
+    long start = System.nanoTime();
+    do {
+      Throwable why = evaluate(condition);
+      if (why != null) {
+        throw new AssertionError("no longer so: " + what, why);
+      }
+      pause(POLL_INTERVAL);
+    } while (System.nanoTime() - start < time.toNanos());
+  }
+
+  /** Evaluates the condition once. Returns null if it holds, and otherwise the failure. */
+  private static @Nullable Throwable evaluate(Callable<Boolean> condition) {
+    try {
+      return condition.call() ? null : new AssertionError("it does not hold");
+    } catch (AssertionError | Exception e) {
+      return e;
+    }
+  }
+
+  public static void pause(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted", e);
+    }
+  }
+}

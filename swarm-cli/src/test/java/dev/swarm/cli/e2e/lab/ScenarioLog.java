@@ -1,0 +1,135 @@
+package dev.swarm.cli.e2e.lab;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * The log of one end-to-end test. Writes steps, measurements, commands and their output to a file
+ * under {@code target/e2e}. Steps and measurements also go to the console.
+ */
+public final class ScenarioLog {
+  private final Path file;
+  private final String story;
+  private final long start = System.nanoTime();
+
+  private ScenarioLog(String story, Path file) {
+    this.story = story;
+    this.file = file;
+  }
+
+  /**
+   * @param directory the test's log directory, which also holds the logs of its processes
+   */
+  public static ScenarioLog of(String story, Path directory) {
+    try {
+      Files.createDirectories(directory);
+      Path file = directory.resolve("story.log");
+      Files.writeString(file, "");
+      return new ScenarioLog(story, file);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Logs the start of a test step. */
+  public void step(String what) {
+    write("\n== " + seconds(since(start)) + "  " + what + "\n");
+    say("[" + story + " " + seconds(since(start)) + "] " + what);
+  }
+
+  public void ran(CommandResult commandResult) {
+    write(seconds(since(start)) + " " + commandResult + "\n");
+  }
+
+  /** Logs a measured duration and its target. */
+  public void measurement(String what, Duration measured, Duration wanted) {
+    String verdict = measured.compareTo(wanted) <= 0 ? "" : "  MISSED";
+    String text =
+        "FIGURE %s: %s (wanted within %s)%s"
+            .formatted(what, exactly(measured), exactly(wanted), verdict);
+    write(text + "\n");
+    say(text);
+  }
+
+  /** Logs a measured ratio and its target minimum. */
+  public void atLeast(String what, double measured, double wanted) {
+    ratio(what, measured, "at least " + wanted, measured >= wanted);
+  }
+
+  /** Logs a measured ratio and its target maximum. */
+  public void atMost(String what, double measured, double wanted) {
+    ratio(what, measured, "at most " + wanted, measured <= wanted);
+  }
+
+  private void ratio(String what, double measured, String wanted, boolean met) {
+    String text =
+        String.format(
+            Locale.ROOT,
+            "FIGURE %s: %.2f (wanted %s)%s",
+            what,
+            measured,
+            wanted,
+            met ? "" : "  MISSED");
+    write(text + "\n");
+    say(text);
+  }
+
+  /**
+   * Logs two sets of latencies, their ratio, and the target maximum for the ratio of the medians.
+   */
+  public void compared(String what, LatencyRecorder ours, LatencyRecorder theirs, double wanted) {
+    double median = ours.median().toNanos() / (double) theirs.median().toNanos();
+    double slow = ours.p95().toNanos() / (double) theirs.p95().toNanos();
+    String text =
+        String.format(
+            Locale.ROOT,
+            "FIGURE %s: %s against %s, %.2f x (wanted %.1f x)%s; 95th percentile %s against %s,"
+                + " %.2f x",
+            what,
+            exactly(ours.median()),
+            exactly(theirs.median()),
+            median,
+            wanted,
+            median <= wanted ? "" : "  MISSED",
+            exactly(ours.p95()),
+            exactly(theirs.p95()),
+            slow);
+    write(text + "\n");
+    say(text);
+  }
+
+  private static Duration since(long start) {
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  private static String seconds(Duration time) {
+    return String.format(Locale.ROOT, "%.2f s", time.toMillis() / 1000.0);
+  }
+
+  private static String exactly(Duration time) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0) {
+      return time.toNanos() / 1_000 + " us";
+    }
+    return time.compareTo(Duration.ofSeconds(1)) < 0
+        ? String.format(Locale.ROOT, "%.1f ms", time.toNanos() / 1e6)
+        : seconds(time);
+  }
+
+  @SuppressWarnings("SystemOut")
+  private static void say(String text) {
+    System.out.println(text);
+  }
+
+  private synchronized void write(String text) {
+    try {
+      Files.writeString(file, text, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,231 @@
+package dev.swarm.cli.e2e.stories;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.LatencyRecorder;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Benchmarks API latency for a single client, alternating between the Swarm daemon and the newest
+ * Docker Engine on the same kind of disk. {@code -Dswarm.answers.rounds} sets the number of
+ * restarts, and {@code -Dswarm.answers.calls} the repetitions of each call.
+ */
+@NeedsHosts
+final class ApiLatencyBenchmark {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int ROUNDS = Integer.getInteger("swarm.answers.rounds", 3);
+  private static final int CALLS = Integer.getInteger("swarm.answers.calls", 150);
+
+  /** The iterations timed right after a start. Each makes three calls. */
+  private static final int FIRST_TURNS = 20;
+
+  private static final int SERVICES = 20;
+
+  /** Target maximums, as multiples of Docker Engine's median latency. */
+  private static final double WRITE = 1.5;
+
+  private static final double READ = 1.2;
+  private static final double PASSED_ON = 1.5;
+  private static final double MEMBERSHIP = 1;
+
+  /** The API server being measured: the Swarm daemon or Docker Engine. */
+  private interface MeasuredServer {
+    String url(Host host);
+
+    /** Restarts the server outside any swarm. */
+    void restart(Host host);
+  }
+
+  private static final MeasuredServer OURS =
+      new MeasuredServer() {
+        @Override
+        public String url(Host host) {
+          return host.daemon().url();
+        }
+
+        @Override
+        public void restart(Host host) {
+          host.daemon().kill();
+          ExternalCommands.run(List.of("rm", "-rf", host.daemon().data().toString())).ok();
+          host.daemon().start();
+        }
+      };
+
+  private static final MeasuredServer STOCK =
+      new MeasuredServer() {
+        @Override
+        public String url(Host host) {
+          return host.engine().url();
+        }
+
+        @Override
+        public void restart(Host host) {
+          host.engine().stop();
+          host.engine().start();
+        }
+      };
+
+  /** One side of the comparison: two manager hosts and the latencies measured on them. */
+  private static final class MeasuredSwarm {
+    private final MeasuredServer measuredServer;
+    private final Host first;
+    private final Host second;
+    private final LatencyRecorder init = new LatencyRecorder();
+    private final LatencyRecorder firstCalls = new LatencyRecorder();
+    private final LatencyRecorder leave = new LatencyRecorder();
+    private final LatencyRecorder join = new LatencyRecorder();
+    private final LatencyRecorder update = new LatencyRecorder();
+    private final LatencyRecorder create = new LatencyRecorder();
+    private final LatencyRecorder list = new LatencyRecorder();
+    private final LatencyRecorder passedOn = new LatencyRecorder();
+    private int made;
+
+    MeasuredSwarm(MeasuredServer measuredServer, List<Host> hosts) {
+      this.measuredServer = measuredServer;
+      first = hosts.getFirst();
+      second = hosts.getLast();
+      hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
+    }
+
+    private ApiClient client(Host host) {
+      return new ApiClient(Endpoint.parse(measuredServer.url(host)));
+    }
+
+    /**
+     * Restarts both servers, then times init, the first calls, leave and a second manager's join.
+     */
+    void begin() throws Exception {
+      measuredServer.restart(first);
+      measuredServer.restart(second);
+      try (ApiClient client = client(first);
+          ApiClient other = client(second)) {
+        init.measure(() -> init(client));
+        firstCalls.measure(
+            () -> {
+              for (int turn = 0; turn < FIRST_TURNS; turn++) {
+                createConfig(client);
+                listServices(client);
+                askEngine(client);
+              }
+            });
+        leave.measure(() -> leave(client));
+        init(client);
+        JsonNode swarm = client.get(RequestTarget.of("swarm"));
+        join.measure(() -> join(other, swarm.at("/JoinTokens/Manager").asText()));
+        leave(other);
+        leave(client);
+      }
+    }
+
+    private void init(ApiClient client) throws IOException {
+      ObjectNode request = JSON.createObjectNode();
+      request.put("ListenAddr", "0.0.0.0:2377").put("AdvertiseAddr", first.address() + ":2377");
+      client.post(RequestTarget.of("swarm", "init"), request);
+    }
+
+    private void join(ApiClient client, String token) throws IOException {
+      ObjectNode request = JSON.createObjectNode();
+      request.put("ListenAddr", "0.0.0.0:2377").put("AdvertiseAddr", second.address() + ":2377");
+      request.put("JoinToken", token).putArray("RemoteAddrs").add(first.address() + ":2377");
+      client.post(RequestTarget.of("swarm", "join"), request);
+    }
+
+    private static void leave(ApiClient client) throws IOException {
+      client.post(RequestTarget.of("swarm", "leave").with("force", "true"), null);
+    }
+
+    private void createConfig(ApiClient client) throws IOException {
+      ObjectNode config = JSON.createObjectNode().put("Name", "c" + made++).put("Data", "eA==");
+      client.post(RequestTarget.of("configs", "create"), config);
+    }
+
+    private static void listServices(ApiClient client) throws IOException {
+      client.get(RequestTarget.of("services").with("status", "true"));
+    }
+
+    /** Makes a non-swarm API call, which the Swarm daemon forwards to the engine. */
+    private static void askEngine(ApiClient client) throws IOException {
+      client.get(RequestTarget.of("volumes"));
+    }
+
+    /** Initializes a swarm and creates services with zero replicas. */
+    void settle(ApiClient client) throws IOException {
+      init(client);
+      for (int i = 0; i < SERVICES; i++) {
+        client.post(RequestTarget.of("services", "create"), service("s" + i, 0));
+      }
+    }
+
+    private static ObjectNode service(String name, int change) {
+      ObjectNode spec = JSON.createObjectNode().put("Name", name);
+      spec.putObject("Labels").put("change", Integer.toString(change));
+      spec.putObject("TaskTemplate").putObject("ContainerSpec").put("Image", "busybox:latest");
+      spec.putObject("Mode").putObject("Replicated").put("Replicas", 0);
+      return spec;
+    }
+
+    void ask(ApiClient client, int turn) throws Exception {
+      JsonNode service = client.get(RequestTarget.of("services", "s0"));
+      String id = service.at("/ID").asText(); // clients use the ID in updates
+      String version = service.at("/Version/Index").asText();
+      RequestTarget change = RequestTarget.of("services", id, "update").with("version", version);
+      update.measure(() -> client.post(change, service("s0", turn + 1)));
+      create.measure(() -> createConfig(client));
+      list.measure(() -> listServices(client));
+      passedOn.measure(() -> askEngine(client));
+    }
+  }
+
+  @Test
+  void measuresApiLatencyAgainstDockerEngine() throws Exception {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("answers")) {
+      MeasuredSwarm ours =
+          new MeasuredSwarm(
+              OURS, List.of(testEnvironment.host("ours0"), testEnvironment.host("ours1")));
+      MeasuredSwarm stock =
+          new MeasuredSwarm(
+              STOCK, List.of(testEnvironment.host("stock0"), testEnvironment.host("stock1")));
+      ours.first.daemon().start();
+      ours.second.daemon().start();
+      for (int round = 1; round <= ROUNDS; round++) {
+        testEnvironment.journal().step("start " + round);
+        ours.begin();
+        stock.begin();
+      }
+      testEnvironment.journal().step("calls");
+      try (ApiClient toOurs = ours.client(ours.first);
+          ApiClient toStock = stock.client(stock.first)) {
+        ours.settle(toOurs);
+        stock.settle(toStock);
+        for (int turn = 0; turn < CALLS; turn++) {
+          ours.ask(toOurs, turn);
+          stock.ask(toStock, turn);
+        }
+      }
+      tell(testEnvironment.journal(), ours, stock);
+    }
+  }
+
+  private static void tell(ScenarioLog scenarioLog, MeasuredSwarm ours, MeasuredSwarm stock) {
+    scenarioLog.compared("a service's update", ours.update, stock.update, WRITE);
+    scenarioLog.compared("a new config", ours.create, stock.create, WRITE);
+    scenarioLog.compared("a list of services", ours.list, stock.list, READ);
+    scenarioLog.compared("a call for the engine", ours.passedOn, stock.passedOn, PASSED_ON);
+    scenarioLog.compared("sixty calls after a start", ours.firstCalls, stock.firstCalls, WRITE);
+    scenarioLog.compared("init", ours.init, stock.init, MEMBERSHIP);
+    scenarioLog.compared("leave --force", ours.leave, stock.leave, MEMBERSHIP);
+    scenarioLog.compared("a manager's join", ours.join, stock.join, MEMBERSHIP);
+  }
+}

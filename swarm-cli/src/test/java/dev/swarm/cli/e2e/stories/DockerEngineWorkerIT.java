@@ -1,0 +1,191 @@
+package dev.swarm.cli.e2e.stories;
+
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.CliTable;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import java.math.BigInteger;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests an unmodified Docker Engine as a worker of a native manager. */
+@NeedsHosts
+final class DockerEngineWorkerIT {
+  private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void dockerWorkerRunsTasksAndKeepsThemAcrossManagerRestart() {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("stock-worker")) {
+      Host manager = testEnvironment.host("manager0");
+      Host stock = testEnvironment.host("stock0");
+      SwarmDriver swarm = SwarmDriver.init(manager);
+      testEnvironment.journal().step("docker swarm join");
+      swarm.joinDockerEngine(stock);
+      swarm.availability(manager, "drain");
+      String version = stock.docker("version", "--format", "{{.Server.Version}}").line();
+      CliTable nodes = manager.swarm("node", "ls").table();
+      assertEquals(version, nodes.cell("HOSTNAME", "stock0", "ENGINE VERSION"));
+      stock.docker("node", "ls").assertRejected("not a swarm manager");
+
+      testEnvironment.journal().step("tasks run, scale down, log");
+      swarm.createIdle("idle", 5);
+      assertEquals(5, swarm.count("idle", stock));
+      swarm.scale("idle", 2);
+      SwarmDriver.awaitContainers(Map.of(stock, 2));
+      logs(manager, swarm);
+
+      testEnvironment.journal().step("kill -9 of our manager");
+      restart(manager, stock, swarm);
+
+      testEnvironment.journal().step("drain");
+      swarm.availability(manager, "active");
+      swarm.availability(stock, "drain");
+      Poller.await("all moved", LIMIT, () -> swarm.count("idle", manager) == 2);
+      SwarmDriver.awaitContainers(Map.of(stock, 0, manager, 2));
+      swarm.availability(stock, "active");
+
+      testEnvironment.journal().step("leave and join again");
+      assertEquals("Node left the swarm.", stock.docker("swarm", "leave").line());
+      swarm.awaitStatus(stock, "Down");
+      manager.swarm("node", "rm", "stock0").ok();
+      joinOnceByLimitedToken(manager, stock, swarm);
+      swarm.scale("idle", 4);
+      Poller.await("it has work", LIMIT, () -> swarm.count("idle", stock) == 2);
+    }
+  }
+
+  /**
+   * Checks that Docker Engine accepts a single-use join token, and that the token's label is set.
+   */
+  private static void joinOnceByLimitedToken(Host manager, Host stock, SwarmDriver swarm) {
+    String token =
+        manager
+            .swarm("join-token", "create", "worker", "-q", "--uses", "1", "--label", "zone=a")
+            .line();
+    String[] join = {"swarm", "join", "--token", token, swarm.endpoint()};
+    assertEquals("This node joined a swarm as a worker.", stock.docker(join).line());
+    swarm.awaitReady(stock);
+    String labels = "{{.Spec.Labels.zone}}";
+    assertEquals("a", manager.swarm("node", "inspect", "-f", labels, "stock0").line());
+    assertEquals(
+        "Used up 1/1",
+        manager.swarm("join-token", "ls", "--format", "{{.State}} {{.Uses}}").line());
+  }
+
+  private static void logs(Host manager, SwarmDriver swarm) {
+    manager
+        .swarm(
+            "service",
+            "create",
+            "-d",
+            "--name",
+            "talk",
+            "busybox",
+            "sh",
+            "-c",
+            "echo good morning; exec sleep 1000")
+        .ok();
+    swarm.awaitReplicas("talk", 1);
+    Poller.await(
+        "the log has what it said",
+        LIMIT,
+        () -> manager.swarm("service", "logs", "talk").ok().contains("good morning"));
+    manager.swarm("service", "rm", "talk").ok();
+  }
+
+  private static void restart(Host manager, Host stock, SwarmDriver swarm) {
+    SwarmDriver.awaitContainers(Map.of(stock, 2));
+    List<String> containers = stock.engine().tasks();
+    manager.daemon().kill();
+    Poller.assertStaysTrue(
+        "containers run without a manager",
+        Duration.ofSeconds(3),
+        () -> stock.engine().tasks().equals(containers));
+    manager.daemon().start();
+    swarm.awaitReady(stock);
+    swarm.awaitReplicas("idle", 2);
+    Poller.assertStaysTrue(
+        "no container is restarted",
+        Duration.ofSeconds(12),
+        () -> stock.engine().tasks().equals(containers));
+    swarm.scale("idle", 3);
+    swarm.scale("idle", 2);
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void dockerWorkerRenewsShortLivedCertificateTwice() {
+    // Engines renew at whole minutes after the start of validity, here once, 40 s after issue.
+    renewals("stock-worker-renewal", "SWARM_TEST_CERTIFICATE_VALIDITY", "PT2M,PT20S");
+  }
+
+  @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  void dockerWorkerRenewsCertificateWhenManagerRequestsRotation() {
+    renewals("stock-worker-rotation", "SWARM_TEST_CERTIFICATE_ROTATION", "PT20S");
+  }
+
+  /**
+   * Checks certificate renewal on all nodes, triggered by the manager's environment variable. The
+   * Docker Engine node must renew twice.
+   */
+  private static void renewals(String story, String variable, String value) {
+    try (TestEnvironment testEnvironment = TestEnvironment.open(story)) {
+      Host manager = testEnvironment.host("manager0");
+      Host stock = testEnvironment.host("stock0");
+      Host ours = testEnvironment.host("worker0");
+      manager.daemon().with(variable, value);
+      SwarmDriver swarm = SwarmDriver.init(manager);
+      BigInteger managers = manager.daemon().certificate().getSerialNumber();
+      swarm.joinDockerEngine(stock);
+      BigInteger first = stock.engine().certificate().getSerialNumber();
+      swarm.join(ours);
+      BigInteger oursFirst = ours.daemon().certificate().getSerialNumber();
+      swarm.availability(manager, "drain");
+      swarm.createIdle("idle", 2);
+      List<String> containers = stock.engine().tasks();
+
+      testEnvironment.journal().step("two renewals");
+      BigInteger second = awaitRenewal("stock0", stock.engine()::certificate, first);
+      testEnvironment.journal().step("renewed once");
+      awaitRenewal("stock0", stock.engine()::certificate, second);
+      testEnvironment.journal().step("renewed twice");
+      awaitRenewal("worker0", ours.daemon()::certificate, oursFirst);
+      awaitRenewal("manager0", manager.daemon()::certificate, managers);
+
+      testEnvironment.journal().step("the nodes still work, also on new connections");
+      swarm.awaitReady(stock);
+      swarm.awaitReady(ours);
+      assertEquals(containers, stock.engine().tasks());
+      manager.daemon().kill();
+      manager.daemon().start();
+      swarm.awaitReady(stock);
+      swarm.awaitReady(ours);
+      swarm.scale("idle", 4);
+      assertEquals(2, swarm.count("idle", stock));
+      assertTrue(stock.engine().tasks().containsAll(containers), "a container was restarted");
+    }
+  }
+
+  private static BigInteger awaitRenewal(
+      String node, Supplier<X509Certificate> certificate, BigInteger before) {
+    Poller.await(
+        node + " has another certificate",
+        RENEWAL_LIMIT,
+        () -> !certificate.get().getSerialNumber().equals(before));
+    return certificate.get().getSerialNumber();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.swarm.cli.release;
+
+import dev.swarm.cli.client.command.CommandSignatures;
+import dev.swarm.cli.config.DaemonOption;
+import dev.swarm.cli.node.command.DashboardCommand;
+import dev.swarm.cli.node.command.DemoCommand;
+import dev.swarm.cli.node.engineapi.http.Route;
+import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
+import dev.swarm.cli.node.engineapi.routes.RouteTable;
+import dev.swarm.cli.node.metrics.MetricSignatures;
+import io.grpc.Context;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The kinds of public interface that must stay backward compatible between releases. */
+enum PublicInterfaceKind {
+  JAVA,
+  PROTOBUF,
+  COMMANDS,
+  DAEMON_OPTIONS,
+  ROUTES,
+  METRICS;
+
+  static final Path RELEASES = Path.of("src/test/releases");
+
+  /** Returns the file in which {@code release} recorded this interface. */
+  Path file(Path release) {
+    return release.resolve(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt");
+  }
+
+  /** Lists the current state of this interface, one signature per line. */
+  SortedSet<String> current() throws IOException, ReflectiveOperationException {
+    return switch (this) {
+      case JAVA -> JavaSignatures.of(documentedTypes());
+      case PROTOBUF -> ProtobufSignatures.current();
+      case COMMANDS -> commands();
+      case DAEMON_OPTIONS -> daemonOptions();
+      case ROUTES -> routes();
+      case METRICS -> MetricSignatures.current();
+    };
+  }
+
+  private static List<Class<?>> documentedTypes() throws IOException, ClassNotFoundException {
+    List<Class<?>> types = new ArrayList<>();
+    for (String line : Files.readAllLines(RELEASES.resolve("documented-types.txt"))) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        types.add(Class.forName(line, false, PublicInterfaceKind.class.getClassLoader()));
+      }
+    }
+    return types;
+  }
+
+  private static SortedSet<String> commands() {
+    SortedSet<String> lines = CommandSignatures.current();
+    for (Object command : List.of(new DashboardCommand(), new DemoCommand())) {
+      var spec = new CommandLine(command).getCommandSpec();
+      for (OptionSpec option : spec.options()) {
+        for (String name : option.names()) {
+          lines.add(
+              spec.name().replace("swarm ", "")
+                  + " "
+                  + name
+                  + (option.arity().max() > 0 ? " VALUE" : ""));
+        }
+      }
+    }
+    return lines;
+  }
+
+  private static SortedSet<String> daemonOptions() {
+    SortedSet<String> lines = new TreeSet<>();
+    DaemonOption.flags().forEach(flag -> lines.addAll(CommandSignatures.of("daemon", flag)));
+    for (DaemonOption option : DaemonOption.values()) {
+      lines.add("key " + option.key() + " is variable " + option.variable());
+      if (option.reloadable()) {
+        lines.add("key " + option.key() + " is reloadable");
+      }
+    }
+    return lines;
+  }
+
+  /** Lists the Engine API routes. None is called, so their dependencies can be null. */
+  private static SortedSet<String> routes() {
+    SortedSet<String> lines = new TreeSet<>();
+    for (Route route :
+        RouteTable.of(
+            new AdvertisedApiVersions(null, Optional.empty()),
+            null,
+            null,
+            null,
+            null,
+            null,
+            List.of(),
+            Context.ROOT)) {
+      String since = route.sinceMinor() == 0 ? "" : " since v1." + route.sinceMinor();
+      lines.add(route.method() + " " + route.path() + since);
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,142 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.dispatcher.Dispatcher;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+
+/** Implements the deliberately injected failover bugs that {@link InjectedBug} lists. */
+final class FailoverBugInjector {
+  private FailoverBugInjector() {}
+
+  /** Shuts down a running task of a Down node immediately if {@code affected} holds. */
+  static InjectedBug.PlanMutation shuttingDown(BiPredicate<Snapshot, Task> affected) {
+    return (snapshot, key, sound) -> {
+      if (key instanceof SlotKey(var service, var slot) && snapshot.services().contains(service)) {
+        for (Task task : snapshot.tasksIn(service, slot)) {
+          Node node = snapshot.nodes().get(task.node());
+          if (node != null
+              && node.isDown()
+              && task.isRunnable()
+              && task.state() == TaskState.RUNNING
+              && affected.test(snapshot, task)) {
+            Cause cause = new Cause.NodeDown(node.id(), node.status().since());
+            return Plan.builder()
+                .add(Command.callOff(task.id(), TaskState.SHUTDOWN, cause))
+                .build();
+          }
+        }
+      }
+      return sound;
+    };
+  }
+
+  static boolean hasVolume(Snapshot snapshot, Task task) {
+    return StatefulSpecGenerator.Kind.of(task.template().spec()).writes()
+        && fitsElsewhere(snapshot, task);
+  }
+
+  static boolean fitsElsewhere(Snapshot snapshot, Task task) {
+    return snapshot.nodes().keys().stream()
+        .anyMatch(node -> VolumeAffinityInvariant.canTake(snapshot, node, task));
+  }
+
+  /** Returns whether the task's node is the last node of a mass failure that is still Down. */
+  static boolean isLastOfMass(Snapshot snapshot, Task task) {
+    return snapshot.down().size() == 1
+        && snapshot
+            .nodes()
+            .find(task.node())
+            .filter(
+                node -> node.status().holdUntil().isAfter(node.status().since().plusSeconds(20)))
+            .isPresent();
+  }
+
+  /** Sends a task with a volume, and without networks, to another node that can take it. */
+  static Plan avoidingVolumes(Snapshot snapshot, Plan sound) {
+    return reassigning(
+        snapshot,
+        sound,
+        (task, assign) ->
+            snapshot.nodes().keys().stream()
+                .sorted()
+                .filter(node -> task.node().isNone() && assign.networks().isEmpty())
+                .filter(
+                    node ->
+                        !node.equals(assign.node())
+                            && VolumeAffinityInvariant.canTake(snapshot, node, task))
+                .findFirst()
+                .map(node -> new Change.AssignTask(task.id(), node))
+                .orElse(assign));
+  }
+
+  static Plan hidingLeftVolumes(Snapshot snapshot, Plan sound) {
+    return reassigning(
+        snapshot,
+        sound,
+        (task, assign) ->
+            new Change.AssignTask(
+                task.id(), assign.node(), assign.networks(), assign.claims(), NodeId.NONE));
+  }
+
+  private static Plan reassigning(
+      Snapshot snapshot, Plan plan, BiFunction<Task, Change.AssignTask, Change.AssignTask> change) {
+    List<Command> commands =
+        plan.commands().stream()
+            .map(
+                command ->
+                    command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+                        ? snapshot
+                            .tasks()
+                            .find(assign.id())
+                            .filter(
+                                task ->
+                                    StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal())
+                            .<Command>map(
+                                task -> new Command.Make(change.apply(task, assign), cause))
+                            .orElse(command)
+                        : command)
+            .toList();
+    return new Plan(commands, plan.wakeAt(), plan.more());
+  }
+
+  /** Discards the dispatcher's evidence of delays, or keeps it from aging. Both need reflection. */
+  static void tamperWithTimeouts(Simulation simulation, Dispatcher dispatcher) {
+    if (!simulation.hasBug(InjectedBug.FIXED_TIMEOUTS)
+        && !simulation.hasBug(InjectedBug.TIMEOUTS_STAY_WIDE)) {
+      return;
+    }
+    try {
+      Object watch = field(dispatcher, "watch").get(dispatcher);
+      Field timeouts = field(watch, "timeouts");
+      if (simulation.hasBug(InjectedBug.FIXED_TIMEOUTS)) {
+        Constructor<?> constructor = timeouts.getType().getDeclaredConstructor();
+        constructor.setAccessible(true);
+        timeouts.set(watch, constructor.newInstance());
+      } else {
+        field(timeouts.get(watch), "now").set(timeouts.get(watch), Duration.ZERO);
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the dispatcher's timeouts cannot be changed", e);
+    }
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+}

@@ -1,0 +1,243 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.loop.Rules;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.RescheduleController.RescheduleKey;
+import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Deliberate bugs that are injected into the simulation to verify that its checks detect them. */
+enum InjectedBug {
+  /** A replaced task is not marked for shutdown. */
+  DOUBLE_RUN,
+  /** A running task is recreated, so its state moves backward. */
+  STATE_GOES_BACK,
+  /** An agent misses every fourth assignment message. */
+  SKIPPED_ASSIGNMENT,
+  /** The scheduler assigns all tasks to the first node, regardless of its free resources. */
+  CROWDED_NODE,
+  /** Controller timers never fire. */
+  LOST_ALARM,
+  /** The Raft log acknowledges entries before they are synced to disk. */
+  LOST_WRITE,
+  /** A leader answers reads without confirming its leadership with a majority. */
+  UNCONFIRMED_READ,
+  /** A manager keeps running after its removal from the Raft group. */
+  DEAD_MANAGER,
+  /** A root CA rotation completes without waiting for nodes that are not Ready. */
+  HASTY_ROTATION,
+  /** A replacement task starts without waiting for the previous task to stop. */
+  HASTY_SUCCESSOR,
+  /** The engine does not notify the agent when a container exits. */
+  UNHEARD_END,
+  /** The engine reports a container as stopped while it is still shutting down. */
+  EARLY_STOP_REPLY(ContainerOverlapInvariant.SAME_VOLUME),
+  /** A held task starts before the previous task of its slot has stopped. */
+  OVERLAPPING_REPLACEMENT(ContainerOverlapInvariant.SAME_SLOT),
+  /** A task with a volume does not wait for its Down node. */
+  NO_RESCHEDULE_DELAY(RescheduleInvariant.TOO_EARLY),
+  /** A task of a Down node is shut down although it fits nowhere else. */
+  SHUTDOWN_WITHOUT_ROOM(RescheduleInvariant.NO_REPLACEMENT),
+  /** The hold after a mass failure ends for the last node when the others return. */
+  HOLD_ENDS_EARLY(RescheduleInvariant.DURING_HOLD),
+  /** Tasks of a Down node are never replaced. */
+  NO_FAILOVER(SingleFaultScenario.LATE_REPLACEMENT),
+  /** The scheduler ignores which node has a slot's volume. */
+  NO_VOLUME_AFFINITY(VolumeAffinityInvariant.LEFT_VOLUME),
+  /** A task that leaves its volume behind does not say so. */
+  UNEXPLAINED_MOVE(VolumeAffinityInvariant.UNEXPLAINED),
+  /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
+  JUDGED_BY_NEW_PERIOD(
+      SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.PERIOD_CHANGE),
+  /** Heartbeat timeouts never widen. */
+  FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
+  /** Widened heartbeat timeouts never return to normal. */
+  TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN);
+
+  private final String violation;
+
+  InjectedBug() {
+    this("");
+  }
+
+  InjectedBug(String violation) {
+    this.violation = violation;
+  }
+
+  /** Part of the message of the invariant that must find this bug; empty if any may find it. */
+  String violation() {
+    return violation;
+  }
+
+  /** Creates the kind of simulation run that can expose this bug. */
+  Simulation newSimulation(long seed) {
+    if (!violation.isEmpty()) {
+      return Simulation.stateful(seed, this);
+    }
+    return needsClients() ? Simulation.withClients(seed, this) : new Simulation(seed, this);
+  }
+
+  /** Returns whether only a run with concurrent clients (and on-disconnect services) exposes it. */
+  private boolean needsClients() {
+    return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
+  }
+
+  /** Returns the given rules with this bug injected. */
+  Rules injectInto(Rules sound) {
+    return switch (this) {
+      case DOUBLE_RUN ->
+          changed(
+              sound,
+              (snapshot, key, plan) ->
+                  key instanceof SlotKey
+                      ? without(plan, command -> stopsLiveTask(snapshot, command))
+                      : plan);
+      case STATE_GOES_BACK -> changed(sound, InjectedBug::recreateRunningTask);
+      case CROWDED_NODE ->
+          changed(sound, (snapshot, key, plan) -> assignAllToFirstNode(snapshot, plan));
+      case LOST_ALARM ->
+          changed(
+              sound, (snapshot, key, plan) -> new Plan(plan.commands(), Instant.MAX, plan.more()));
+      case HASTY_SUCCESSOR, OVERLAPPING_REPLACEMENT -> changed(sound, InjectedBug::startHeldTask);
+      case NO_RESCHEDULE_DELAY ->
+          changed(sound, FailoverBugInjector.shuttingDown(FailoverBugInjector::hasVolume));
+      case SHUTDOWN_WITHOUT_ROOM ->
+          changed(
+              sound,
+              FailoverBugInjector.shuttingDown(
+                  (now, task) -> !FailoverBugInjector.fitsElsewhere(now, task)));
+      case HOLD_ENDS_EARLY ->
+          changed(sound, FailoverBugInjector.shuttingDown(FailoverBugInjector::isLastOfMass));
+      case NO_FAILOVER ->
+          changed(sound, (_, key, plan) -> key instanceof RescheduleKey ? Plan.NOTHING : plan);
+      case NO_VOLUME_AFFINITY ->
+          changed(sound, (now, _, plan) -> FailoverBugInjector.avoidingVolumes(now, plan));
+      case UNEXPLAINED_MOVE ->
+          changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
+      case EARLY_STOP_REPLY,
+          JUDGED_BY_NEW_PERIOD,
+          FIXED_TIMEOUTS,
+          TIMEOUTS_STAY_WIDE,
+          SKIPPED_ASSIGNMENT,
+          LOST_WRITE,
+          UNCONFIRMED_READ,
+          DEAD_MANAGER,
+          UNHEARD_END,
+          HASTY_ROTATION ->
+          sound;
+    };
+  }
+
+  /** Wraps the root CA rotation's requests so that they do not see nodes that are not Ready. */
+  static Requests ignoringUnreadyNodes(Requests sound) {
+    return new Requests() {
+      @Override
+      public Snapshot snapshot() {
+        return sound.snapshot();
+      }
+
+      @Override
+      public <R> CompletionStage<R> submit(Decision<R> decision) {
+        return sound.submit(
+            (draft, context) -> {
+              List<Change> silent =
+                  draft.nodes().stream()
+                      .filter(node -> !node.isReady())
+                      .<Change>map(node -> new Change.RemoveNode(node.id()))
+                      .toList();
+              Snapshot others = draft.apply(draft.index() + 1, context.now(), silent).snapshot();
+              return decision.decide(others, context);
+            });
+      }
+    };
+  }
+
+  @FunctionalInterface
+  interface PlanMutation {
+    Plan in(Snapshot snapshot, Key key, Plan sound);
+  }
+
+  private static Rules changed(Rules sound, PlanMutation planMutation) {
+    return new DelegatingRules(sound) {
+      @Override
+      public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
+        return planMutation.in(snapshot, key, sound.reconcile(snapshot, key, now));
+      }
+    };
+  }
+
+  private static boolean stopsLiveTask(Snapshot snapshot, Command command) {
+    return command instanceof Command.Make(Change.AdvanceTask advance, Cause _)
+        && advance.desired() == TaskState.SHUTDOWN
+        && snapshot.tasks().find(advance.id()).filter(t -> !t.state().isTerminal()).isPresent();
+  }
+
+  private static Plan without(Plan plan, java.util.function.Predicate<Command> dropped) {
+    return new Plan(
+        plan.commands().stream().filter(dropped.negate()).toList(), plan.wakeAt(), plan.more());
+  }
+
+  private static Plan recreateRunningTask(Snapshot snapshot, Key key, Plan sound) {
+    if (key instanceof SlotKey(var service, var slot)
+        && snapshot.services().contains(service)
+        && snapshot.index() % 7 == 0) {
+      Optional<Task> running =
+          snapshot.tasksIn(service, slot).stream()
+              .filter(task -> task.isRunnable() && task.state() == TaskState.RUNNING)
+              .findFirst();
+      if (running.isPresent()) {
+        Task task = running.get();
+        return Plan.builder()
+            .add(Command.remove(task.id(), Cause.Plain.NONE))
+            .add(
+                new Command.Make(
+                    new Change.CreateTask(
+                        task.id(), service, slot, NodeId.NONE, TaskState.RUNNING, false),
+                    Cause.Plain.NONE))
+            .build();
+      }
+    }
+    return sound;
+  }
+
+  private static Plan startHeldTask(Snapshot snapshot, Key key, Plan sound) {
+    if (!(key instanceof SlotKey(var service, var slot))
+        || !snapshot.services().contains(service)) {
+      return sound;
+    }
+    Optional<Task> held =
+        snapshot.tasksIn(service, slot).stream()
+            .filter(task -> task.isHeld() && task.state() == TaskState.READY)
+            .findFirst();
+    return held.isEmpty()
+        ? sound
+        : Plan.builder().add(Command.start(held.get().id(), held.get().template().goal())).build();
+  }
+
+  private static Plan assignAllToFirstNode(Snapshot snapshot, Plan plan) {
+    Optional<NodeId> first = snapshot.nodes().keys().stream().sorted().findFirst();
+    List<Command> commands = new ArrayList<>();
+    for (Command command : plan.commands()) {
+      commands.add(
+          command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+                  && first.isPresent()
+              ? new Command.Make(new Change.AssignTask(assign.id(), first.get()), cause)
+              : command);
+    }
+    return new Plan(commands, plan.wakeAt(), plan.more());
+  }
+}

@@ -1,0 +1,183 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.codec.ImageReader;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.NetworkStates;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeRole;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks all invariants after each Raft entry, when the first manager applies it, and verifies that
+ * all managers reach the same state.
+ */
+final class InvariantChecker {
+  private static final int COMPARE_EVERY = 16;
+
+  /** The number of past snapshots kept. No agent receives an older state. */
+  private static final int HISTORY_MAX = 5000;
+
+  /** An invariant that is checked on the cluster state before and after each Raft entry. */
+  interface Invariant {
+    void check(Snapshot before, Snapshot after);
+  }
+
+  private final Simulation simulation;
+  private final List<Invariant> invariants;
+  private final ContainerOverlapInvariant overlaps;
+  private final Map<Integer, Integer> images = new HashMap<>();
+  private final Map<Long, Snapshot> history = new HashMap<>();
+  private Snapshot newest = Snapshot.EMPTY;
+  private int positions;
+  private long lastEntryNanos;
+
+  InvariantChecker(Simulation simulation) {
+    this.simulation = simulation;
+    overlaps = new ContainerOverlapInvariant(simulation);
+    invariants =
+        new ArrayList<>(
+            List.of(
+                new TaskLifecycleInvariant(simulation),
+                new TasksPerSlotInvariant(simulation),
+                new NodeCapacityInvariant(simulation),
+                new PlacementInvariant(simulation),
+                new UniqueAddressInvariant(simulation),
+                new HealthyNodeStaysUpInvariant(simulation),
+                new RootCaRotationInvariant(simulation),
+                overlaps,
+                new RescheduleInvariant(simulation),
+                new VolumeAffinityInvariant(simulation)));
+  }
+
+  ContainerOverlapInvariant overlaps() {
+    return overlaps;
+  }
+
+  /** Checks an additional invariant during {@code action}. */
+  void whileChecking(Invariant invariant, Runnable action) {
+    invariants.add(invariant);
+    action.run();
+    invariants.removeLast();
+  }
+
+  /** Returns the newest state that any manager has reached. */
+  Snapshot newest() {
+    return newest;
+  }
+
+  /** Returns the network view that the node should have at that index. */
+  NetworkView networksOf(NodeId node, long index) {
+    Snapshot at = history.getOrDefault(index, Snapshot.EMPTY);
+    return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
+  }
+
+  long lastEntryNanos() {
+    return lastEntryNanos;
+  }
+
+  /** Runs the checks after {@code manager} applied the entry at the 1-based {@code position}. */
+  void applied(int manager, int position, StateMachine machine) {
+    SimManager.Process process = simulation.manager(manager).process().orElseThrow();
+    Snapshot snapshot = process.control().snapshot();
+    if (position % COMPARE_EVERY == 0) {
+      compare(manager, position, machine);
+    }
+    if (position > positions) {
+      positions = position;
+      lastEntryNanos = simulation.time().nanoTime();
+      byte[] entry = simulation.raft().entry(position - 1);
+      simulation
+          .trace()
+          .note(
+              lastEntryNanos,
+              Arrays.hashCode(entry),
+              () -> "m%d applies %d: %s".formatted(manager, position, text(entry)));
+      Snapshot before = newest;
+      newest = snapshot;
+      if (simulation.networks().isPresent()) {
+        history.put(snapshot.index(), snapshot);
+        history.remove(snapshot.index() - HISTORY_MAX);
+      }
+      invariants.forEach(invariant -> invariant.check(before, snapshot));
+      votersAreManagers();
+      simulation.workload().check(snapshot);
+    } else if (process.leads() && simulation.raft().leads(manager)) {
+      simulation.workload().check(snapshot); // a deposed leader may lag before it notices
+    }
+  }
+
+  /** Checks that every Raft voter has the manager role. */
+  private void votersAreManagers() {
+    for (SimManager manager : simulation.managers()) {
+      Node node = newest.nodes().get(manager.nodeId());
+      if (node != null
+          && node.role() != NodeRole.MANAGER
+          && simulation.raft().votes(manager.index())) {
+        simulation.reportViolation("m" + manager.index() + " votes and is a worker");
+      }
+    }
+  }
+
+  private static String text(byte[] entry) {
+    EntryCodec.Decoded decoded = EntryCodec.decode(entry);
+    StringBuilder out = new StringBuilder("#" + decoded.sequence());
+    decoded
+        .changes()
+        .forEach(change -> out.append("\n               ").append(ChangeFormatter.of(change)));
+    return out.toString();
+  }
+
+  private void compare(int manager, int position, StateMachine machine) {
+    try {
+      int hash = Arrays.hashCode(SimReplicatedLog.bytesOf(machine));
+      Integer known = images.putIfAbsent(position, hash);
+      if (known != null && known != hash) {
+        simulation.reportViolation(
+            "m" + manager + " has another state than others after entry " + position);
+      }
+    } catch (IOException e) {
+      simulation.reportException(e);
+    }
+  }
+
+  /** Checks that all managers have the same final state, and that it survives serialization. */
+  void checkFinalState() {
+    byte[] first = {};
+    for (SimManager manager : simulation.managers()) {
+      if (manager.process().isEmpty()) {
+        continue; // demoted to a worker
+      }
+      SimManager.Process process = manager.process().get();
+      try {
+        byte[] image = SimReplicatedLog.bytesOf(process.control().stateMachine());
+        if (first.length > 0 && !Arrays.equals(first, image)) {
+          throw new AssertionError("m" + manager.index() + " differs from the others at rest");
+        }
+        first = image;
+        Snapshot read = ImageReader.read(new ByteArrayInputStream(image));
+        if (!SnapshotComparison.of(read)
+            .equals(SnapshotComparison.of(process.control().snapshot()))) {
+          throw new AssertionError(
+              "an image of m%d reads back as something else: %s"
+                  .formatted(
+                      manager.index(),
+                      SnapshotComparison.difference(
+                          SnapshotComparison.of(process.control().snapshot()),
+                          SnapshotComparison.of(read))));
+        }
+      } catch (IOException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a task on a Down node is shut down only after its reschedule delay, after the hold
+ * that follows a mass failure, and if a replacement has a node (unless it uses on-disconnect).
+ */
+final class RescheduleInvariant implements InvariantChecker.Invariant {
+  static final String TOO_EARLY = "before its reschedule delay";
+  static final String DURING_HOLD = "during the hold after a mass failure";
+  static final String NO_REPLACEMENT = "although no replacement has a node";
+
+  private static final Duration MASS_WINDOW = Duration.ofSeconds(10);
+  private static final Duration MASS_HOLD = Duration.ofSeconds(30);
+
+  private final Simulation simulation;
+
+  /** The nodes of a mass failure that are still Down, with the time at which each was marked. */
+  private final Map<NodeId, Instant> held = new HashMap<>();
+
+  RescheduleInvariant(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  @Override
+  public void check(Snapshot before, Snapshot after) {
+    held.entrySet()
+        .removeIf(node -> !downSince(after, node.getKey()).equals(Optional.of(node.getValue())));
+    for (Task task : after.tasks().values()) {
+      Task old = before.tasks().get(task.id());
+      if (old != null && old.isRunnable() && old.occupiesNode() && !task.isRunnable()) {
+        switch (task.attempt().cause()) {
+          case Cause.NodeDown(NodeId _, Instant since) -> check(before, after, task, since);
+          case Cause.MassFailure(NodeId _, Instant since) -> check(before, after, task, since);
+          default -> {}
+        }
+      }
+    }
+    if (after.featureLevel() >= FeatureLevel.SAFE_FAILOVER) { // lower levels cannot store the hold
+      noteMassFailure(after);
+    }
+  }
+
+  private void check(Snapshot before, Snapshot after, Task task, Instant since) {
+    Duration waited = Duration.between(since, after.at());
+    if (held.containsKey(task.node()) && waited.compareTo(MASS_HOLD) < 0) {
+      broken(task, waited, DURING_HOLD);
+    }
+    // One entry may also hold a change of the service, before or after the shutdown.
+    List<Service> versions =
+        Stream.of(before, after)
+            .flatMap(s -> s.services().find(task.serviceId()).stream())
+            .toList();
+    if (task.slot() instanceof Slot.Replica
+        && versions.stream()
+            .map(service -> StatefulSpecGenerator.rescheduleDelay(service.spec()))
+            .allMatch(delay -> delay.isPositive() && waited.compareTo(delay) < 0)) {
+      broken(task, waited, TOO_EARLY);
+    }
+    boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
+    boolean replaced =
+        after.tasksIn(task.serviceId(), task.slot()).stream()
+            .anyMatch(
+                other ->
+                    !other.node().isNone()
+                        && !other.node().equals(task.node())
+                        && isLive(before, other));
+    if (!fenced && !replaced) {
+      broken(task, waited, NO_REPLACEMENT);
+    }
+  }
+
+  /** Returns whether the task was runnable before this entry, or was created by it. */
+  private static boolean isLive(Snapshot before, Task task) {
+    return before.tasks().find(task.id()).map(Task::isRunnable).orElse(true);
+  }
+
+  private void noteMassFailure(Snapshot now) {
+    Map<NodeId, Instant> recent = new HashMap<>();
+    for (SimWorkerHost host : simulation.hosts()) {
+      downSince(now, host.nodeId())
+          .filter(since -> !since.isAfter(now.at()) && since.plus(MASS_WINDOW).isAfter(now.at()))
+          .ifPresent(since -> recent.put(host.nodeId(), since));
+    }
+    if (recent.size() > 1 && recent.size() * 3 > now.nodes().size()) {
+      held.putAll(recent);
+    }
+  }
+
+  private static Optional<Instant> downSince(Snapshot snapshot, NodeId node) {
+    return snapshot.nodes().find(node).filter(Node::isDown).map(down -> down.status().since());
+  }
+
+  private void broken(Task task, Duration waited, String what) {
+    simulation.reportViolation(
+        "task %s is shut down %s after its node went Down, %s".formatted(task.id(), waited, what));
+  }
+}

@@ -1,0 +1,23 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.RootCA;
+
+/** Checks that a root CA rotation never leaves a node with a certificate that managers reject. */
+record RootCaRotationInvariant(Simulation world) implements InvariantChecker.Invariant {
+  @Override
+  public void check(Snapshot before, Snapshot after) {
+    if (!world.faults().rootsRotate() || before.cluster().equals(after.cluster())) {
+      return;
+    }
+    after.cluster().map(cluster -> cluster.object().getRootCa()).ifPresent(this::check);
+  }
+
+  private void check(RootCA root) {
+    for (SimWorkerHost host : world.hosts()) {
+      if (!host.isRetired() && !host.isTrustedBy(root)) {
+        world.reportViolation(host + " is locked out: its certificate is of a root that is gone");
+      }
+    }
+  }
+}

@@ -1,0 +1,294 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.control.cluster.RootRotations;
+import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.worker.Worker;
+import dev.swarm.worker.session.AgentListener;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.RootCA;
+import docker.swarmkit.v1.WeightedPeer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A simulated worker machine that runs the real agent, and can crash and restart it. */
+final class SimWorkerHost {
+  private final Simulation simulation;
+  private final int index;
+  private final SimRandom simRandom;
+  private NodeId nodeId;
+  private SimDisk disk;
+  private SimEngine engine;
+  private SimDataPlane dataPlane;
+  private boolean retired;
+  private final List<SimAgentLink> links = new ArrayList<>();
+  private Optional<SimEventLoop> loop = Optional.empty();
+  private Optional<Worker> agent = Optional.empty();
+  private List<String> knownManagers; // manager addresses; survives restarts
+  private RootCA signer =
+      FakeCertificateAuthority
+          .first(); // the CA state when its certificate was issued; survives restarts
+  private boolean powered = true;
+  private boolean hasSession;
+
+  SimWorkerHost(Simulation simulation, int index, NodeId nodeId, SimRandom simRandom) {
+    this.simulation = simulation;
+    this.index = index;
+    this.nodeId = nodeId;
+    this.simRandom = simRandom;
+    knownManagers = simulation.addresses();
+    disk = new SimDisk(simulation, simRandom.split(), this::stall);
+    engine = new SimEngine(simulation, this, simRandom.split());
+    dataPlane = new SimDataPlane(simulation, this, simRandom.split());
+  }
+
+  int index() {
+    return index;
+  }
+
+  NodeId nodeId() {
+    return nodeId;
+  }
+
+  String address() {
+    return "10.0.0." + (index + 1);
+  }
+
+  SimEngine engine() {
+    return engine;
+  }
+
+  SimDataPlane dataPlane() {
+    return dataPlane;
+  }
+
+  SimDisk disk() {
+    return disk;
+  }
+
+  /** Returns the agent, if it is running. */
+  Optional<Worker> agent() {
+    return agent;
+  }
+
+  /** Returns whether managers with that root CA accept this node's certificate. */
+  boolean isTrustedBy(RootCA root) {
+    // During a rotation, a certificate includes the new root, cross-signed by the old one.
+    return Stream.of(signer.getCaCert(), RootRotations.signing(signer))
+        .anyMatch(
+            known -> known.equals(root.getCaCert()) || known.equals(RootRotations.signing(root)));
+  }
+
+  /** Requests a new certificate, and retries until it succeeds or the agent stops. */
+  private void renew(SimEventLoop mine, Runnable renewed) {
+    if (loop.filter(now -> now == mine).isEmpty()) {
+      return;
+    }
+    Runnable again =
+        () -> simulation.time().after(Duration.ofSeconds(1), () -> renew(mine, renewed));
+    Optional<SimManager.Process> leader = leader();
+    if (leader.isEmpty()) {
+      again.run();
+      return;
+    }
+    Snapshot now = leader.get().control().snapshot();
+    RootCA root = now.cluster().orElseThrow().object().getRootCa();
+    leader.get().atDeath(again); // a real call fails when the leader dies
+    leader
+        .get()
+        .control()
+        .submit(NodeAdmission.renew(nodeId, NodeRole.WORKER, FakeCertificateAuthority.issued(root)))
+        .whenComplete(
+            (done, failure) -> {
+              leader.get().forgetAtDeath(again);
+              if (failure != null) {
+                again.run();
+                return;
+              }
+              simulation
+                  .time()
+                  .after(
+                      simRandom.millis(0, 300),
+                      () -> {
+                        if (loop.filter(still -> still == mine).isPresent()) {
+                          signer = root;
+                          renewed.run();
+                        }
+                      });
+            });
+  }
+
+  private Optional<SimManager.Process> leader() {
+    return simulation.managers().stream()
+        .filter(
+            manager ->
+                !simulation
+                    .network()
+                    .isCut(new SimNetwork.WorkerManagerPair(index, manager.index())))
+        .flatMap(manager -> manager.process().stream())
+        .filter(SimManager.Process::leads)
+        .filter(leader -> leader.control().snapshot().cluster().isPresent())
+        .findFirst();
+  }
+
+  int timers() {
+    return loop.map(SimEventLoop::timers).orElse(0);
+  }
+
+  boolean isUp() {
+    return loop.isPresent();
+  }
+
+  boolean isPowered() {
+    return powered;
+  }
+
+  void start() {
+    if (loop.isPresent() || retired) {
+      return;
+    }
+    simulation.note(this + " starts");
+    powered = true;
+    SimEventLoop started = new SimEventLoop(simulation, simRandom.split());
+    loop = Optional.of(started);
+    Worker.Builder builder =
+        Worker.builder()
+            .nodeId(nodeId::value)
+            .hostname("host-" + index)
+            .engine(engine)
+            .disk(disk)
+            .eventLoop(started)
+            .clock(simulation.time())
+            .random(simRandom.split().generator())
+            .links(this::connect)
+            .managers(knownManagers)
+            .tlsInfo(() -> FakeCertificateAuthority.tlsInfo(RootRotations.signing(signer)))
+            .listener(
+                new AgentListener() {
+                  @Override
+                  public void registered(String sessionId) {
+                    simulation.note(SimWorkerHost.this + " has a session");
+                    hasSession = true;
+                  }
+
+                  @Override
+                  public void sessionLost(String cause, Duration retryIn) {
+                    simulation.note(SimWorkerHost.this + " has no session: " + cause);
+                    hasSession = false;
+                  }
+
+                  @Override
+                  public void renewCertificate() {
+                    renew(started, () -> agent.ifPresent(SimWorkerHost::reregister));
+                  }
+
+                  @Override
+                  public void managers(List<WeightedPeer> managers) {
+                    knownManagers =
+                        managers.stream().map(peer -> peer.getPeer().getAddr()).toList();
+                  }
+                });
+    if (simulation.networks().isPresent()) {
+      builder.dataPlane(dataPlane);
+    }
+    Worker built = builder.build();
+    agent = Optional.of(built);
+    built
+        .start()
+        .whenComplete(
+            (done, error) -> {
+              if (error != null) {
+                simulation.reportException(error);
+              }
+            });
+  }
+
+  private static void reregister(Worker agent) {
+    agent.reconnect("its certificate is another root's");
+  }
+
+  private AgentLink connect(String address) {
+    SimAgentLink link = new SimAgentLink(simulation, this, simulation.managerAt(address));
+    links.add(link);
+    return link;
+  }
+
+  /**
+   * Restarts the agent with the current manager addresses if all managers it knows were replaced
+   * while it was disconnected. The agent cannot recover alone, because it distrusts former
+   * managers.
+   */
+  void restartIfManagersUnknown() {
+    boolean stranded =
+        knownManagers.stream()
+            .noneMatch(address -> simulation.raft().votes(simulation.managerAt(address)));
+    if (isUp() && !hasSession && stranded) {
+      simulation.note(this + " knows no manager of today");
+      killAgent();
+      knownManagers = simulation.addresses();
+      start();
+    }
+  }
+
+  /** Fails the machine permanently. */
+  void retire() {
+    crash();
+    retired = true;
+  }
+
+  boolean isRetired() {
+    return retired;
+  }
+
+  /** Replaces the failed machine with an empty one that has joined as a new node. */
+  void begin(NodeId joined, RootCA root) {
+    retired = false;
+    nodeId = joined;
+    signer = root;
+    knownManagers = simulation.addresses();
+    disk = new SimDisk(simulation, simRandom.split(), this::stall);
+    engine = new SimEngine(simulation, this, simRandom.split());
+    dataPlane = new SimDataPlane(simulation, this, simRandom.split());
+    start();
+  }
+
+  /** Kills the agent's process; its tasks keep running. */
+  void killAgent() {
+    simulation.note(this + ": its agent dies");
+    stop();
+    links.forEach(SimAgentLink::close);
+    links.clear();
+  }
+
+  /** Simulates a power loss, which stops the agent and all containers. */
+  void crash() {
+    simulation.note(this + " loses its power");
+    stop();
+    links.forEach(SimAgentLink::drop);
+    links.clear();
+    powered = false;
+    engine.crash();
+    dataPlane.crash();
+  }
+
+  private void stop() {
+    loop.ifPresent(SimEventLoop::kill);
+    loop = Optional.empty();
+    agent = Optional.empty();
+    hasSession = false;
+  }
+
+  void stall(Duration length) {
+    loop.ifPresent(running -> running.stall(length));
+  }
+
+  @Override
+  public String toString() {
+    return "h" + index;
+  }
+}

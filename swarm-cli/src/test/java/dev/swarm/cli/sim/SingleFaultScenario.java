@@ -1,0 +1,169 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Applies a single fault to an otherwise idle, converged cluster, and checks the exact outcome and
+ * its timing.
+ */
+final class SingleFaultScenario {
+  static final String FALSE_DOWN = "is marked Down although its agent is alive";
+  static final String INTERRUPTED = "were stopped by a harmless fault";
+  static final String LATE_DOWN = "is not marked Down in time";
+  static final String LATE_REPLACEMENT = "is not replaced in time";
+
+  /** Extended heartbeat timeouts are back to normal after this time. */
+  private static final Duration RECOVERY = Duration.ofMinutes(3);
+
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  enum Kind {
+    PERIOD_CHANGE,
+    STARVATION,
+    MASS_PARTITION,
+    POWER_LOSS
+  }
+
+  private final Simulation simulation;
+  private final SimRandom simRandom;
+  private final Kind kind;
+
+  SingleFaultScenario(Simulation simulation, SimRandom simRandom, Kind kind) {
+    this.simulation = simulation;
+    this.simRandom = simRandom;
+    this.kind = kind;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  void run() {
+    simulation.note("drill: " + kind);
+    simulation.workload().setHeartbeatPeriod(Defaults.HEARTBEAT_PERIOD);
+    simulation.runFor(Duration.ofSeconds(25));
+    Set<String> stopped = running();
+    switch (kind) {
+      case PERIOD_CHANGE -> changePeriod();
+      case STARVATION -> starve();
+      case MASS_PARTITION -> partitionMany();
+      case POWER_LOSS -> {
+        losePower();
+        return;
+      }
+    }
+    stopped.removeAll(running());
+    if (!stopped.isEmpty()) {
+      throw new AssertionError("tasks %s %s (%s)".formatted(stopped, INTERRUPTED, kind));
+    }
+  }
+
+  private Set<String> running() {
+    Set<String> running = new TreeSet<>();
+    simulation.hosts().forEach(host -> running.addAll(host.engine().running()));
+    return running;
+  }
+
+  private void changePeriod() {
+    simulation.workload().setHeartbeatPeriod(Duration.ofSeconds(20));
+    passWithoutDown(simRandom.millis(2000, 30_000));
+    simulation.workload().setHeartbeatPeriod(Defaults.HEARTBEAT_PERIOD);
+    if (simRandom.oneIn(2)) {
+      passWithoutDown(simRandom.millis(0, 5000));
+      simulation.raft().depose();
+    }
+    passWithoutDown(Duration.ofSeconds(45));
+  }
+
+  private void starve() {
+    CpuStarvation.begin(simulation, simRandom, simRandom.of(simulation.hosts())::stall);
+    passWithoutDown(CpuStarvation.LENGTH_MAX);
+  }
+
+  private void passWithoutDown(Duration length) {
+    Snapshot start = simulation.invariants().newest();
+    simulation
+        .invariants()
+        .whileChecking(
+            (_, after) ->
+                after.down().keys().stream()
+                    .filter(id -> simulation.isHost(id) && !start.down().contains(id))
+                    .forEach(
+                        id ->
+                            simulation.reportViolation(
+                                "node %s %s (%s)".formatted(id, FALSE_DOWN, kind))),
+            () -> simulation.runFor(length));
+  }
+
+  /** Partitions just over a third of the nodes within 1.5 s, each for a different time. */
+  private void partitionMany() {
+    int count = Math.max(2, simulation.invariants().newest().nodes().size() / 3 + 1);
+    if (count > simulation.hosts().size()) {
+      return;
+    }
+    simulation.runFor(RECOVERY);
+    for (SimWorkerHost host : simulation.hosts().subList(0, count)) {
+      Duration length = simRandom.millis(12_000, 20_000);
+      simulation
+          .time()
+          .after(simRandom.millis(0, 1500), () -> simulation.network().isolate(host, length));
+    }
+    simulation.runFor(Duration.ofSeconds(45));
+  }
+
+  /**
+   * Starves a node, lets its timeout recover, then powers it off for longer than any finite delay.
+   */
+  private void losePower() {
+    SimWorkerHost host = simRandom.of(simulation.hosts());
+    CpuStarvation.begin(simulation, simRandom, host::stall);
+    simulation.runFor(CpuStarvation.LENGTH_MAX.plus(RECOVERY));
+    host.crash();
+    simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3200 : 4600));
+    Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();
+    if (!node.isDown()) {
+      throw new AssertionError("node %s %s".formatted(node.id(), LATE_DOWN));
+    }
+    for (Duration down = Duration.ZERO; down.toSeconds() < 310; down = down.plus(POLL)) {
+      simulation.runFor(POLL);
+      Snapshot now = simulation.invariants().newest();
+      for (Task task : now.tasksOnInOrder(node.id()).toList()) {
+        if (isOverdue(now, task, down)) {
+          throw new AssertionError(
+              "task %s %s, %s after Down".formatted(task.id(), LATE_REPLACEMENT, down));
+        }
+      }
+    }
+    host.start();
+  }
+
+  private boolean isOverdue(Snapshot now, Task task, Duration down) {
+    if (!task.isRunnable()
+        || task.state() != TaskState.RUNNING
+        || !(task.slot() instanceof Slot.Replica)) {
+      return false;
+    }
+    Service service = now.services().find(task.serviceId()).orElseThrow();
+    List<Task> wanted =
+        now.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isRunnable).toList();
+    // The log's time runs at half speed while the leader's clock is behind it.
+    Duration waited = simulation.faults().clocksJump() ? down.dividedBy(2) : down;
+    return wanted.size() == 1
+        && service.template().isCurrent(task)
+        && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec())) >= 0
+        && (OnDisconnect.of(task.template().service()).isPresent()
+            || simulation.hosts().stream()
+                .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.nodeId(), task)));
+  }
+}

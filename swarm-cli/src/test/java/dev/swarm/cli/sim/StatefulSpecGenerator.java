@@ -1,0 +1,127 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.spec.Durations;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Adds random mounts and {@code --reschedule-after} settings to the simulated services, and
+ * computes their expected reschedule delays independently of the production code.
+ */
+final class StatefulSpecGenerator {
+  static final Duration STOP_GRACE = Duration.ofSeconds(90);
+
+  private static final String LABEL = "dev.swarm.reschedule-after";
+  private static final Duration NEVER = Duration.ofDays(10_000);
+
+  /**
+   * The kind of storage that a service mounts. It never changes, and is encoded in the mount's
+   * target.
+   */
+  enum Kind {
+    NO_MOUNT(0),
+    SOCKET(0),
+    READ_ONLY(0),
+    BIND(30),
+    NFS(30),
+    /** Each slot has a node-local volume of its own. */
+    OWN_VOLUME(300),
+    /** One node-local volume that all such services write. */
+    COMMON_VOLUME(300);
+
+    private final Duration delay;
+
+    Kind(int seconds) {
+      delay = Duration.ofSeconds(seconds);
+    }
+
+    static Kind of(TaskSpec spec) {
+      List<Mount> mounts = spec.getContainer().getMountsList();
+      return mounts.isEmpty() ? NO_MOUNT : valueOf(mounts.getFirst().getTarget().substring(1));
+    }
+
+    boolean isLocal() {
+      return this == OWN_VOLUME || this == COMMON_VOLUME;
+    }
+
+    boolean writes() {
+      return !delay.isZero();
+    }
+  }
+
+  private final SimRandom simRandom;
+
+  StatefulSpecGenerator(SimRandom simRandom) {
+    this.simRandom = simRandom;
+  }
+
+  ServiceSpec created(ServiceSpec spec) {
+    return with(
+        spec, simRandom.oneIn(4) ? Kind.OWN_VOLUME : simRandom.of(List.of(Kind.values())), true);
+  }
+
+  ServiceSpec updated(ServiceSpec old, ServiceSpec spec) {
+    return with(spec, Kind.of(old.getTask()), simRandom.oneIn(6));
+  }
+
+  private ServiceSpec with(ServiceSpec plain, Kind kind, boolean relabel) {
+    ServiceSpec.Builder spec = plain.toBuilder();
+    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder().clearMounts();
+    container.setStopGracePeriod(Durations.toWire(STOP_GRACE));
+    mount(kind, plain.getAnnotations().getName())
+        .ifPresent(mount -> container.addMounts(mount.setTarget("/" + kind)));
+    if (relabel) {
+      spec.getAnnotationsBuilder().removeLabels(LABEL);
+      if (simRandom.percent(40)) {
+        spec.getAnnotationsBuilder()
+            .putLabels(LABEL, simRandom.of(List.of("0s", "10s", "45s", "never")));
+      }
+    }
+    if (simRandom.percent(75)) { // most invariants are about stop-first
+      if (spec.hasUpdate()) {
+        spec.getUpdateBuilder().setOrder(UpdateOrder.STOP_FIRST);
+      }
+      if (spec.hasRollback()) {
+        spec.getRollbackBuilder().setOrder(UpdateOrder.STOP_FIRST);
+      }
+    }
+    return spec.build();
+  }
+
+  private static Optional<Mount.Builder> mount(Kind kind, String service) {
+    Mount.Builder volume = Mount.newBuilder().setType(Mount.Type.VOLUME);
+    Mount.Builder bind = Mount.newBuilder().setType(Mount.Type.BIND);
+    return switch (kind) {
+      case NO_MOUNT -> Optional.empty();
+      case SOCKET -> Optional.of(bind.setSource("/var/run/docker.sock"));
+      case READ_ONLY -> Optional.of(volume.setSource("common").setReadonly(true));
+      case BIND -> Optional.of(bind.setSource("/srv/data"));
+      case NFS -> {
+        volume
+            .getVolumeOptionsBuilder()
+            .getDriverConfigBuilder()
+            .setName("local")
+            .putOptions("type", "nfs");
+        yield Optional.of(volume.setSource("nfs"));
+      }
+      case OWN_VOLUME -> Optional.of(volume.setSource(service + "-{{.Task.Slot}}"));
+      case COMMON_VOLUME -> Optional.of(volume.setSource("common"));
+    };
+  }
+
+  /** Returns how long a task of {@code service} must wait for its Down node. */
+  static Duration rescheduleDelay(ServiceSpec service) {
+    String label = service.getAnnotations().getLabelsOrDefault(LABEL, "");
+    return switch (label) {
+      case "" -> Kind.of(service.getTask()).delay;
+      case "never" -> NEVER;
+      default -> Duration.parse("PT" + label);
+    };
+  }
+}

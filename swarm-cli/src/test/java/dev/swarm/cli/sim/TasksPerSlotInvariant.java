@@ -1,0 +1,64 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks that each slot has at most one task with desired state Running, or two if the service uses
+ * start-first updates.
+ */
+final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
+  private final Simulation simulation;
+  private Map<ServiceSlot, Integer> known = new HashMap<>();
+
+  private record ServiceSlot(ServiceId service, Slot slot) {}
+
+  TasksPerSlotInvariant(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  @Override
+  public void check(Snapshot before, Snapshot after) {
+    Map<ServiceSlot, Integer> counts = new HashMap<>();
+    for (Task task : after.tasks().values()) {
+      if (task.desired() == TaskState.RUNNING && !task.state().isTerminal()) {
+        counts.merge(new ServiceSlot(task.serviceId(), task.slot()), 1, Integer::sum);
+      }
+    }
+    counts.forEach(
+        (serviceSlot, count) -> {
+          if (count > known.getOrDefault(serviceSlot, 0)
+              && count > allowed(before, after, serviceSlot)) {
+            simulation.reportViolation(
+                "%d tasks are wanted running in %s.%s"
+                    .formatted(count, serviceSlot.service(), serviceSlot.slot()));
+          }
+        });
+    known = counts;
+  }
+
+  private static int allowed(Snapshot before, Snapshot after, ServiceSlot serviceSlot) {
+    return startsFirst(before.services().find(serviceSlot.service()))
+            || startsFirst(after.services().find(serviceSlot.service()))
+        ? 2
+        : 1;
+  }
+
+  private static boolean startsFirst(Optional<Service> service) {
+    return service
+        .map(Service::spec)
+        .filter(
+            spec ->
+                spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
+                    || spec.getRollback().getOrder() == UpdateOrder.START_FIRST)
+        .isPresent();
+  }
+}

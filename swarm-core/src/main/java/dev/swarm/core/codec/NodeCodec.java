@@ -1,0 +1,49 @@
+package dev.swarm.core.codec;
+
+import dev.swarm.core.model.IssuedCertificates;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.log.v1.ManagerCertificate;
+import dev.swarm.log.v1.NodeRecord;
+import java.time.Instant;
+
+/** Converts nodes to and from their Raft log records. */
+final class NodeCodec {
+  private NodeCodec() {}
+
+  static NodeRecord encode(Node node) {
+    NodeRecord.Builder record =
+        NodeRecord.newBuilder()
+            .setNode(ToWire.node(node))
+            .setStateSinceEpochMillis(node.status().since().toEpochMilli())
+            .setHoldUntilEpochMillis(node.status().holdUntil().toEpochMilli())
+            .setCertificatesUntilEpochMillis(node.issued().until().toEpochMilli());
+    for (IssuedCertificates.ManagerCertificate one : node.issued().asManager()) {
+      record.addManagerCertificates(
+          ManagerCertificate.newBuilder()
+              .setSerial(one.serial())
+              .setUntilEpochMillis(one.until().toEpochMilli())
+              .setDemoted(one.demoted()));
+    }
+    return record.build();
+  }
+
+  static Node decode(NodeRecord record) {
+    Node node =
+        FromWire.node(record.getNode(), Instant.ofEpochMilli(record.getStateSinceEpochMillis()));
+    Instant holdUntil = Instant.ofEpochMilli(record.getHoldUntilEpochMillis());
+    return node.withStatus(node.status().withHoldUntil(holdUntil))
+        .withIssued(
+            new IssuedCertificates(
+                Instant.ofEpochMilli(record.getCertificatesUntilEpochMillis()),
+                record.getManagerCertificatesList().stream()
+                    .map(
+                        one ->
+                            new IssuedCertificates.ManagerCertificate(
+                                one.getSerial(),
+                                Instant.ofEpochMilli(one.getUntilEpochMillis()),
+                                one.getDemoted()))
+                    .toList()));
+  }
+}

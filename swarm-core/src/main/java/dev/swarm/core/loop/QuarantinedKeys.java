@@ -1,0 +1,39 @@
+package dev.swarm.core.loop;
+
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.retry.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks reconcile keys that are quarantined because their controller threw. Each is retried with
+ * exponential backoff, and whenever its object changes.
+ */
+final class QuarantinedKeys {
+  private static final Backoff DELAYS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
+
+  private final Map<Key, Duration> delays = new LinkedHashMap<>();
+
+  /** Returns the quarantined keys, oldest first. */
+  List<Key> keys() {
+    return List.copyOf(delays.keySet());
+  }
+
+  /** Records a failure and returns when to retry the key. */
+  Instant retryAt(Key key, Instant now) {
+    Duration delay = delays.merge(key, DELAYS.first(), (last, first) -> DELAYS.after(last));
+    return now.plus(delay);
+  }
+
+  /** Records a success and returns whether the key had been quarantined. */
+  boolean succeeded(Key key) {
+    return !delays.isEmpty() && delays.remove(key) != null;
+  }
+
+  void clear() {
+    delays.clear();
+  }
+}

@@ -1,0 +1,176 @@
+package dev.swarm.core.names;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.store.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The DNS records of one network, and the local containers that may query them. A known name has no
+ * address if its service has no serving task.
+ */
+final class NetworkDnsZone {
+  private final NetworkState state;
+  // By name, then by the ID of the service or container that owns the records.
+  private final Table<String, Map<String, SortedSet<Ipv4>>> addresses;
+  private final Table<Ipv4, String> pointers;
+  private final Map<Ipv4, NetworkEndpoint> here = new HashMap<>();
+  private final Set<String> attachedHere = new HashSet<>();
+
+  private NetworkDnsZone(
+      NetworkState state,
+      NodeId self,
+      Table<String, Map<String, SortedSet<Ipv4>>> addresses,
+      Table<Ipv4, String> pointers) {
+    this.state = state;
+    this.addresses = addresses;
+    this.pointers = pointers;
+    for (NetworkEndpoint endpoint : state.endpoints().values()) {
+      if (endpoint.node().equals(self)) {
+        here.put(endpoint.address(), endpoint);
+        if (endpoint.service().equals(ServiceId.NONE)) {
+          attachedHere.addAll(endpoint.names());
+        }
+      }
+    }
+  }
+
+  static NetworkDnsZone of(NetworkState state, NodeId self) {
+    NetworkState empty = NetworkState.of(state.shape());
+    return new NetworkDnsZone(empty, self, Table.empty(), Table.empty()).after(state, self);
+  }
+
+  /** Returns the records for a newer state, reusing those of unchanged services. */
+  NetworkDnsZone after(NetworkState next, NodeId self) {
+    NetworkChange change = NetworkChange.between(state, next);
+    Set<ServiceId> services = services(state, next, change);
+    Table.Builder<String, Map<String, SortedSet<Ipv4>>> names = addresses.edit();
+    Table.Builder<Ipv4, String> owners = pointers.edit();
+    called(state, change, services)
+        .forEach(
+            (who, dnsRecords) -> {
+              dnsRecords
+                  .addresses()
+                  .keySet()
+                  .forEach(name -> names.compute(name, of -> less(of, who)));
+              dnsRecords.pointers().keySet().stream()
+                  .filter(owners::contains)
+                  .forEach(owners::remove);
+            });
+    called(next, change, services)
+        .forEach(
+            (who, dnsRecords) -> {
+              dnsRecords
+                  .addresses()
+                  .forEach((name, its) -> names.compute(name, of -> more(of, who, its)));
+              dnsRecords.pointers().forEach(owners::put);
+            });
+    return new NetworkDnsZone(next, self, names.build(), owners.build());
+  }
+
+  /** Returns the records of the changed services and standalone containers, by ID. */
+  private static Map<String, DnsRecords> called(
+      NetworkState state, NetworkChange change, Set<ServiceId> services) {
+    Map<String, DnsRecords> called = new TreeMap<>();
+    Map<ServiceId, List<NetworkEndpoint>> tasks = new TreeMap<>();
+    services.forEach(service -> tasks.put(service, new ArrayList<>()));
+    for (NetworkEndpoint endpoint : state.endpoints().values()) {
+      List<NetworkEndpoint> of = tasks.get(endpoint.service());
+      if (of != null) {
+        of.add(endpoint);
+      }
+    }
+    tasks.forEach(
+        (service, its) -> {
+          if (!its.isEmpty() || state.services().contains(service)) {
+            called.put(service.value(), DnsRecords.service(state.services().find(service), its));
+          }
+        });
+    for (TaskId task : change.endpoints().keySet()) {
+      NetworkEndpoint endpoint = state.endpoints().get(task);
+      if (endpoint != null && endpoint.service().equals(ServiceId.NONE)) {
+        called.put(task.value(), DnsRecords.attached(endpoint));
+      }
+    }
+    return called;
+  }
+
+  /** Returns the services that changed, or whose endpoints changed. */
+  private static Set<ServiceId> services(
+      NetworkState before, NetworkState after, NetworkChange change) {
+    Set<ServiceId> services = new HashSet<>(change.services().keySet());
+    for (TaskId task : change.endpoints().keySet()) {
+      before.endpoints().find(task).ifPresent(endpoint -> services.add(endpoint.service()));
+      after.endpoints().find(task).ifPresent(endpoint -> services.add(endpoint.service()));
+    }
+    services.remove(ServiceId.NONE);
+    return services;
+  }
+
+  private static @Nullable Map<String, SortedSet<Ipv4>> less(
+      @Nullable Map<String, SortedSet<Ipv4>> of, String who) {
+    Map<String, SortedSet<Ipv4>> rest = new TreeMap<>(of == null ? Map.of() : of);
+    rest.remove(who);
+    return rest.isEmpty() ? null : rest;
+  }
+
+  private static Map<String, SortedSet<Ipv4>> more(
+      @Nullable Map<String, SortedSet<Ipv4>> of, String who, SortedSet<Ipv4> its) {
+    if (of == null) {
+      return Map.of(who, its);
+    }
+    Map<String, SortedSet<Ipv4>> all = new TreeMap<>(of);
+    all.put(who, its);
+    return all;
+  }
+
+  boolean isOf(NetworkState other) {
+    return state == other;
+  }
+
+  NetworkShape shape() {
+    return state.shape();
+  }
+
+  /** Returns the local endpoint with this address. */
+  Optional<NetworkEndpoint> asking(Ipv4 address) {
+    return Optional.ofNullable(here.get(address));
+  }
+
+  /**
+   * Whether the endpoint's container is also on this network. A standalone container is a separate
+   * task on each network, so it is matched by name.
+   */
+  boolean has(NetworkEndpoint asking) {
+    return state.endpoints().contains(asking.task())
+        || (asking.service().equals(ServiceId.NONE)
+            && asking.names().stream().anyMatch(attachedHere::contains));
+  }
+
+  /** Returns the name's addresses, or empty if the name is unknown on this network. */
+  Optional<List<Ipv4>> find(String name) {
+    return addresses
+        .find(name)
+        .map(of -> of.values().stream().flatMap(SortedSet::stream).sorted().distinct().toList());
+  }
+
+  /** Returns {@code name.network} for an address, or empty if the address is unused. */
+  Optional<String> nameOf(Ipv4 address) {
+    return pointers.find(address).map(name -> name + "." + shape().name());
+  }
+}

@@ -1,0 +1,248 @@
+package dev.swarm.core.network;
+
+import dev.swarm.core.model.Attachment;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.PortConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Derives a network's endpoints, services and nodes from the cluster state. IPv6 overlay addresses
+ * are ignored.
+ */
+final class NetworkStateExtractor {
+  private NetworkStateExtractor() {}
+
+  /**
+   * Returns the network's configuration; empty if it is node-local, or has no subnet or VXLAN ID
+   * yet.
+   */
+  static Optional<NetworkShape> shape(Network network) {
+    List<Ipv4Prefix> subnets = new ArrayList<>();
+    for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
+      Ipv4Prefix.parse(config.getSubnet()).map(Ipv4Prefix::subnet).ifPresent(subnets::add);
+    }
+    List<Integer> vxlans = network.vxlanIds();
+    if (!network.spansNodes() || subnets.isEmpty() || vxlans.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new NetworkShape(
+            network.id(),
+            network.name(),
+            subnets,
+            vxlans.get(0),
+            mtu(network),
+            network.isIngress(),
+            network.object().getSpec().getInternal(),
+            network.isEncrypted()));
+  }
+
+  private static OptionalInt mtu(Network network) {
+    return Network.mtu(
+        network.object().getSpec().getDriverConfig().getOptionsOrDefault(Network.MTU_OPTION, ""));
+  }
+
+  private static Optional<Ipv4> address(List<Attachment> places, String network) {
+    for (Attachment place : places) {
+      for (String address : place.addresses()) {
+        Optional<Ipv4Prefix> read = Ipv4Prefix.parse(address);
+        if (place.network().equals(network) && read.isPresent()) {
+          return read.map(Ipv4Prefix::address);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether the node's tasks count as reachable. A node in an unknown state may still be running.
+   */
+  private static boolean isThere(Node node) {
+    return !node.isDown();
+  }
+
+  /** Whether a change to a node leaves the endpoints of its tasks unchanged. */
+  static boolean isAlike(Node before, Node after) {
+    return isThere(before) == isThere(after)
+        && before.hostname().equals(after.hostname())
+        && before.description().getPlatform().equals(after.description().getPlatform());
+  }
+
+  /**
+   * Returns a task's endpoint; empty unless it is dispatched, holds an address on the network, and
+   * its node is not Down.
+   */
+  static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
+    Optional<Task> holder =
+        snapshot
+            .tasks()
+            .find(id)
+            .filter(task -> task.holdsAddresses() && task.isDispatched())
+            .filter(
+                task ->
+                    snapshot
+                        .nodes()
+                        .find(task.node())
+                        .filter(NetworkStateExtractor::isThere)
+                        .isPresent());
+    return holder.flatMap(
+        task ->
+            address(task.networks(), network)
+                .map(address -> endpoint(snapshot, network, task, address)));
+  }
+
+  private static NetworkEndpoint endpoint(
+      Snapshot snapshot, String network, Task task, Ipv4 address) {
+    return new NetworkEndpoint(
+        task.id(),
+        address,
+        task.node(),
+        task.serviceId(),
+        names(task, snapshot.nodes().find(task.node()).orElseThrow()),
+        aliases(snapshot, network, task),
+        !task.isRunnable(),
+        // An agent reports RUNNING only after the container's health check, if any, has passed.
+        task.state() == TaskState.RUNNING);
+  }
+
+  private static List<String> names(Task task, Node node) {
+    if (task.serviceId().isNone()) {
+      return TaskNames.ofAttached(task.template().spec().getAttachment().getContainerId());
+    }
+    docker.swarmkit.v1.Task.Builder told =
+        docker.swarmkit.v1.Task.newBuilder()
+            .setId(task.id().value())
+            .setServiceId(task.serviceId().value())
+            .setServiceAnnotations(task.template().service())
+            .setNodeId(task.node().value())
+            .setSlot(task.slot() instanceof Slot.Replica replica ? replica.number() : 0)
+            .setSpec(task.template().spec());
+    told.getStatusBuilder().getContainerBuilder().setContainerId(task.status().run().containerId());
+    return TaskNames.of(told.build(), node.description());
+  }
+
+  private static List<String> aliases(Snapshot snapshot, String network, Task task) {
+    List<String> aliases = new ArrayList<>();
+    for (NetworkAttachmentConfig config : task.template().spec().getNetworksList()) {
+      boolean here =
+          config.getTarget().equals(network)
+              || snapshot
+                  .networks()
+                  .find(network)
+                  .filter(found -> found.isNamedBy(config.getTarget()))
+                  .isPresent();
+      if (here) {
+        aliases.addAll(config.getAliasesList());
+      }
+    }
+    return aliases;
+  }
+
+  /** Returns the service's VIP and ports on the network; empty if it is not on the network. */
+  static Optional<NetworkService> service(Snapshot snapshot, NetworkShape shape, ServiceId id) {
+    return snapshot
+        .services()
+        .find(id)
+        .filter(service -> networksOf(snapshot, service).contains(shape.id()))
+        .map(
+            service ->
+                new NetworkService(
+                    id,
+                    service.name(),
+                    virtualIp(service.endpoint(), shape.id()),
+                    shape.ingress() ? ports(service.endpoint()) : List.of()));
+  }
+
+  static Optional<Ipv4> virtualIp(Endpoint endpoint, String network) {
+    for (Endpoint.VirtualIP ip : endpoint.getVirtualIpsList()) {
+      if (ip.getNetworkId().equals(network)) {
+        return Ipv4Prefix.parse(ip.getAddr()).map(Ipv4Prefix::address);
+      }
+    }
+    return Optional.empty();
+  }
+
+  static List<PublishedPort> ports(Endpoint endpoint) {
+    List<PublishedPort> ports = new ArrayList<>();
+    for (PortConfig port : endpoint.getPortsList()) {
+      Optional<Ipv4> address = Ipv4.parse(port.getHostIp());
+      if (port.getPublishMode() == PortConfig.PublishMode.INGRESS
+          && port.getPublishedPort() != 0
+          && (port.getHostIp().isEmpty() || address.isPresent())) {
+        transport(port)
+            .map(
+                of -> new PublishedPort(of, port.getPublishedPort(), port.getTargetPort(), address))
+            .ifPresent(ports::add);
+      }
+    }
+    // The order in which a node reads them from an update.
+    ports.sort(Comparator.comparing(port -> port.hostAddress().isPresent()));
+    return ports;
+  }
+
+  private static Optional<Transport> transport(PortConfig port) {
+    return switch (port.getProtocol()) {
+      case TCP -> Optional.of(Transport.TCP);
+      case UDP -> Optional.of(Transport.UDP);
+      case SCTP -> Optional.of(Transport.SCTP);
+      case UNRECOGNIZED -> Optional.empty();
+    };
+  }
+
+  /** Returns the IDs of the networks on which a service has a VIP, or that its spec names. */
+  static SortedSet<String> networksOf(Snapshot snapshot, Service service) {
+    SortedSet<String> ids = new TreeSet<>();
+    service.endpoint().getVirtualIpsList().forEach(ip -> ids.add(ip.getNetworkId()));
+    for (NetworkAttachmentConfig config : service.spec().getTask().getNetworksList()) {
+      String target = config.getTarget();
+      if (snapshot.networks().contains(target)) {
+        ids.add(target);
+      } else {
+        snapshot.networks().stream()
+            .filter(network -> network.isNamedBy(target))
+            .forEach(network -> ids.add(network.id()));
+      }
+    }
+    return ids;
+  }
+
+  /**
+   * Returns the node's entry; empty unless it has an address or tasks on the network. An
+   * unresponsive node keeps its entry, because it may still be running.
+   */
+  static Optional<NetworkNode> node(Snapshot snapshot, String network, NodeId id) {
+    Optional<Node> node = snapshot.nodes().find(id);
+    Optional<Ipv4> own = node.flatMap(found -> address(found.networks(), network));
+    boolean present = snapshot.addressesOf(network).present().contains(id);
+    return own.isPresent() || present
+        ? node.map(
+            found -> new NetworkNode(id, dataPath(found), own, found.carriesOverlaysByGossip()))
+        : Optional.empty();
+  }
+
+  private static IpAddress dataPath(Node node) {
+    return IpAddress.parse(node.description().getDataPathAddr())
+        .or(() -> IpAddress.parse(node.status().addr()))
+        .filter(IpAddress::isHost)
+        .orElse(NetworkNode.NOWHERE);
+  }
+}

@@ -1,0 +1,24 @@
+package dev.swarm.core.placement;
+
+import dev.swarm.core.model.Node;
+
+/**
+ * Rejects nodes that still have tasks on a removed network that conflicts with the task's networks.
+ */
+final class NetworkConflictFilter implements Filter.OfNode {
+  @Override
+  public boolean concerns(Needs needs) {
+    return !needs.networks().isEmpty();
+  }
+
+  @Override
+  public boolean admits(Node node, Needs needs) {
+    return !needs.networks().isHeldBack(node);
+  }
+
+  @Override
+  public String sentence() {
+    return "tasks of a removed network that conflicts with this task's network have not stopped on"
+        + " %d node%s";
+  }
+}

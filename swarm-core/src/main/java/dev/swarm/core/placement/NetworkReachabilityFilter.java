@@ -1,0 +1,49 @@
+package dev.swarm.core.placement;
+
+import dev.swarm.core.allocator.NetworkReach;
+import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.model.Node;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Passes nodes from which a task can reach its overlay network peers, encrypted if required. */
+final class NetworkReachabilityFilter implements Filter.OfNode {
+  @Override
+  public boolean concerns(Needs needs) {
+    return needs.networks().spanNodes() || needs.networks().encryption().isPresent();
+  }
+
+  @Override
+  public boolean admits(Node node, Needs needs) {
+    return needs.networks().canBeEncryptedOn(node) && needs.networks().reaches(node);
+  }
+
+  @Override
+  public String sentence() {
+    return NetworkReach.OPEN.sentence();
+  }
+
+  @Override
+  public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
+    TaskNetworks networks = needs.networks();
+    StringJoiner reasons = new StringJoiner("; ");
+    long incapable =
+        networks.encryption().isEmpty()
+            ? 0
+            : which.get().filter(node -> !networks.canBeEncryptedOn(node)).count();
+    if (incapable > 0) {
+      reasons.add(format(networks.encryption().orElseThrow().refusal(), incapable));
+    }
+    if (nodes > incapable) {
+      String sentence = networks.reach().map(NetworkReach::sentence).orElse(sentence());
+      reasons.add(format(sentence, nodes - incapable));
+    }
+    return reasons.toString();
+  }
+
+  private static String format(String sentence, long nodes) {
+    return String.format(Locale.ROOT, sentence, nodes, nodes == 1 ? "" : "s");
+  }
+}

@@ -1,0 +1,316 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Config;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Invitation;
+import dev.swarm.core.model.IssuedCertificates;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Delta.Changed;
+import docker.swarmkit.v1.NodeRole;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the next snapshot by applying a batch of changes to the objects and their indexes. */
+final class SnapshotEditor {
+  private final long index;
+  private final Instant at;
+  private Optional<Cluster> cluster;
+  private final Table.Builder<NodeId, Node> nodes;
+  private final Table.Builder<ServiceId, Service> services;
+  private final Table.Builder<String, Network> networks;
+  private final SecretOrConfigEditor<Secret> secrets;
+  private final SecretOrConfigEditor<Config> configs;
+  private final Table.Builder<String, ServiceId> servicesByName;
+  private final Table.Builder<NodeId, NodeId> down;
+  private final Table.Builder<ServiceId, ServiceId> globals;
+  private final AddressIndex addresses;
+  private final Table.Builder<String, Invitation> invitations;
+  private final GroupedTableBuilder<Slot, NodeId> volumeNodes;
+  private final TaskIndex tasks;
+  private final TaskEditor edit;
+  private final Instant massDownBefore;
+  private Rotation rotation;
+
+  private final List<Changed<Cluster>> changedClusters = new ArrayList<>();
+  private final List<Changed<Node>> changedNodes = new ArrayList<>();
+  private final List<Changed<Service>> changedServices = new ArrayList<>();
+  private final List<Changed<Network>> changedNetworks = new ArrayList<>();
+
+  SnapshotEditor(Snapshot base, long index, Instant at) {
+    this.index = index;
+    this.at = at;
+    cluster = base.cluster();
+    nodes = base.nodes().edit();
+    services = base.services().edit();
+    networks = base.networks().edit();
+    secrets = new SecretOrConfigEditor<>(base.secrets(), base.secretNames(), this::touch);
+    configs = new SecretOrConfigEditor<>(base.configs(), base.configNames(), this::touch);
+    servicesByName = base.servicesByName().edit();
+    down = base.down().edit();
+    globals = base.globals().edit();
+    invitations = base.invitations().edit();
+    volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
+    rotation = base.rotation();
+    massDownBefore = base.massDownAt();
+    addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
+    tasks = new TaskIndex(base, at, services, down, addresses);
+    edit = new TaskEditor(at, this::touch, services, nodes, tasks);
+  }
+
+  Snapshot.Step apply(List<Change> changes) {
+    for (Change change : changes) {
+      apply(change);
+    }
+    Snapshot after = build(changedNodes.stream().anyMatch(MassDown::dependsOn));
+    return new Snapshot.Step(
+        after,
+        new Delta(
+            changedClusters,
+            changedNodes,
+            changedServices,
+            tasks.changed(),
+            changedNetworks,
+            secrets.changed(),
+            configs.changed(),
+            after.massDownAt().isBefore(massDownBefore)));
+  }
+
+  /** Loads stored objects and rebuilds their indexes. The base snapshot must be empty. */
+  Snapshot restore(SnapshotImage image) {
+    cluster = image.cluster();
+    image.networks().forEach(network -> networks.put(network.id(), network));
+    image.secrets().forEach(secrets::restore);
+    image.configs().forEach(configs::restore);
+    for (Node stored : image.nodes()) {
+      Node node = stored.withIssued(issued(null, stored));
+      nodes.put(node.id(), node);
+      addresses.node(null, node);
+      tasks.tasksOn(node.id()).put(node);
+      if (node.isDown()) {
+        down.put(node.id(), node.id());
+      }
+    }
+    for (Service service : image.services()) {
+      services.put(service.id(), service);
+      addresses.service(null, service);
+      servicesByName.put(service.name(), service.id());
+      if (service.mode().isGlobal()) {
+        globals.put(service.id(), service.id());
+      }
+    }
+    image.slots().forEach(slot -> tasks.tasksOf(slot.service()).putSlot(slot.slot(), slot.tasks()));
+    image.tasks().forEach(task -> tasks.store(null, task));
+    for (SnapshotImage.NodeHistory history : image.failures()) {
+      tasks.tasksOn(history.node()).restoreFailures(history.failures());
+    }
+    image.cursors().forEach(cursor -> addresses.restore(cursor.network(), cursor.last()));
+    image.removed().forEach(addresses::networkRemoved);
+    image.invitations().forEach(invitation -> invitations.put(invitation.id(), invitation));
+    image.volumeNodes().forEach(held -> volumeNodes.put(held.service(), held.slot(), held.node()));
+    rotation = image.rotation();
+    return build(/* recount= */ true);
+  }
+
+  private Snapshot build(boolean recount) {
+    Table<NodeId, Node> allNodes = nodes.build();
+    Table<NodeId, NodeId> allDown = down.build();
+    return new Snapshot(
+        index,
+        at,
+        cluster,
+        allNodes,
+        services.build(),
+        tasks.tasks(),
+        networks.build(),
+        secrets.build(),
+        configs.build(),
+        secrets.names(),
+        configs.names(),
+        servicesByName.build(),
+        tasks.byService(),
+        tasks.byNode(),
+        tasks.waiting(),
+        allDown,
+        globals.build(),
+        addresses.build(),
+        invitations.build(),
+        rotation,
+        recount ? MassDown.at(allNodes, allDown) : massDownBefore,
+        tasks.onDownNodes(),
+        volumeNodes.build());
+  }
+
+  private void apply(Change change) {
+    switch (change) {
+      case Change.PutCluster put -> putCluster(put.cluster());
+      case Change.PutNode put -> putNode(put.node());
+      case Change.RemoveNode remove -> removeNode(remove.id());
+      case Change.PutService put -> putService(put.service());
+      case Change.RemoveService remove -> removeService(remove.id());
+      case Change.PutNetwork put -> {
+        Network old = networks.get(put.network().id());
+        Network made = put.network().withMeta(touch(old == null ? Meta.NONE : old.meta()));
+        networks.put(made.id(), made);
+        if (old == null) {
+          rotation = rotation.after(made);
+          addresses.networkCreated(made.id());
+        }
+        changedNetworks.add(changed(old, made));
+      }
+      case Change.RemoveNetwork remove -> {
+        Network old = networks.remove(remove.id());
+        if (old != null) {
+          changedNetworks.add(changed(old, null));
+          addresses.networkRemoved(old);
+        }
+      }
+      case Change.PutSecret put -> secrets.put(put.secret());
+      case Change.RemoveSecret remove -> secrets.remove(remove.id());
+      case Change.PutConfig put -> configs.put(put.config());
+      case Change.RemoveConfig remove -> configs.remove(remove.id());
+      case Change.CreateTask create -> edit.create(create);
+      case Change.AdvanceTask advance -> advance(advance);
+      case Change.AssignTask assign -> edit.assign(assign);
+      case Change.AttachTask attach -> edit.attach(attach);
+      case Change.RemoveTask remove -> edit.remove(remove.id());
+      // Nothing reacts to token changes, so the delta omits them.
+      case Change.PutInvitation put -> {
+        Invitation old = invitations.get(put.invitation().id());
+        Meta meta = touch(old == null ? Meta.NONE : old.meta());
+        invitations.put(put.invitation().id(), put.invitation().withMeta(meta));
+      }
+      case Change.RemoveInvitation remove -> invitations.remove(remove.id());
+    }
+  }
+
+  private void advance(Change.AdvanceTask advance) {
+    Task before = tasks.get(advance.id());
+    edit.advance(advance);
+    Task after = tasks.get(advance.id());
+    if (before != null && after != null && VolumeNodes.hasHeldVolume(after)) {
+      recordVolumeNode(before, after);
+    }
+  }
+
+  /**
+   * A task that starts running moves the record to its node. Any other change only fills a missing
+   * record, such as that of a task that started before the feature level was raised.
+   */
+  private void recordVolumeNode(Task before, Task after) {
+    int level = cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
+    if (level < FeatureLevel.SAFE_FAILOVER
+        || !before.isRunnable()
+        || !services.contains(after.serviceId())) {
+      return;
+    }
+    boolean started = after.attempt().hasRun() && !before.attempt().hasRun();
+    if (started || !volumeNodes.contains(after.serviceId(), after.slot())) {
+      volumeNodes.put(after.serviceId(), after.slot(), after.node());
+    }
+  }
+
+  private Meta touch(Meta meta) {
+    return meta.touched(index, at.toEpochMilli());
+  }
+
+  private static <T> Changed<T> changed(@Nullable T before, @Nullable T after) {
+    return new Changed<>(Optional.ofNullable(before), Optional.ofNullable(after));
+  }
+
+  private void putCluster(Cluster put) {
+    Cluster made = put.withMeta(touch(cluster.map(Cluster::meta).orElse(Meta.NONE)));
+    changedClusters.add(new Changed<>(cluster, Optional.of(made)));
+    cluster = Optional.of(made);
+  }
+
+  private void putNode(Node put) {
+    Node old = nodes.get(put.id());
+    Node made =
+        put.withMeta(touch(old == null ? Meta.NONE : old.meta())).withIssued(issued(old, put));
+    nodes.put(made.id(), made);
+    addresses.node(old, made);
+    tasks.tasksOn(made.id()).put(made);
+    if (made.isDown()) {
+      down.put(made.id(), made.id());
+    } else if (old != null && old.isDown()) {
+      down.remove(made.id());
+    }
+    if (made.isDown() != (old != null && old.isDown())) {
+      tasks.downChanged(made.id());
+    }
+    changedNodes.add(changed(old, made));
+  }
+
+  /** Extends the stored certificate history, because the caller's copy of the node may be stale. */
+  private IssuedCertificates issued(@Nullable Node old, Node put) {
+    IssuedCertificates before = old == null ? put.issued() : old.issued();
+    boolean same =
+        old != null
+            && old.certificate().getCertificate().equals(put.certificate().getCertificate());
+    IssuedCertificates after = same ? before : before.with(put.certificate(), at);
+    return put.role() == NodeRole.MANAGER ? after : after.asOfAWorker();
+  }
+
+  private void removeNode(NodeId id) {
+    Node old = nodes.remove(id);
+    if (old != null) {
+      if (old.isDown()) {
+        down.remove(id);
+        tasks.downChanged(id);
+      }
+      tasks.tasksOn(id).put(null);
+      addresses.node(old, null);
+      changedNodes.add(changed(old, null));
+    }
+  }
+
+  private void putService(Service put) {
+    Service old = services.get(put.id());
+    Service made = put.withMeta(touch(old == null ? Meta.NONE : old.meta()));
+    if (old != null && made.template() != old.template()) {
+      made = made.keepingTemplate(old.template());
+    }
+    services.put(made.id(), made);
+    addresses.service(old, made);
+    rotation = rotation.after(Optional.ofNullable(old), made);
+    if (old == null || !old.name().equals(made.name())) {
+      if (old != null) {
+        servicesByName.remove(old.name());
+      }
+      servicesByName.put(made.name(), made.id());
+    }
+    if (made.mode().isGlobal()) {
+      globals.put(made.id(), made.id());
+    } else if (old != null && old.mode().isGlobal()) {
+      globals.remove(made.id());
+    }
+    if (old != null && old.template() != made.template()) {
+      tasks.findOutdated(made);
+    }
+    changedServices.add(changed(old, made));
+  }
+
+  private void removeService(ServiceId id) {
+    Service old = services.remove(id);
+    if (old != null) {
+      servicesByName.remove(old.name());
+      globals.remove(id);
+      volumeNodes.removeAll(id);
+      addresses.service(old, null);
+      tasks.forgetOutdated(id);
+      changedServices.add(changed(old, null));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package dev.swarm.manager;
+
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.wire.Bounds;
+import dev.swarm.manager.ca.NodeCaService;
+import dev.swarm.manager.edge.Edge;
+import dev.swarm.manager.members.LeaderGate;
+import dev.swarm.manager.tls.Authority;
+import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.CallerAddress;
+import dev.swarm.manager.tls.ManagerPort;
+import dev.swarm.manager.tls.OpenCalls;
+import dev.swarm.manager.tls.PortLoops;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.LogsGrpc;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.WatchGrpc;
+import io.grpc.BindableService;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Serves a manager's gRPC services in-process and, if configured, on its TCP port. */
+final class GrpcServers implements AutoCloseable {
+  private static final int SHUTDOWN_SECONDS_MAX = 3;
+
+  /** The services that a manager calls on behalf of API clients. */
+  private static final Set<String> CLIENT_SERVICES =
+      Set.of(ControlGrpc.SERVICE_NAME, WatchGrpc.SERVICE_NAME, LogsGrpc.SERVICE_NAME);
+
+  private final List<Server> servers = new ArrayList<>();
+  private final Edge edge;
+  private Optional<PortLoops> loops = Optional.empty();
+
+  private GrpcServers(Edge edge) {
+    this.edge = edge;
+  }
+
+  /**
+   * @param services leader-only services, served in-process and on the port
+   * @param log the Raft service, served on the port only
+   * @param calls authorizes calls and ends them when the caller loses its permission
+   * @param edge limits incoming connections and messages
+   * @param portCalls runs the calls that arrive on the port
+   * @throws IOException with a user-facing message if the port is in use
+   */
+  static GrpcServers open(
+      ManagerOptions options,
+      String localName,
+      List<BindableService> services,
+      Optional<BindableService> log,
+      LeaderGate gate,
+      Authority authority,
+      OpenCalls calls,
+      Edge edge,
+      Executor portCalls)
+      throws IOException {
+    GrpcServers opened = new GrpcServers(edge);
+    try {
+      // In-process calls run on the caller's thread: a handoff costs more than most calls.
+      InProcessServerBuilder local =
+          InProcessServerBuilder.forName(localName)
+              .directExecutor()
+              .intercept(asManager(options.identity()));
+      opened.start(local, services, options, gate, calls);
+      if (options.listen().isPresent()) {
+        InetSocketAddress address = options.listen().get();
+        NettyServerBuilder port = ManagerPort.builder(address, options.identity(), authority);
+        PortLoops loops = new PortLoops();
+        opened.loops = Optional.of(loops);
+        loops.serve(port);
+        port.executor(portCalls);
+        edge.guard(port);
+        log.ifPresent(
+            service -> port.addService(edge.guard(service.bindService(), Optional.empty())));
+        try {
+          opened.start(port, services, options, gate, calls);
+        } catch (IOException e) {
+          throw new IOException("listen tcp " + HostPort.of(address) + ": " + reason(e), e);
+        }
+      }
+      return opened;
+    } catch (IOException | RuntimeException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  private void start(
+      ServerBuilder<?> server,
+      List<BindableService> services,
+      ManagerOptions options,
+      LeaderGate gate,
+      OpenCalls calls)
+      throws IOException {
+    for (BindableService service : services) {
+      ServerServiceDefinition behind =
+          ServerInterceptors.intercept(
+              service,
+              calls,
+              gate,
+              NodeCaService.program(),
+              new CallerAddress(options.advertise().host()));
+      server.addService(edge.guard(behind, Optional.of(bounds(behind))));
+    }
+    servers.add(server.build().start());
+  }
+
+  private static Bounds bounds(ServerServiceDefinition service) {
+    return CLIENT_SERVICES.contains(service.getServiceDescriptor().getName())
+        ? Bounds.OF_PEOPLE
+        : Bounds.OF_NODES;
+  }
+
+  private static String reason(IOException e) {
+    return e.getCause() instanceof BindException cause
+        ? "bind: " + String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)
+        : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+  }
+
+  /** Returns an interceptor that authenticates in-process callers as this manager. */
+  private static ServerInterceptor asManager(IdentityHolder identity) {
+    return new ServerInterceptor() {
+      @Override
+      public <Q, R> ServerCall.Listener<Q> interceptCall(
+          ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Caller self = new Caller.Node(identity.current().certificate(), NodeRole.MANAGER);
+        return Contexts.interceptCall(
+            Context.current().withValue(Caller.KEY, self), call, headers, next);
+      }
+    };
+  }
+
+  /** Returns all methods that are served on the TCP port. */
+  List<MethodDescriptor<?, ?>> portMethods() {
+    return servers.stream()
+        .filter(server -> server.getPort() > 0)
+        .flatMap(server -> server.getServices().stream())
+        .flatMap(service -> service.getMethods().stream())
+        .<MethodDescriptor<?, ?>>map(ServerMethodDefinition::getMethodDescriptor)
+        .toList();
+  }
+
+  /** Returns the TCP port, if the manager listens on one. */
+  Optional<Integer> port() {
+    return servers.stream().map(Server::getPort).filter(port -> port > 0).findFirst();
+  }
+
+  /** Completes when all data that has already arrived at the port has been read. */
+  CompletionStage<Void> caughtUp() {
+    return loops.map(PortLoops::caughtUp).orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /** Gives open calls a few seconds to finish, then cancels them. */
+  @Override
+  public void close() {
+    servers.forEach(Server::shutdown);
+    for (Server server : servers) {
+      try {
+        if (!server.awaitTermination(SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS)) {
+          server.shutdownNow();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        server.shutdownNow();
+      }
+    }
+    loops.ifPresent(PortLoops::close);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.swarm.manager;
+
+import dev.swarm.core.control.node.ForceNewCluster;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.api.HealthService;
+import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.manager.members.LeaderChannel;
+import dev.swarm.manager.members.LeaderGate;
+import dev.swarm.manager.members.LogVoters;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Starts and stops leader-only work when leadership changes. A new leader initializes the cluster
+ * if necessary, then accepts requests. Calls that wait for a leader are retried.
+ */
+final class LeadershipHandler implements CommitListener {
+  private final Requests requests;
+  private final ManagerOptions options;
+  private final LogVoters voters;
+  private final HealthService health;
+  private final LeaderChannel leader;
+  private final LeaderGate gate;
+  private final EventLoop events;
+  private final Consumer<Throwable> fault;
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+  /** Whether force-new-cluster is pending. It applies only once, so later managers stay. */
+  private volatile boolean forceNewClusterPending;
+
+  private volatile boolean serves;
+  private boolean leads; // guarded by this
+  private volatile boolean closed;
+
+  /**
+   * @param events runs the retries of calls that wait for a leader
+   * @param fault notified if the leader's first change fails
+   */
+  LeadershipHandler(
+      Requests requests,
+      ManagerOptions options,
+      LogVoters voters,
+      HealthService health,
+      LeaderChannel leader,
+      LeaderGate gate,
+      EventLoop events,
+      Consumer<Throwable> fault) {
+    this.requests = requests;
+    this.options = options;
+    this.voters = voters;
+    this.health = health;
+    this.leader = leader;
+    this.gate = gate;
+    this.events = events;
+    this.fault = fault;
+    forceNewClusterPending = options.forceNewCluster();
+    health.setServing("Control", false);
+  }
+
+  /** Returns whether this manager is the leader of an initialized cluster. Thread-safe. */
+  boolean serves() {
+    return serves;
+  }
+
+  /** Completes once this manager is the leader, or is a voter that knows the leader. */
+  CompletableFuture<Void> ready() {
+    return ready;
+  }
+
+  @Override
+  public void committed(Snapshot snapshot, List<Delta> deltas) {
+    checkReady();
+  }
+
+  @Override
+  public void restored(Snapshot snapshot) {
+    checkReady();
+  }
+
+  private void checkReady() {
+    if (!ready.isDone()) {
+      events.execute(this::readyIfFollowing);
+    }
+  }
+
+  private void readyIfFollowing() {
+    if (!closed
+        && leader.leader().isPresent()
+        && requests.snapshot().cluster().isPresent()
+        && voters.votes(new NodeId(self()))) {
+      ready.complete(null);
+    }
+  }
+
+  private String self() {
+    return options.identity().current().nodeId();
+  }
+
+  @Override
+  public void leadership(Leadership now) {
+    events.execute(this::leaderChanged);
+  }
+
+  private void leaderChanged() {
+    if (!closed) {
+      leader.dropFormer();
+      gate.retryPending();
+      readyIfFollowing();
+    }
+  }
+
+  @Override
+  public void leading(boolean begins) {
+    synchronized (this) {
+      leads = begins;
+      if (!begins) {
+        serves = false;
+        health.setServing("Control", false);
+        return;
+      }
+    }
+    Optional<ClusterBootstrap> founding = options.founding();
+    if (forceNewClusterPending) {
+      submit(ForceNewCluster.alone(self()));
+    } else if (requests.snapshot().cluster().isPresent() || founding.isEmpty()) {
+      startServing();
+    } else {
+      submit((draft, context) -> Verdict.accept(founding.get().changes(), snapshot -> snapshot));
+    }
+  }
+
+  /** Commits {@code first} before the leader accepts any request. */
+  private void submit(Decision<Snapshot> first) {
+    requests
+        .submit(first)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                startServing();
+              } else if (!closed && !(failure instanceof RejectedException)) {
+                fault.accept(failure);
+              }
+            });
+  }
+
+  private void startServing() {
+    forceNewClusterPending = false;
+    synchronized (this) {
+      if (!leads || closed) {
+        return; // leadership was lost during the first commit
+      }
+      serves = true;
+      health.setServing("Control", true);
+    }
+    ready.complete(null);
+    events.execute(this::leaderChanged);
+  }
+
+  /** Stops accepting requests as the leader. */
+  synchronized void close() {
+    closed = true;
+    serves = false;
+  }
+}

@@ -1,0 +1,44 @@
+package dev.swarm.manager.api;
+
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Snapshot;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Serves linearizable reads, so that a deposed leader never returns stale state.
+ *
+ * @param answers builds the responses of reads that had to wait
+ */
+record LinearizableReader(Requests requests, Executor answers) {
+  <R> void query(Function<Snapshot, Verdict<R>> query, StreamObserver<R> observer) {
+    Replies.answer(read().thenCompose(now -> toStage(now, query.apply(now))), observer);
+  }
+
+  private static <R> CompletionStage<R> toStage(Snapshot now, Verdict<R> verdict) {
+    return switch (verdict) {
+      case Verdict.Rejected<R> rejected ->
+          CompletableFuture.failedStage(new Rejection.RejectedException(rejected.rejection()));
+      case Verdict.Accepted<R> accepted ->
+          CompletableFuture.completedStage(accepted.reply().apply(now));
+    };
+  }
+
+  <R> void list(Function<Snapshot, R> list, StreamObserver<R> observer) {
+    Replies.answer(read().thenApply(list), observer);
+  }
+
+  /**
+   * Returns the current state, on the caller's thread if it is available immediately, otherwise on
+   * {@code answers}.
+   */
+  private CompletionStage<Snapshot> read() {
+    CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();
+    return read.isDone() ? read : read.thenApplyAsync(now -> now, answers);
+  }
+}

@@ -1,0 +1,131 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.NetworkStates;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams network state to native nodes. While any stream is open, the state is updated with each
+ * commit and a diff goes to every node on a changed network. A stream that is not writable later
+ * gets one combined diff. Confined to the dispatcher's event loop.
+ */
+final class NetworkStatePublisher {
+  private final Map<NodeId, NodeUpdateStream> open = new HashMap<>();
+  private final NetworkUpdateCache messages = new NetworkUpdateCache();
+  private Optional<NetworkStates> states = Optional.empty();
+
+  @Nullable NodeUpdateStream get(NodeId node) {
+    NodeUpdateStream feed = open.get(node);
+    return feed != null && feed.isOpen() ? feed : null;
+  }
+
+  /** Returns the nodes attached to a network; empty if the network is unknown. */
+  Collection<NodeId> nodesOn(String network) {
+    return states
+        .flatMap(now -> now.networks().find(network))
+        .map(state -> state.nodes().keys())
+        .orElse(List.of());
+  }
+
+  /** Sends a node the full state of its networks and subscribes it to changes. */
+  void open(Snapshot snapshot, NodeUpdateStream feed) {
+    NetworkStates now = states.orElseGet(() -> NetworkStates.of(snapshot));
+    states = Optional.of(now);
+    open.put(feed.node, feed);
+    NetworkStates.partsOf(snapshot, feed.node).forEach(feed::outdated);
+    sendOutdated(feed, now);
+  }
+
+  /** Drops all streams and stops tracking network state. */
+  void clear() {
+    open.clear();
+    messages.clear();
+    states = Optional.empty();
+  }
+
+  /** Applies the commits that led to {@code snapshot} and updates the writable streams. */
+  void committed(Snapshot snapshot, List<Delta> deltas) {
+    if (states.isEmpty()) {
+      return;
+    }
+    open.values().removeIf(feed -> !feed.isOpen());
+    if (open.isEmpty()) {
+      clear();
+      return;
+    }
+    NetworkStates before = states.get();
+    NetworkStates.Step step = before.after(snapshot, deltas);
+    states = Optional.of(step.states());
+    step.changes().forEach((network, change) -> changed(network, before, step.states(), change));
+    for (String network : step.replaced()) {
+      messages.replaced(network);
+      before.networks().find(network).ifPresent(gone -> outdated(network, gone));
+      step.states().networks().find(network).ifPresent(come -> outdated(network, come));
+    }
+    for (NodeUpdateStream feed : open.values()) {
+      if (feed.isOutdated() && feed.isReady()) {
+        sendOutdated(feed, step.states());
+      }
+    }
+  }
+
+  private void changed(
+      String network, NetworkStates before, NetworkStates after, NetworkChange change) {
+    NetworkState from = before.networks().find(network).orElseThrow();
+    NetworkState to = after.networks().find(network).orElseThrow();
+    messages.changed(network, from, to, change);
+    outdated(network, to);
+    change.nodes().keySet().forEach(node -> outdated(network, node));
+  }
+
+  private void outdated(String network, NetworkState state) {
+    state.nodes().keys().forEach(node -> outdated(network, node));
+  }
+
+  private void outdated(String network, NodeId node) {
+    NodeUpdateStream feed = get(node);
+    if (feed != null) {
+      feed.outdated(network);
+    }
+  }
+
+  /** Sends the node its pending network updates, even if they must be queued. */
+  void upToDate(NodeUpdateStream feed) {
+    if (feed.isOutdated()) {
+      states.ifPresent(now -> sendOutdated(feed, now));
+    }
+  }
+
+  /** Resumes sending on a stream that is writable again. */
+  void resume(NodeUpdateStream feed) {
+    if (feed.drain()) {
+      upToDate(feed);
+    }
+  }
+
+  private void sendOutdated(NodeUpdateStream feed, NetworkStates states) {
+    SortedMap<String, NetworkState> now = new TreeMap<>();
+    for (String network : feed.outdated()) {
+      states
+          .networks()
+          .find(network)
+          .filter(state -> state.nodes().contains(feed.node))
+          .ifPresent(state -> now.put(network, state));
+    }
+    feed.sendNetworks(
+        states.index(),
+        now,
+        messages.of(states.index(), feed.outdated(), feed.sentNetworks(), now));
+  }
+}

@@ -1,0 +1,143 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.UpdateWriter;
+import dev.swarm.core.network.ViewChange;
+import dev.swarm.v1.NetworkUpdate;
+import dev.swarm.v1.NodeUpdate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and caches network update messages, so that nodes with the same known state share one
+ * message. Confined to the dispatcher's event loop.
+ */
+final class NetworkUpdateCache {
+  private final Map<String, List<TransitionMessages>> remembered = new HashMap<>();
+
+  /**
+   * The messages for one transition between two states of a network. The last one is stored
+   * separately.
+   */
+  private static final class TransitionMessages {
+    private final @Nullable NetworkState from;
+    private final @Nullable NetworkState to;
+    private final List<NodeUpdate> first;
+    private final NetworkUpdate last;
+    private final NodeUpdate open;
+    private NodeUpdate end;
+
+    TransitionMessages(
+        @Nullable NetworkState from, @Nullable NetworkState to, List<NetworkUpdate> messages) {
+      this.from = from;
+      this.to = to;
+      first =
+          messages.subList(0, messages.size() - 1).stream()
+              .map(NetworkUpdateCache::update)
+              .toList();
+      last = messages.getLast();
+      open = update(last.toBuilder().clearEnd().build());
+      end = update(last);
+    }
+
+    /** Returns the last message, marked as the end of the update to {@code index}. */
+    NodeUpdate end(long index) {
+      if (end.getNetworks().getIndex() != index) {
+        end = update(last.toBuilder().setIndex(index).build());
+      }
+      return end;
+    }
+  }
+
+  private static NodeUpdate update(NetworkUpdate networks) {
+    return NodeUpdate.newBuilder().setNetworks(networks).build();
+  }
+
+  /** Replaces the network's cached messages with those for its latest change. */
+  void changed(String network, NetworkState from, NetworkState to, NetworkChange change) {
+    remembered.put(
+        network,
+        new ArrayList<>(List.of(messagesFor(network, from, to, new ViewChange.Changed(change)))));
+  }
+
+  void clear() {
+    remembered.clear();
+  }
+
+  /** Drops the cached messages of a network that was created or removed. */
+  void replaced(String network) {
+    remembered.remove(network);
+  }
+
+  /**
+   * Returns the messages that update a node from {@code told} to {@code now}; at least an end
+   * marker.
+   *
+   * @param now the new states of those {@code networks} that the node is attached to
+   */
+  List<NodeUpdate> of(
+      long index,
+      Set<String> networks,
+      Map<String, NetworkState> told,
+      Map<String, NetworkState> now) {
+    List<TransitionMessages> news = new ArrayList<>();
+    for (String network : networks) {
+      NetworkState from = told.get(network);
+      NetworkState to = now.get(network);
+      if (from != to) {
+        news.add(messagesFor(network, from, to));
+      }
+    }
+    if (news.isEmpty()) {
+      return List.of(update(NetworkUpdate.newBuilder().setIndex(index).setEnd(true).build()));
+    }
+    List<NodeUpdate> messages = new ArrayList<>();
+    for (TransitionMessages transitionMessages : news) {
+      messages.addAll(transitionMessages.first);
+      messages.add(
+          transitionMessages == news.getLast()
+              ? transitionMessages.end(index)
+              : transitionMessages.open);
+    }
+    return messages;
+  }
+
+  private TransitionMessages messagesFor(
+      String network, @Nullable NetworkState from, @Nullable NetworkState to) {
+    List<TransitionMessages> known = remembered.computeIfAbsent(network, _ -> new ArrayList<>());
+    for (TransitionMessages transitionMessages : known) {
+      if (transitionMessages.from == from && transitionMessages.to == to) {
+        return transitionMessages;
+      }
+    }
+    TransitionMessages transitionMessages = messagesFor(network, from, to, news(from, to));
+    known.add(transitionMessages);
+    return transitionMessages;
+  }
+
+  private static TransitionMessages messagesFor(
+      String network,
+      @Nullable NetworkState from,
+      @Nullable NetworkState to,
+      ViewChange.News news) {
+    SortedMap<String, ViewChange.News> only = new TreeMap<>();
+    only.put(network, news);
+    return new TransitionMessages(from, to, UpdateWriter.write(new ViewChange(0, only)));
+  }
+
+  private static ViewChange.News news(@Nullable NetworkState from, @Nullable NetworkState to) {
+    if (to == null) {
+      return new ViewChange.Gone();
+    }
+    return from == null
+        ? new ViewChange.Whole(to)
+        : new ViewChange.Changed(NetworkChange.between(from, to));
+  }
+}

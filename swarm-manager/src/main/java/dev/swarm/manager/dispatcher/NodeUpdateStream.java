@@ -1,0 +1,129 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.NodeUpdate;
+import docker.swarmkit.v1.AssignmentsMessage;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * One native node's stream of assignments and network updates, with backpressure. Messages queue
+ * here while the transport is not writable. Further network changes only mark the network outdated,
+ * and are coalesced later. Confined to the dispatcher's event loop.
+ */
+final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
+  final NodeId node;
+  private final StreamReceiver<NodeUpdate> receiver;
+  private final Consumer<NodeUpdateStream> beforeTasks;
+  private final Queue<NodeUpdate> waiting = new ArrayDeque<>();
+  private final SortedMap<String, NetworkState> sentNetworks = new TreeMap<>();
+  private final SortedSet<String> stale = new TreeSet<>();
+  private long sentIndex;
+  private long appliedIndex;
+  private boolean open = true;
+
+  /**
+   * @param beforeTasks sends pending network updates, which the assignments may depend on
+   */
+  NodeUpdateStream(
+      NodeId node, StreamReceiver<NodeUpdate> receiver, Consumer<NodeUpdateStream> beforeTasks) {
+    this.node = node;
+    this.receiver = receiver;
+    this.beforeTasks = beforeTasks;
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  /** Closes the stream and discards the queued messages. */
+  void stop() {
+    open = false;
+    waiting.clear();
+  }
+
+  @Override
+  public void next(AssignmentsMessage message) {
+    beforeTasks.accept(this);
+    send(NodeUpdate.newBuilder().setAssignments(message).build());
+  }
+
+  @Override
+  public void closed(String cause) {
+    stop();
+    receiver.closed(cause);
+  }
+
+  void send(NodeUpdate update) {
+    waiting.add(update);
+    drain();
+  }
+
+  /** Sends queued messages while the transport is writable. Returns whether it can accept more. */
+  boolean drain() {
+    while (!waiting.isEmpty() && receiver.isReady()) {
+      receiver.next(waiting.remove());
+    }
+    return isReady();
+  }
+
+  @Override
+  public boolean isReady() {
+    return waiting.isEmpty() && receiver.isReady();
+  }
+
+  /** Marks a network as changed since it was last sent to the node. */
+  void outdated(String network) {
+    stale.add(network);
+  }
+
+  boolean isOutdated() {
+    return !stale.isEmpty();
+  }
+
+  /** Returns the network states that the node has once it has received all messages. */
+  SortedMap<String, NetworkState> sentNetworks() {
+    return Collections.unmodifiableSortedMap(sentNetworks);
+  }
+
+  SortedSet<String> outdated() {
+    return Collections.unmodifiableSortedSet(stale);
+  }
+
+  /** Sends an update and records {@code now} as the node's state of the outdated networks. */
+  void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
+    sentNetworks.keySet().removeAll(stale);
+    sentNetworks.putAll(now);
+    stale.clear();
+    sentIndex = index;
+    waiting.addAll(news);
+    drain();
+  }
+
+  /**
+   * Records that the node has applied the network updates up to {@code index}.
+   *
+   * @return false if {@code index} is negative or beyond the last index sent
+   */
+  boolean applied(long index) {
+    if (index < 0 || index > sentIndex) {
+      return false;
+    }
+    appliedIndex = Math.max(appliedIndex, index);
+    return true;
+  }
+
+  /** Returns the index that the node has applied, or {@link Long#MAX_VALUE} if it is up to date. */
+  long appliedUpTo() {
+    return stale.isEmpty() && appliedIndex == sentIndex ? Long.MAX_VALUE : appliedIndex;
+  }
+}

@@ -1,0 +1,106 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. Nodes
+ * have {@link HeartbeatTimeouts#REGISTER_WITHIN} by default. Native agents reconnect faster, so if
+ * the previous leader reported an agent's heartbeat age (time since its last heartbeat), the count
+ * continues from that value.
+ */
+final class PendingRegistrations {
+  /** Native agents find the new leader within this time. */
+  static final Duration RECONNECT_WITHIN = Duration.ofSeconds(2);
+
+  /** Older reports of the previous leader are ignored: agents may have backed off since. */
+  static final Duration REPORT_MAX_AGE = Duration.ofSeconds(8);
+
+  private final Map<NodeId, Duration> heartbeatAges = new HashMap<>();
+  private Map<NodeId, Duration> leaderReport = Map.of();
+  private long leaderReportNanos;
+  private Duration time = Duration.ZERO;
+  private boolean over = true;
+
+  /**
+   * Stores the heartbeat ages of native agents that the current leader reported. Time without a
+   * leader is not added, as no manager could receive heartbeats.
+   */
+  void storeLeaderReport(Map<NodeId, Duration> silences, long nowNanos) {
+    leaderReport = silences;
+    leaderReportNanos = nowNanos;
+  }
+
+  /** Starts waiting when this manager becomes the leader. */
+  void begin(long nowNanos) {
+    Duration age = Duration.ofNanos(nowNanos - leaderReportNanos);
+    restart();
+    heartbeatAges.putAll(age.compareTo(REPORT_MAX_AGE) > 0 ? Map.of() : leaderReport);
+    leaderReport = Map.of();
+  }
+
+  /**
+   * Restarts the full registration time for all nodes, such as after a pause or during a restore.
+   */
+  void restart() {
+    heartbeatAges.clear();
+    time = Duration.ZERO;
+    over = false;
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  void advance(Duration counted) {
+    time = time.plus(counted);
+  }
+
+  /** Stops tracking the heartbeat age of a node that has registered. */
+  void registered(NodeId node) {
+    heartbeatAges.remove(node);
+  }
+
+  /** Returns the native agents that have timed out. Each is returned only once. */
+  List<NodeId> takeTimedOut(Duration timeout) {
+    if (over) {
+      return List.of();
+    }
+    Duration before = timeout.plus(RECONNECT_WITHIN).minus(time);
+    List<NodeId> silent =
+        heartbeatAges.entrySet().stream()
+            .filter(node -> node.getValue().compareTo(before) > 0)
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    silent.forEach(heartbeatAges::remove);
+    return silent;
+  }
+
+  /** Returns true, once, when the registration time has expired for all nodes. */
+  boolean ends(Duration registerWithin) {
+    if (over || time.compareTo(registerWithin) <= 0) {
+      return false;
+    }
+    over = true;
+    heartbeatAges.clear();
+    return true;
+  }
+
+  /** The time left for {@code node} to register; see {@link #takeTimedOut} and {@link #ends}. */
+  Duration left(NodeId node, Duration timeout, Duration registerWithin) {
+    Duration before = heartbeatAges.get(node);
+    return HeartbeatTimeouts.less(
+        before == null ? registerWithin : timeout.plus(RECONNECT_WITHIN).minus(before), time);
+  }
+
+  /** How long the awaited agents have been unresponsive, not counting {@code extension}. */
+  Map<NodeId, Duration> silences(Duration extension) {
+    Map<NodeId, Duration> silences = new HashMap<>(heartbeatAges);
+    silences.replaceAll((node, before) -> HeartbeatTimeouts.less(before.plus(time), extension));
+    return silences;
+  }
+}

@@ -1,0 +1,161 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.Attachment;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.NodeUpdate;
+import dev.swarm.v1.Withdrawn;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Notifies a node when a task marked for shutdown may stop, which is once every node on the task's
+ * networks has stopped routing new connections to it. Nodes without a stream are not awaited, and
+ * slow nodes only until a timeout. Confined to the dispatcher's event loop.
+ */
+final class TaskDrainTracker {
+  /** The longest wait for other nodes to apply the network update. */
+  static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Batches the checks, because nodes acknowledge at about the same time. */
+  private static final Duration BATCH_DELAY = Duration.ofMillis(2);
+
+  private final EventLoop events;
+  private final NetworkStatePublisher feeds;
+  private final Map<TaskId, DrainingTask> leaving = new TreeMap<>();
+  private boolean checkScheduled;
+
+  /**
+   * A task that is marked for shutdown.
+   *
+   * @param index the Raft log index that the nodes must have applied
+   */
+  private record DrainingTask(TaskId task, NodeId node, long index, List<String> networks) {}
+
+  TaskDrainTracker(EventLoop events, NetworkStatePublisher feeds) {
+    this.events = events;
+    this.feeds = feeds;
+  }
+
+  /** Starts tracking tasks newly marked for shutdown, and stops tracking tasks that have ended. */
+  void committed(Snapshot snapshot, List<Delta> deltas) {
+    List<DrainingTask> fresh = new ArrayList<>();
+    for (Delta delta : deltas) {
+      for (Delta.Changed<Task> changed : delta.tasks()) {
+        Task task = changed.latest();
+        boolean wasRunnable = changed.before().filter(Task::isRunnable).isPresent();
+        if (changed.after().isEmpty() || task.state().isTerminal()) {
+          leaving.remove(task.id());
+        } else if (wasRunnable) {
+          add(task, snapshot.index(), fresh);
+        }
+      }
+    }
+    expect(fresh);
+    scheduleCheck(); // a node may have left and is no longer awaited
+  }
+
+  /**
+   * Tracks a node's stopping tasks again after it opened a new stream, which lacks earlier notices.
+   */
+  void opened(Snapshot snapshot, NodeId node) {
+    List<DrainingTask> all = new ArrayList<>();
+    snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot.index(), all));
+    expect(all);
+    scheduleCheck();
+  }
+
+  private void add(Task task, long index, Collection<DrainingTask> into) {
+    if (task.isRunnable() || !task.isDispatched() || feeds.get(task.node()) == null) {
+      return;
+    }
+    List<String> networks =
+        task.holdsAddresses()
+            ? task.networks().stream()
+                .filter(place -> !place.addresses().isEmpty())
+                .map(Attachment::network)
+                .toList()
+            : List.of();
+    if (!networks.isEmpty()) {
+      into.add(new DrainingTask(task.id(), task.node(), index, networks));
+    }
+  }
+
+  private void expect(List<DrainingTask> fresh) {
+    if (fresh.isEmpty()) {
+      return;
+    }
+    fresh.forEach(one -> leaving.put(one.task(), one));
+    Cancellable _ =
+        events.schedule(
+            DRAIN_TIMEOUT, () -> notifyDrained(fresh.stream().filter(this::isAwaited).toList()));
+  }
+
+  private boolean isAwaited(DrainingTask one) {
+    return leaving.get(one.task()) == one;
+  }
+
+  /** Schedules a check because a node has applied more updates or is no longer awaited. */
+  void scheduleCheck() {
+    if (!checkScheduled && !leaving.isEmpty()) {
+      checkScheduled = true;
+      Cancellable _ = events.schedule(BATCH_DELAY, this::check);
+    }
+  }
+
+  private void check() {
+    checkScheduled = false;
+    Map<String, Long> indexes = new HashMap<>();
+    notifyDrained(
+        leaving.values().stream()
+            .filter(
+                one ->
+                    one.networks().stream()
+                        .allMatch(
+                            network ->
+                                indexes.computeIfAbsent(network, this::minAppliedIndex)
+                                    >= one.index()))
+            .toList());
+  }
+
+  /** Returns the index that all connected nodes on the network have applied. */
+  private long minAppliedIndex(String network) {
+    long least = Long.MAX_VALUE;
+    for (NodeId node : feeds.nodesOn(network)) {
+      NodeUpdateStream feed = feeds.get(node);
+      if (feed != null) {
+        least = Math.min(least, feed.appliedUpTo());
+      }
+    }
+    return least;
+  }
+
+  private void notifyDrained(List<DrainingTask> free) {
+    Map<NodeId, Withdrawn.Builder> news = new TreeMap<>();
+    for (DrainingTask one : free) {
+      leaving.remove(one.task());
+      news.computeIfAbsent(one.node(), _ -> Withdrawn.newBuilder()).addTaskIds(one.task().value());
+    }
+    news.forEach(
+        (node, withdrawn) -> {
+          NodeUpdateStream feed = feeds.get(node);
+          if (feed != null) {
+            feed.send(NodeUpdate.newBuilder().setWithdrawn(withdrawn).build());
+          }
+        });
+  }
+
+  void clear() {
+    leaving.clear();
+  }
+}

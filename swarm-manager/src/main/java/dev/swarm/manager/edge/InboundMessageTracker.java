@@ -1,0 +1,65 @@
+package dev.swarm.manager.edge;
+
+import io.grpc.Context;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the bytes of one call's partially received message against its node's memory budget. Bytes
+ * are added on the connection's thread and released on the call's thread.
+ */
+final class InboundMessageTracker extends ServerStreamTracer {
+  private static final Context.Key<InboundMessageTracker> KEY = Context.key("arriving");
+
+  private final AtomicLong mine = new AtomicLong();
+  private volatile @Nullable AtomicLong budget;
+  private volatile Runnable overdrawn = () -> {};
+  private volatile boolean over;
+
+  /** Returns the tracker of the current call; empty for an in-process call. */
+  static Optional<InboundMessageTracker> current() {
+    return Optional.ofNullable(KEY.get());
+  }
+
+  @Override
+  public Context filterContext(Context context) {
+    return context.withValue(KEY, this);
+  }
+
+  void count(AtomicLong ofNode, Runnable whenOverdrawn) {
+    overdrawn = whenOverdrawn;
+    budget = ofNode;
+    ofNode.addAndGet(mine.get());
+  }
+
+  @Override
+  public void inboundWireSize(long bytes) {
+    if (over) {
+      return;
+    }
+    mine.addAndGet(bytes);
+    AtomicLong shared = budget;
+    if (shared != null && shared.addAndGet(bytes) > InboundMemoryLimiter.WORKER_BYTES_MAX) {
+      over = true;
+      release(); // release the bytes so that the node's other calls survive
+      overdrawn.run();
+    }
+  }
+
+  /** Releases the counted bytes once the message is delivered or the call ends. */
+  void release() {
+    long bytes = mine.getAndSet(0);
+    AtomicLong shared = budget;
+    if (shared != null) {
+      shared.addAndGet(-bytes);
+    }
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    release();
+  }
+}

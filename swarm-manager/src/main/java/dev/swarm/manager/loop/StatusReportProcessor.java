@@ -1,0 +1,66 @@
+package dev.swarm.manager.loop;
+
+import dev.swarm.core.model.Task;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * Turns agents' task status reports into state changes. An internal error fails only the report
+ * that caused it.
+ */
+final class StatusReportProcessor {
+  private final StatusReportQueue statusReportQueue;
+  private final Faults faults;
+  private final BiConsumer<Snapshot, Delta> effects;
+
+  /**
+   * @param effects receives the changes that each report causes
+   */
+  StatusReportProcessor(
+      StatusReportQueue statusReportQueue, Faults faults, BiConsumer<Snapshot, Delta> effects) {
+    this.statusReportQueue = statusReportQueue;
+    this.faults = faults;
+    this.effects = effects;
+  }
+
+  /** Adds the oldest reports to the entry, up to {@code bytesMax}. */
+  void decide(LoopIteration loopIteration, int bytesMax) {
+    List<StatusReportQueue.Report> taken = statusReportQueue.take(bytesMax);
+    try {
+      add(taken, loopIteration);
+    } catch (RuntimeException | Error fault) {
+      faults.contain("cannot apply the task status updates that nodes sent", fault);
+      taken.forEach(report -> addAlone(report, loopIteration));
+    }
+  }
+
+  private void addAlone(StatusReportQueue.Report report, LoopIteration loopIteration) {
+    try {
+      add(List.of(report), loopIteration);
+    } catch (RuntimeException | Error fault) {
+      StatusReportQueue.fail(report, new Decision.FaultException(fault));
+      faults.contain("the status report of task " + report.task() + " was dropped", fault);
+    }
+  }
+
+  private void add(List<StatusReportQueue.Report> taken, LoopIteration loopIteration) {
+    List<Change> changes = new ArrayList<>();
+    for (StatusReportQueue.Report report : taken) {
+      Task task = loopIteration.draft().snapshot().tasks().get(report.task());
+      if (task != null
+          && task.node().equals(report.node())
+          && !task.status().after(report.status()).equals(task.status())) {
+        changes.add(Change.AdvanceTask.report(report.task(), report.status()));
+      }
+    }
+    if (!changes.isEmpty()) {
+      loopIteration.draft().add(changes, loopIteration.draft().encode(changes), effects);
+    }
+    loopIteration.answer(taken);
+  }
+}

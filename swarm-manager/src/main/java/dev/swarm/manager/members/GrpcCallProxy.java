@@ -1,0 +1,111 @@
+package dev.swarm.manager.members;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proxies one gRPC call to the leader, with flow control in both directions. The deadline and
+ * cancellation follow the caller's context.
+ */
+final class GrpcCallProxy<Q, R> {
+  private final ServerCall<Q, R> caller;
+  private final ClientCall<Q, R> leader;
+  private final Object lock = new Object();
+  private boolean requestsWait; // guarded by lock
+  private boolean responsesWait; // guarded by lock
+
+  private GrpcCallProxy(ServerCall<Q, R> caller, ClientCall<Q, R> leader) {
+    this.caller = caller;
+    this.leader = leader;
+  }
+
+  static <Q, R> ServerCall.Listener<Q> start(
+      ServerCall<Q, R> call, Metadata headers, Channel leader) {
+    GrpcCallProxy<Q, R> grpcCallProxy =
+        new GrpcCallProxy<>(call, leader.newCall(call.getMethodDescriptor(), CallOptions.DEFAULT));
+    grpcCallProxy.leader.start(grpcCallProxy.new ResponseForwarder(), headers);
+    grpcCallProxy.leader.request(1);
+    call.request(1);
+    return grpcCallProxy.new RequestForwarder();
+  }
+
+  private final class RequestForwarder extends ServerCall.Listener<Q> {
+    @Override
+    public void onMessage(Q message) {
+      leader.sendMessage(message);
+      boolean more;
+      synchronized (lock) {
+        more = leader.isReady();
+        requestsWait = !more;
+      }
+      if (more) {
+        caller.request(1);
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      leader.halfClose();
+    }
+
+    @Override
+    public void onCancel() {
+      leader.cancel(
+          "the client cancelled the call that this manager forwarded to the leader", null);
+    }
+
+    @Override
+    public void onReady() {
+      boolean more;
+      synchronized (lock) {
+        more = responsesWait;
+        responsesWait = false;
+      }
+      if (more) {
+        leader.request(1);
+      }
+    }
+  }
+
+  private final class ResponseForwarder extends ClientCall.Listener<R> {
+    @Override
+    public void onHeaders(Metadata headers) {
+      caller.sendHeaders(headers);
+    }
+
+    @Override
+    public void onMessage(R message) {
+      caller.sendMessage(message);
+      boolean more;
+      synchronized (lock) {
+        more = caller.isReady();
+        responsesWait = !more;
+      }
+      if (more) {
+        leader.request(1);
+      }
+    }
+
+    @Override
+    public void onReady() {
+      boolean more;
+      synchronized (lock) {
+        more = requestsWait;
+        requestsWait = false;
+      }
+      if (more) {
+        caller.request(1);
+      }
+    }
+
+    @Override
+    public void onClose(Status status, @Nullable Metadata trailers) {
+      caller.close(status, trailers == null ? new Metadata() : trailers);
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.swarm.manager.metrics;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.StateMachine;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+
+/** A Raft log wrapper that times successful commits. */
+final class TimedReplicatedLog implements ReplicatedLog {
+  private final ReplicatedLog log;
+  private final LongConsumer committed;
+  private final Clock clock;
+
+  /**
+   * @param committed called after each commit with the time of its proposal, by {@code clock}
+   */
+  TimedReplicatedLog(ReplicatedLog log, LongConsumer committed, Clock clock) {
+    this.log = log;
+    this.committed = committed;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletionStage<Void> propose(byte[] entry) {
+    long start = clock.nanoTime();
+    return log.propose(entry)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                committed.accept(start);
+              }
+            });
+  }
+
+  @Override
+  public void start(StateMachine machine) throws IOException {
+    log.start(machine);
+  }
+
+  @Override
+  public CompletionStage<Void> confirm() {
+    return log.confirm();
+  }
+
+  @Override
+  public Leadership leadership() {
+    return log.leadership();
+  }
+
+  @Override
+  public List<Peer> peers() {
+    return log.peers();
+  }
+
+  @Override
+  public boolean reachable(String peerId) {
+    return log.reachable(peerId);
+  }
+
+  @Override
+  public CompletionStage<Void> addPeer(Peer peer) {
+    return log.addPeer(peer);
+  }
+
+  @Override
+  public CompletionStage<Void> removePeer(String peerId) {
+    return log.removePeer(peerId);
+  }
+
+  @Override
+  public CompletionStage<Void> transferLeadership(String peerId) {
+    return log.transferLeadership(peerId);
+  }
+
+  @Override
+  public void close() {
+    log.close();
+  }
+}

@@ -1,0 +1,317 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.Reason;
+import java.util.Comparator;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates the leader's Raft log to one follower, one batch at a time. Heartbeats use a separate
+ * connection, so that a slow follower disk or a large batch does not cause an election. Replies are
+ * handled on this appender's thread.
+ */
+final class FollowerReplicator extends LogAppenderBase {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowerReplicator.class);
+  private static final int HEARTBEATS_MAX = 4;
+  private static final long PAUSE_MILLIS_MIN = 50;
+  private static final long PAUSE_MILLIS_MAX = 500;
+  private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
+  private static final long FILLING_MILLIS = 1000;
+
+  /** How long a commit notification waits for new entries that would carry it for free. */
+  private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
+
+  private final RaftTransport transport;
+  private final AtomicLong callIds = new AtomicLong();
+  private final Queue<Runnable> replies = new ConcurrentLinkedQueue<>();
+  private final Semaphore signals = new Semaphore(0);
+  private volatile boolean entriesUnderWay;
+  private volatile boolean filling;
+  private boolean snapshotUnderWay;
+  private int heartbeatsUnderWay;
+  private int failures;
+  private long snapshotPauseMillis = SNAPSHOT_PAUSE_MILLIS_MIN;
+  private long lastCommitSent = RaftLog.INVALID_LOG_INDEX;
+  private Timestamp pausedSince = Timestamp.currentTime();
+  private long pauseMillis;
+
+  FollowerReplicator(
+      RaftServer.Division server,
+      LeaderState leader,
+      FollowerInfo follower,
+      RaftTransport transport) {
+    super(server, leader, follower);
+    this.transport = transport;
+  }
+
+  @Override
+  public void run() throws InterruptedException, RaftLogIOException {
+    while (isRunning()) {
+      for (Runnable reply = replies.poll(); reply != null; reply = replies.poll()) {
+        reply.run();
+      }
+      if (heartbeatDueMillis() <= 0 && heartbeatsUnderWay < HEARTBEATS_MAX) {
+        sendHeartbeat();
+      }
+      if (!entriesUnderWay && !snapshotUnderWay && pauseLeftMillis() == 0) {
+        sendMissingEntries();
+      }
+      getLeaderState().checkHealth(getFollower());
+      if (signals.tryAcquire(waitMillis(), TimeUnit.MILLISECONDS)) {
+        signals.drainPermits();
+      }
+    }
+  }
+
+  /**
+   * Replaces Ratis's signal, which is lost until the next heartbeat if it just precedes the wait.
+   */
+  @Override
+  public void notifyLogAppender() {
+    signals.release();
+  }
+
+  /** Returns how long the appender may sleep unless it is signalled. */
+  private long waitMillis() {
+    long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
+    long pause = pauseLeftMillis();
+    boolean wantsEntries = hasAppendEntries() && !entriesUnderWay && !snapshotUnderWay;
+    return Math.max(1, wantsEntries && pause > 0 ? Math.min(pause, heartbeat) : heartbeat);
+  }
+
+  /** Returns the time until the next heartbeat, shortened if the follower lacks only a commit. */
+  private long heartbeatDueMillis() {
+    long usual = getHeartbeatWaitTimeMs();
+    if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= lastCommitSent) {
+      return usual;
+    }
+    return Math.min(
+        usual, COMMIT_NOTIFY_DELAY_MILLIS - getFollower().getLastRpcResponseTime().elapsedTimeMs());
+  }
+
+  private void sendHeartbeat() throws RaftLogIOException {
+    AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), true);
+    resetHeartbeatTrigger();
+    if (!hasAppendEntries()) {
+      lastCommitSent = request.getLeaderCommit();
+    }
+    heartbeatsUnderWay++;
+    getFollower().updateLastRpcSendTime(true);
+    Timestamp sent = Timestamp.currentTime();
+    onReply(
+        transport.heartbeat(request),
+        () -> heartbeatsUnderWay--,
+        reply -> handleHeartbeat(reply, sent),
+        failure ->
+            LOG.debug("{}: Raft heartbeat to the follower failed: {}", this, failure.toString()));
+  }
+
+  private void sendMissingEntries() throws RaftLogIOException {
+    if (!hasAppendEntries()) {
+      return;
+    }
+    TermIndex firstAvailable = shouldNotifyToInstallSnapshot();
+    if (firstAvailable != null) {
+      sendSnapshotNotice(firstAvailable);
+      return;
+    }
+    AppendEntriesRequestProto request = nextEntries();
+    if (request == null || request.getEntriesCount() == 0) {
+      return;
+    }
+    entriesUnderWay = true;
+    getFollower().updateLastRpcSendTime(false);
+    Timestamp sent = Timestamp.currentTime();
+    onReply(
+        transport.append(request),
+        () -> entriesUnderWay = false,
+        reply -> handleEntries(request, reply, sent),
+        this::failed);
+  }
+
+  /**
+   * Builds a request with the next entries; null if the previous entry was purged. Stops Ratis from
+   * substituting a due heartbeat, since heartbeats are sent separately.
+   */
+  private @Nullable AppendEntriesRequestProto nextEntries() throws RaftLogIOException {
+    filling = true;
+    try {
+      return newAppendEntriesRequest(callIds.getAndIncrement(), false);
+    } finally {
+      filling = false;
+    }
+  }
+
+  private void sendSnapshotNotice(TermIndex firstAvailable) {
+    snapshotUnderWay = true;
+    getFollower().updateLastRpcSendTime(false);
+    onReply(
+        transport.install(newInstallSnapshotNotificationRequest(firstAvailable)),
+        () -> snapshotUnderWay = false,
+        this::handleSnapshotNotice,
+        this::failed);
+  }
+
+  private void handleHeartbeat(AppendEntriesReplyProto reply, Timestamp sent) {
+    getFollower().updateLastRespondedAppendEntriesSendTime(sent);
+    switch (reply.getResult()) {
+      case SUCCESS ->
+          getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
+      case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+      case INCONSISTENCY -> {
+        if (!entriesUnderWay) {
+          long next = getNextIndexForInconsistency(RaftLog.INVALID_LOG_INDEX, reply.getNextIndex());
+          getFollower().setNextIndex(next);
+        }
+      }
+      case UNRECOGNIZED ->
+          LOG.warn(
+              "{}: the Raft follower sent an unknown reply type; check that all managers run the"
+                  + " same version",
+              this);
+    }
+    getLeaderState().onAppendEntriesReply(this, reply);
+  }
+
+  private void handleEntries(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply, Timestamp sent) {
+    failures = 0;
+    getFollower().updateLastRespondedAppendEntriesSendTime(sent);
+    switch (reply.getResult()) {
+      case SUCCESS -> {
+        getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
+        if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
+          getFollower().updateNextIndex(reply.getMatchIndex() + 1);
+          getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
+      }
+      case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+      case INCONSISTENCY -> {
+        long first = request.getEntries(0).getIndex();
+        getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
+      }
+      case UNRECOGNIZED ->
+          failed(new IllegalStateException("the Raft follower sent an unknown reply type"));
+    }
+    getLeaderState().onAppendEntriesReply(this, reply);
+  }
+
+  private void handleSnapshotNotice(InstallSnapshotReplyProto reply) {
+    failures = 0;
+    switch (reply.getResult()) {
+      case SUCCESS -> getFollower().setAttemptedToInstallSnapshot();
+      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+        snapshotPauseMillis = SNAPSHOT_PAUSE_MILLIS_MIN;
+        long index = reply.getSnapshotIndex();
+        getFollower().setSnapshotIndex(index);
+        getFollower().setAttemptedToInstallSnapshot();
+        getLeaderState().onFollowerCommitIndex(getFollower(), index);
+        getFollower().updateNextIndex(index + 1);
+      }
+      case SNAPSHOT_UNAVAILABLE -> {
+        getFollower().setAttemptedToInstallSnapshot();
+        pauseForSnapshot();
+      }
+      case NOT_LEADER -> onFollowerTerm(reply.getTerm());
+      case IN_PROGRESS, SNAPSHOT_EXPIRED -> pauseForSnapshot();
+      case CONF_MISMATCH, UNRECOGNIZED ->
+          failed(
+              new IllegalStateException(
+                  "the follower refused the Raft snapshot with result " + reply.getResult()));
+    }
+  }
+
+  private void failed(Throwable failure) {
+    if (failures++ == 0) {
+      LOG.warn(
+          "{}: the follower manager is not responding to Raft replication: {}",
+          this,
+          Reason.of(failure));
+    }
+    pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
+  }
+
+  /** Backs off between polls of a follower's snapshot download, starting short for small ones. */
+  private void pauseForSnapshot() {
+    pause(snapshotPauseMillis);
+    snapshotPauseMillis =
+        Math.min(PAUSE_MILLIS_MAX, snapshotPauseMillis + snapshotPauseMillis / 10);
+  }
+
+  private void pause(long millis) {
+    pausedSince = Timestamp.currentTime();
+    pauseMillis = millis;
+  }
+
+  private long pauseLeftMillis() {
+    return Math.max(0, pauseMillis - pausedSince.elapsedTimeMs());
+  }
+
+  /** Records the follower's response time immediately, and queues the reply for this appender. */
+  private <R> void onReply(
+      CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {
+    CompletableFuture<R> _ =
+        future.whenComplete(
+            (reply, failure) -> {
+              if (failure == null) {
+                getFollower().updateLastRpcResponseTime();
+              }
+              replies.add(
+                  () -> {
+                    first.run();
+                    if (failure == null) {
+                      handle.accept(reply);
+                    } else {
+                      fail.accept(failure);
+                    }
+                  });
+              notifyLogAppender();
+            });
+  }
+
+  @Override
+  public long getHeartbeatWaitTimeMs() {
+    return filling ? FILLING_MILLIS : super.getHeartbeatWaitTimeMs();
+  }
+
+  @Override
+  public boolean hasPendingDataRequests() {
+    return entriesUnderWay;
+  }
+
+  @Override
+  public long getCallId() {
+    return callIds.get();
+  }
+
+  @Override
+  public Comparator<Long> getCallIdComparator() {
+    return Comparator.naturalOrder();
+  }
+
+  /** Disables Ratis's own wait, because this class does its own backoff. */
+  @Override
+  protected TimeDuration getRemainingWaitTime() {
+    return TimeDuration.ZERO;
+  }
+}

@@ -1,0 +1,225 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.StateMachine;
+import dev.swarm.host.DurableFiles;
+import dev.swarm.manager.raft.RaftLogFiles.LastEntry;
+import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.snapshot.Snapshots;
+import dev.swarm.manager.raft.storage.Sealer;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Locks and validates a Raft replica's directory, and prepares it for the start mode. */
+final class RaftLogDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftLogDirectory.class);
+  private static final Set<StandardOpenOption> LOCK_FILE =
+      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  private static final String SNAPSHOTS = "snapshots";
+  private static final String DROPPED = "dropped";
+  private static final String WHAT = "what";
+
+  private final UUID group;
+  private final Path storage;
+  private final FileChannel lock;
+  private final Snapshots snapshots;
+  private final boolean startsAlone;
+
+  private RaftLogDirectory(
+      UUID group, Path storage, FileChannel lock, Snapshots snapshots, boolean startsAlone) {
+    this.group = group;
+    this.storage = storage;
+    this.lock = lock;
+    this.snapshots = snapshots;
+    this.startsAlone = startsAlone;
+  }
+
+  /**
+   * @throws IOException if the directory is in use, is damaged, belongs to another cluster, or does
+   *     not suit the start mode
+   */
+  static RaftLogDirectory open(RaftOptions options, Sealer sealer) throws IOException {
+    DurableFiles.createDirectory(options.directory());
+    FileChannel lock = lock(options.directory());
+    try {
+      return prepare(options, sealer, lock);
+    } catch (IOException | RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  /** Returns the subdirectory that Ratis stores its files in. */
+  static Path storage(Path directory) {
+    return directory.resolve("raft");
+  }
+
+  /** Writes a new log's initial state as the snapshot before its first entry. */
+  static void begin(Path directory, Sealer sealer, StateMachine.Image image) throws IOException {
+    new Snapshots(directory.resolve(SNAPSHOTS), sealer, 1).begin(image);
+  }
+
+  /** Deletes the directory. It is renamed first, so that a crash leaves no partial log. */
+  static void delete(Path directory) throws IOException {
+    Path left = directory.resolveSibling(directory.getFileName() + ".left");
+    deleteTree(left);
+    if (Files.exists(directory)) {
+      Files.move(directory, left, StandardCopyOption.ATOMIC_MOVE);
+      deleteTree(left);
+    }
+  }
+
+  private static void deleteTree(Path top) throws IOException {
+    if (!Files.exists(top)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(top)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  private static RaftLogDirectory prepare(RaftOptions options, Sealer sealer, FileChannel lock)
+      throws IOException {
+    Path storage = storage(options.directory());
+    UUID group = RaftLogFiles.group(options.clusterId());
+    var files = new RaftLogFiles(storage, group);
+    files.checkCluster();
+    var snapshots =
+        new Snapshots(options.directory().resolve(SNAPSHOTS), sealer, options.snapshots().kept());
+    boolean exists = files.exist() || snapshots.latest().isPresent();
+    switch (options.start()) {
+      case NEW_CLUSTER -> require(!exists, options, "already contains a Raft log");
+      case RESTORED -> {
+        require(!files.exist(), options, "already contains a Raft log");
+        require(exists, options, "contains no restored state to start from");
+      }
+      case RESTART, FORCE_NEW_CLUSTER -> require(exists, options, "contains no Raft log");
+      case JOIN -> {
+        // An interrupted join may have left part of the leader's log, which is reused.
+      }
+    }
+    files.dropCovered(covered(snapshots));
+    if (options.start() == Start.FORCE_NEW_CLUSTER) {
+      dropDamaged(options.directory(), files, covered(snapshots));
+    }
+    LastEntry last = lastEntry(files, snapshots);
+    boolean alone = options.start().isNewLog() || files.isOnlyVoter(options.self().id());
+    if (options.start() == Start.FORCE_NEW_CLUSTER) {
+      files.makeOnlyVoter(options.self(), last);
+      LOG.warn(
+          "forcing a new cluster: this manager becomes the only Raft voter after Raft entry {}",
+          last.index());
+      alone = true;
+    }
+    return new RaftLogDirectory(group, storage, lock, snapshots, alone);
+  }
+
+  private static long covered(Snapshots snapshots) {
+    return snapshots.latest().map(Snapshots.Stored::index).orElse(-1L);
+  }
+
+  /** Moves damaged segments aside, and reports the lost entries in the daemon log and a file. */
+  private static void dropDamaged(Path directory, RaftLogFiles files, long covered)
+      throws IOException {
+    Path aside = directory.resolve(DROPPED);
+    Optional<RaftLogFiles.LostEntries> lost = files.setAsideDamaged(aside, covered);
+    if (lost.isPresent()) {
+      String what =
+          "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: the changes in those entries are lost. The unreadable files are in %s; delete that directory when you no longer need the files"
+              .formatted(lost.get().first(), lost.get().last(), aside);
+      DurableFiles.replace(aside.resolve(WHAT), what.getBytes(StandardCharsets.UTF_8));
+      LOG.warn(what);
+    }
+  }
+
+  /** Returns a description of the entries lost to damage; empty if none were lost. */
+  static Optional<String> dropped(Path directory) throws IOException {
+    Path what = directory.resolve(DROPPED).resolve(WHAT);
+    return Files.exists(what) ? Optional.of(Files.readString(what)) : Optional.empty();
+  }
+
+  /**
+   * Returns the last entry of the log or the snapshot. A snapshot fetched just before a crash can
+   * be ahead of the log. Ratis could not append to that log, so its entries are dropped.
+   */
+  private static LastEntry lastEntry(RaftLogFiles files, Snapshots snapshots) throws IOException {
+    LastEntry last = files.check();
+    Optional<Snapshots.Stored> latest = snapshots.latest();
+    long covered = covered(snapshots);
+    if (covered <= last.index()) {
+      files.requireAll(covered);
+      return last;
+    }
+    files.drop();
+    return new LastEntry(latest.get().term(), latest.get().index());
+  }
+
+  private static void require(boolean condition, RaftOptions options, String what)
+      throws IOException {
+    if (!condition) {
+      throw new IOException(options.directory() + " " + what);
+    }
+  }
+
+  private static FileChannel lock(Path directory) throws IOException {
+    Path file = directory.resolve("lock");
+    FileChannel channel = FileChannel.open(file, LOCK_FILE, OWNER_ONLY);
+    // Any user who can read a file can lock it, and older versions left it world-readable.
+    Files.setPosixFilePermissions(file, OWNER_ONLY.value());
+    try {
+      if (channel.tryLock() != null) {
+        return channel;
+      }
+    } catch (OverlappingFileLockException e) {
+      // Another log in this process holds the lock; report the same error.
+    }
+    channel.close();
+    throw new IOException(directory + " is in use by another manager");
+  }
+
+  UUID group() {
+    return group;
+  }
+
+  Path storage() {
+    return storage;
+  }
+
+  Snapshots snapshots() {
+    return snapshots;
+  }
+
+  /** Returns whether this replica appears to be the only voter. */
+  boolean startsAlone() {
+    return startsAlone;
+  }
+
+  @Override
+  public void close() {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      LOG.warn("cannot release the lock on the Raft log directory", e);
+    }
+  }
+}

@@ -1,0 +1,295 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.port.StateMachine;
+import dev.swarm.manager.raft.snapshot.SnapshotFetch;
+import dev.swarm.manager.raft.snapshot.SnapshotKeeper;
+import dev.swarm.manager.raft.storage.Sealer;
+import dev.swarm.manager.raft.storage.UnsealException;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running Raft replica: the Ratis server and the objects that live from its start to its close.
+ */
+final class RaftReplica implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
+
+  private final RaftOptions options;
+  private final Sealer sealer;
+  private final RaftLogStatus state;
+  private final RaftLogDirectory directory;
+  private final ApplyLoop loop;
+  private final RatisStateMachineAdapter machine;
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final RatisRequestTracker ratisRequestTracker;
+  private final RaftPeers members;
+  private final ScheduledExecutorService timer;
+  private final AtomicBoolean yielding = new AtomicBoolean();
+
+  private RaftReplica(
+      RaftOptions options,
+      Sealer sealer,
+      RaftExecutors executors,
+      RaftLogStatus state,
+      RaftLogDirectory directory,
+      ApplyLoop loop,
+      RatisStateMachineAdapter machine,
+      RaftServer server,
+      RaftTransport transport)
+      throws IOException {
+    this.options = options;
+    this.sealer = sealer;
+    this.state = state;
+    this.directory = directory;
+    this.machine = machine;
+    this.loop = loop;
+    this.server = server;
+    this.timer = executors.timer();
+    RaftGroupId group = RaftGroupId.valueOf(directory.group());
+    this.division = server.getDivision(group);
+    this.ratisRequestTracker =
+        new RatisRequestTracker(server, group, executors.timer(), executors.bulk());
+    this.members =
+        new RaftPeers(
+            server,
+            division,
+            ratisRequestTracker,
+            options.membershipTimeout(),
+            options.electionTimeoutMax().multipliedBy(2));
+    new FastFailover(server, division, transport, options.electionTimeoutMin())
+        .watch(executors.timer());
+    CompletableFuture<Void> _ = state.failure().thenAccept(cause -> stop(cause, executors));
+    CompletableFuture<Void> _ =
+        state
+            .end()
+            .whenComplete(
+                (end, failure) ->
+                    ratisRequestTracker.stop(new IOException("the Raft log has shut down")));
+  }
+
+  /** Starts Ratis on {@code directory}; leaves nothing running if that fails. */
+  static RaftReplica start(
+      RaftOptions options,
+      Sealer sealer,
+      RaftExecutors executors,
+      RaftLogStatus state,
+      RaftLogDirectory directory,
+      RaftTransport transport,
+      PeerConnections connections,
+      StateMachine machine,
+      CatchUpTracker catchUpTracker)
+      throws IOException {
+    Deque<AutoCloseable> opened = new ArrayDeque<>();
+    try {
+      var loop = new ApplyLoop(options.self().id(), state::failed);
+      opened.push(loop);
+      var keeper =
+          new SnapshotKeeper(
+              options.snapshots(),
+              directory.snapshots(),
+              executors.snapshots(),
+              new SnapshotFetch(
+                  options.clusterId(), directory.snapshots(), transport::readSnapshot));
+      var adapter =
+          new RatisStateMachineAdapter(
+              options.self().id(),
+              machine,
+              sealer,
+              loop,
+              directory.snapshots(),
+              keeper,
+              connections::updateAddress,
+              state,
+              catchUpTracker);
+      RaftProperties settings =
+          RatisSettings.of(options, directory.storage(), directory.startsAlone());
+      RaftServer server =
+          RaftServer.newBuilder()
+              .setServerId(RaftPeerId.valueOf(options.self().id()))
+              .setGroup(group(options, directory))
+              .setOption(StartupOption.RECOVER)
+              .setProperties(settings)
+              .setParameters(SwarmRpc.parameters(transport))
+              .setStateMachineRegistry(
+                  id -> {
+                    RatisSettings.forLog(settings, options);
+                    return adapter;
+                  })
+              .build();
+      opened.push(server);
+      server.start();
+      return new RaftReplica(
+          options, sealer, executors, state, directory, loop, adapter, server, transport);
+    } catch (IOException | RuntimeException e) {
+      closeAll(opened, e);
+      throw explain(e, state);
+    }
+  }
+
+  private static RaftGroup group(RaftOptions options, RaftLogDirectory directory) {
+    RaftGroupId id = RaftGroupId.valueOf(directory.group());
+    return options.start().isNewLog()
+        ? RaftGroup.valueOf(id, RaftPeers.raftPeer(options.self()))
+        : RaftGroup.valueOf(id);
+  }
+
+  private static void closeAll(Deque<AutoCloseable> opened, Exception failure) {
+    for (AutoCloseable resource : opened) {
+      try {
+        resource.close();
+      } catch (Exception e) {
+        failure.addSuppressed(e);
+      }
+    }
+  }
+
+  /** Unwraps a startup failure, which Ratis wraps several times. */
+  private static IOException explain(Exception failure, RaftLogStatus state) {
+    Throwable ours = state.failure().getNow(failure);
+    if (ours instanceof UnsealException unseal) {
+      unseal.addSuppressed(failure);
+      return unseal;
+    }
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    return new IOException("cannot start the Raft log: " + root, failure);
+  }
+
+  RaftServer server() {
+    return server;
+  }
+
+  RaftPeers members() {
+    return members;
+  }
+
+  CompletableFuture<Void> propose(byte[] entry) {
+    Leadership leadership = leadership();
+    Optional<Throwable> failure = Optional.ofNullable(state.failure().getNow(null));
+    if (failure.isPresent()) {
+      return CompletableFuture.failedFuture(
+          new IOException("the Raft log has stopped", failure.get()));
+    }
+    if (!leadership.self()) {
+      return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
+    }
+    byte[] sealed = sealer.seal(entry, RatisStateMachineAdapter.ENTRY);
+    var proposal = new Proposal(UnsafeByteOperations.unsafeWrap(sealed));
+    CompletableFuture<Void> result =
+        ratisRequestTracker.propose(proposal, options.proposeTimeout());
+    return result.whenComplete(
+        (done, late) -> {
+          if (late instanceof TimeoutException) {
+            yieldWhenDiskHangs();
+          }
+        });
+  }
+
+  /** Implements {@link RatisLog#confirm} with an empty linearizable read (read index). */
+  CompletableFuture<Void> confirm() {
+    Leadership leadership = leadership();
+    if (!leadership.self()) {
+      return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
+    }
+    // No other leader can have been elected without the only voter's vote.
+    return members.isAlone()
+        ? CompletableFuture.completedFuture(null)
+        : ratisRequestTracker.read(options.proposeTimeout());
+  }
+
+  /**
+   * Transfers leadership if the local disk is behind. A leader with a hung disk commits nothing but
+   * still sends heartbeats, so followers would never replace it.
+   */
+  private void yieldWhenDiskHangs() {
+    RaftLog log = division.getRaftLog();
+    boolean behind = log.getFlushIndex() < log.getNextIndex() - 1;
+    if (behind && members.all().size() > 1 && yielding.compareAndSet(false, true)) {
+      LOG.warn(
+          "Raft entry {} was not written to disk in time: this manager is giving up leadership",
+          log.getFlushIndex());
+      CompletableFuture<Void> _ =
+          members
+              .transfer("")
+              .whenComplete(
+                  (done, failure) -> {
+                    yielding.set(false);
+                    if (failure != null) {
+                      LOG.warn(
+                          "cannot give up leadership after a slow disk write: no other manager took"
+                              + " over: {}",
+                          Reason.of(failure));
+                    }
+                  });
+    }
+  }
+
+  /** Reports that this replica is requesting votes and so has no leader. Thread-safe. */
+  void leaderless() {
+    machine.leaderless();
+  }
+
+  /** Returns the announced leadership on the leader, otherwise Ratis's current view. */
+  Leadership leadership() {
+    Leadership announced = state.announced();
+    if (announced.self() || state.failure().isDone() || state.end().isDone()) {
+      return announced;
+    }
+    DivisionInfo info = division.getInfo();
+    RaftPeerId leader = info.getLeaderId();
+    boolean other = leader != null && !leader.equals(server.getId());
+    return new Leadership(other ? leader.toString() : "", info.getCurrentTerm(), false);
+  }
+
+  /**
+   * Logs the failure, fails pending requests and closes the server, so that another manager can
+   * lead.
+   */
+  private void stop(Throwable cause, RaftExecutors executors) {
+    LOG.error(
+        "the Raft log stopped after a failure; this manager no longer accepts changes", cause);
+    ratisRequestTracker.stop(cause);
+    executors.control().execute(this::closeServer);
+  }
+
+  /** Closes the Ratis server, or waits for a concurrent close to finish. */
+  private synchronized void closeServer() {
+    try (LogWriterInterrupter _ = new LogWriterInterrupter(division, timer)) {
+      server.close();
+    } catch (IOException e) {
+      LOG.warn("the Raft library did not close cleanly", e);
+    }
+    state.ended(false);
+  }
+
+  @Override
+  public void close() {
+    ratisRequestTracker.stop(new IOException("the Raft log is closed"));
+    closeServer();
+    loop.close();
+    directory.close();
+  }
+}

@@ -1,0 +1,202 @@
+package dev.swarm.manager.servicelogs;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.LogSubscriptionOptions;
+import docker.swarmkit.v1.SubscribeLogsMessage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The state of one client's log request: the nodes involved and the buffered messages. Confined to
+ * the broker's event loop.
+ */
+final class ClientLogSubscription {
+  /** Agents are paused while this many bytes are buffered. */
+  static final int BUFFERED_BYTES_HIGH = 256 << 10;
+
+  /** Only agents that ignore the pause can exceed this; the client's stream is then closed. */
+  static final int BUFFERED_BYTES_MAX = 4 << 20;
+
+  private static final int REASONS_MAX = 20;
+  private static final String INCOMPLETE =
+      "warning: incomplete log stream. some logs could not be retrieved for the following reasons:"
+          + " ";
+
+  final LogSelector selector;
+  final LogSubscriptionOptions options;
+  final SortedMap<NodeId, NodeLogRequest> parts = new TreeMap<>();
+  private final ServiceLogReader reader;
+  private final Set<String> services;
+  private final Set<String> tasks;
+  private final TreeSet<TaskId> unscheduled = new TreeSet<>();
+  private final Set<String> problems = new LinkedHashSet<>();
+  private final Deque<SubscribeLogsMessage> queue = new ArrayDeque<>();
+  private final List<Publication> paused = new ArrayList<>();
+  private long queuedBytes;
+  private Optional<String> ending = Optional.empty();
+  private boolean closed;
+
+  ClientLogSubscription(
+      LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader) {
+    this.selector = selector;
+    this.options = options;
+    this.reader = reader;
+    services = new HashSet<>(selector.getServiceIdsList());
+    tasks = new HashSet<>(selector.getTaskIdsList());
+  }
+
+  boolean isFollowing() {
+    return options.getFollow();
+  }
+
+  /** Returns whether the subscription needs no more messages from agents. */
+  boolean isOver() {
+    return ending.isPresent();
+  }
+
+  boolean selects(Task task) {
+    return services.contains(task.serviceId().value()) || tasks.contains(task.id().value());
+  }
+
+  /** Returns the selected nodes and the nodes of the selected tasks. */
+  Set<NodeId> match(Snapshot snapshot) {
+    Set<NodeId> nodes = new TreeSet<>();
+    selector.getNodeIdsList().forEach(id -> nodes.add(new NodeId(id)));
+    selector.getTaskIdsList().stream()
+        .flatMap(id -> snapshot.tasks().find(new TaskId(id)).stream())
+        .forEach(task -> place(task).ifPresent(nodes::add));
+    selector.getServiceIdsList().stream()
+        .flatMap(id -> tasksOf(snapshot, new ServiceId(id)))
+        .filter(task -> isFollowing() || !task.state().isBefore(TaskState.RUNNING))
+        .forEach(task -> place(task).ifPresent(nodes::add));
+    return nodes;
+  }
+
+  static Stream<Task> tasksOf(Snapshot snapshot, ServiceId service) {
+    return snapshot.tasksOf(service).slots().stream()
+        .flatMap(slot -> slot.tasks().stream())
+        .flatMap(id -> snapshot.tasks().find(id).stream());
+  }
+
+  /**
+   * Returns a selected task's node, or records the task as unscheduled if it is waiting for one.
+   */
+  Optional<NodeId> place(Task task) {
+    if (!task.node().isNone()) {
+      unscheduled.remove(task.id());
+      return Optional.of(task.node());
+    }
+    if (task.isRunnable()) {
+      unscheduled.add(task.id());
+    } else {
+      unscheduled.remove(task.id());
+    }
+    return Optional.empty();
+  }
+
+  void forget(Task task) {
+    unscheduled.remove(task.id());
+  }
+
+  void problem(String reason) {
+    if (problems.size() < REASONS_MAX) {
+      problems.add(reason);
+    }
+  }
+
+  /** Buffers a message from an agent. Returns false if the buffer limit would be exceeded. */
+  boolean offer(SubscribeLogsMessage message) {
+    int bytes = message.getSerializedSize();
+    if (!queue.isEmpty() && queuedBytes + bytes > BUFFERED_BYTES_MAX) {
+      return false;
+    }
+    queue.add(message);
+    queuedBytes += bytes;
+    drain();
+    return true;
+  }
+
+  boolean isFull() {
+    return queuedBytes >= BUFFERED_BYTES_HIGH;
+  }
+
+  /** Registers a publication to resume once the buffer is down to half the pause threshold. */
+  void pause(Publication publication) {
+    paused.add(publication);
+  }
+
+  /** Delivers buffered messages while the reader is ready. */
+  void drain() {
+    while (!closed && reader.ready()) {
+      SubscribeLogsMessage message = queue.poll();
+      if (message == null) {
+        break;
+      }
+      queuedBytes -= message.getSerializedSize();
+      reader.next(message);
+    }
+    if (queue.isEmpty() && isOver() && !closed) {
+      closed = true;
+      reader.closed(ending.orElse(""));
+    }
+    if (queuedBytes <= BUFFERED_BYTES_HIGH / 2) {
+      List<Publication> woken = List.copyOf(paused);
+      paused.clear();
+      woken.forEach(Publication::wake);
+    }
+  }
+
+  /** Ends the stream after the buffered messages are delivered. */
+  void end() {
+    end(incomplete());
+  }
+
+  private void end(String cause) {
+    if (!isOver()) {
+      ending = Optional.of(cause);
+      drain();
+    }
+  }
+
+  /** Ends the stream immediately and discards the buffer. */
+  void abort(String cause) {
+    drop();
+    end(cause);
+  }
+
+  /** Discards the buffer without notifying the client, which has cancelled. */
+  void abandon() {
+    closed = true;
+    drop();
+    end("");
+  }
+
+  private void drop() {
+    queue.clear();
+    queuedBytes = 0;
+  }
+
+  private String incomplete() {
+    List<String> reasons = new ArrayList<>(problems);
+    unscheduled.stream()
+        .limit(REASONS_MAX)
+        .forEach(task -> reasons.add("task " + task + " has not been scheduled"));
+    return reasons.isEmpty() ? "" : INCOMPLETE + String.join(", ", reasons);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.swarm.node.client;
+
+import dev.swarm.worker.api.UnavailableException;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Polls a condition until it holds or a timeout expires. */
+final class ConditionPoller {
+  private ConditionPoller() {}
+
+  /**
+   * @param goal completes the message "timed out waiting for ..."
+   * @param obstacle returns why the goal has not been reached, or empty once it has
+   */
+  static void until(
+      Connection connection,
+      Duration timeout,
+      String goal,
+      Function<Connection, Optional<String>> obstacle) {
+    Deadline deadline = Connection.after(timeout);
+    String reason = "";
+    for (Duration pause = Connection.BACKOFF.first(); ; pause = Connection.BACKOFF.after(pause)) {
+      UnavailableException outage = null;
+      try {
+        Optional<String> found = obstacle.apply(connection.withTimeout(pollTimeout(deadline)));
+        if (found.isEmpty()) {
+          return;
+        }
+        reason = found.get();
+      } catch (UnavailableException e) {
+        outage = e;
+      }
+      if (deadline.isExpired()) {
+        String detail =
+            outage == null
+                ? reason
+                : outage.getMessage() + (reason.isEmpty() ? "" : "\nLast known state: " + reason);
+        throw new WaitTimeoutException(
+            "timed out after %s waiting for %s: %s"
+                .formatted(Connection.format(timeout), goal, detail),
+            outage);
+      }
+      Connection.sleep(pause, deadline);
+    }
+  }
+
+  /** Returns the time left, but at least 5 s, so that the last poll can still fetch the reason. */
+  private static Duration pollTimeout(Deadline deadline) {
+    return Duration.ofSeconds(Math.max(5, deadline.timeRemaining(TimeUnit.SECONDS)));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Consumer;
+
+/** State machine wrapper that runs a test's callback before it records a leadership change. */
+record LeadershipHookStateMachine(RecordingStateMachine diary, Consumer<Leadership> look)
+    implements StateMachine {
+  @Override
+  public void committed(byte[] entry) {
+    diary.committed(entry);
+  }
+
+  @Override
+  public void restore(InputStream image) throws IOException {
+    diary.restore(image);
+  }
+
+  @Override
+  public Image image() {
+    return diary.image();
+  }
+
+  @Override
+  public void leadership(Leadership leadership) {
+    look.accept(leadership);
+    diary.leadership(leadership);
+  }
+}

@@ -1,0 +1,192 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.storage.DataKeys;
+import dev.swarm.manager.raft.storage.Sealer;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+
+/** Test cluster of Raft replicas in one JVM, with in-process channels and real disks. */
+final class RaftTestCluster implements AutoCloseable {
+  static final String CLUSTER = "cluster-under-test";
+
+  private final Path directory;
+  private final DataKeys keys = DataKeys.create(new SecureRandom());
+  private final UnaryOperator<RaftOptions> tune;
+  private final Map<String, Manager> running = new LinkedHashMap<>();
+  private final Map<String, Integer> moves = new HashMap<>();
+
+  RaftTestCluster(Path directory, UnaryOperator<RaftOptions> tune) {
+    this.directory = directory;
+    this.tune = tune;
+  }
+
+  /** One test replica: its Raft log, recording state machine and gRPC server. */
+  record Manager(Peer peer, RatisLog log, RecordingStateMachine stateMachine, Server port) {
+    void propose(String entry) {
+      done(log.propose(bytes(entry)));
+    }
+  }
+
+  Path home(String id) {
+    return directory.resolve(id);
+  }
+
+  Peer peer(String id) {
+    String host = System.identityHashCode(this) + "-" + id + "-" + moves.getOrDefault(id, 0);
+    return new Peer(id, host + ":2377");
+  }
+
+  /** Gives the manager a new address for its next start. */
+  void move(String id) {
+    moves.merge(id, 1, Integer::sum);
+  }
+
+  Sealer sealer() {
+    return new Sealer(keys, new SecureRandom());
+  }
+
+  RatisLog log(String id, Start start) {
+    Duration min = Duration.ofMillis(300);
+    RaftOptions options =
+        RaftOptions.of(home(id), CLUSTER, peer(id), start)
+            .withElectionTimeouts(min, min.multipliedBy(2));
+    return new RatisLog(tune.apply(options), sealer(), this::dial);
+  }
+
+  Manager start(String id, Start start) throws IOException {
+    RatisLog log = log(id, start);
+    Server port =
+        InProcessServerBuilder.forName(peer(id).address())
+            .addService(log.service())
+            .build()
+            .start();
+    var manager = new Manager(peer(id), log, new RecordingStateMachine(), port);
+    try {
+      log.start(manager.stateMachine());
+    } catch (IOException e) {
+      port.shutdownNow();
+      log.close();
+      throw e;
+    }
+    running.put(id, manager);
+    return manager;
+  }
+
+  /** Starts the first manager of a new cluster, and waits until it is the leader. */
+  Manager bootstrap(String id) throws IOException {
+    Manager manager = start(id, Start.NEW_CLUSTER);
+    manager.stateMachine().awaitLeading();
+    return manager;
+  }
+
+  Manager join(String id) throws IOException {
+    Manager manager = start(id, Start.JOIN);
+    done(leader().log().addPeer(manager.peer()));
+    return manager;
+  }
+
+  /** Waits until a running manager is the leader, and returns it. */
+  Manager leader() {
+    List<Manager> leading = new ArrayList<>();
+    for (int tries = 0; tries < 600 && leading.isEmpty(); tries++) {
+      for (Manager manager : running.values()) {
+        synchronized (manager.stateMachine()) {
+          if (manager.log().leadership().self()) {
+            leading.add(manager);
+          } else {
+            waitALittle(manager.stateMachine());
+          }
+        }
+      }
+    }
+    if (leading.isEmpty()) {
+      throw new AssertionError("nobody leads");
+    }
+    return leading.getLast();
+  }
+
+  /** Stops the manager's server and closes its log, as if the process had exited. */
+  void stop(String id) {
+    Manager manager = Optional.ofNullable(running.remove(id)).orElseThrow();
+    manager.port().shutdownNow();
+    manager.log().close();
+  }
+
+  /** Makes the manager unreachable while it keeps running. */
+  void makeUnreachable(String id) {
+    Optional.ofNullable(running.get(id)).orElseThrow().port().shutdownNow();
+  }
+
+  private ManagedChannel dial(Peer peer) {
+    return InProcessChannelBuilder.forName(peer.address()).build();
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+  }
+
+  /** Waits up to 50 ms, or until {@code monitor} is notified. */
+  @SuppressWarnings("WaitNotInLoop") // the caller loops
+  static void waitALittle(Object monitor) {
+    synchronized (monitor) {
+      try {
+        monitor.wait(50);
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Waits for a stage that has to succeed. */
+  static void done(CompletionStage<Void> stage) {
+    Throwable failure = outcome(stage);
+    if (failure != null) {
+      throw new AssertionError("failed: " + failure, failure);
+    }
+  }
+
+  /** Waits for a stage that has to fail. */
+  static Throwable failure(CompletionStage<Void> stage) {
+    Throwable failure = outcome(stage);
+    if (failure == null) {
+      throw new AssertionError("succeeded");
+    }
+    return failure;
+  }
+
+  private static @org.jspecify.annotations.Nullable Throwable outcome(CompletionStage<Void> stage) {
+    try {
+      stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+      return null;
+    } catch (ExecutionException e) {
+      return e.getCause();
+    } catch (InterruptedException | TimeoutException e) {
+      throw new AssertionError("no outcome at all", e);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.NodeCondition;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Detects that the filesystems on which an engine stores images, containers and volumes are almost
+ * full. The Engine API does not report free space, so the directories are examined directly.
+ * Thread-safe.
+ */
+final class EngineDiskMonitor {
+  /** Space is low below this amount, or below a tenth of a filesystem smaller than 40 GiB. */
+  private static final long FREE_BYTES_MIN = 4L << 30;
+
+  /** The default location of the containerd image store, which {@code /info} does not name. */
+  private static final String CONTAINERD_ROOT = "/var/lib/containerd";
+
+  /** Both values are 0 for a directory that this process cannot see. */
+  record Space(long freeBytes, long totalBytes) {}
+
+  private final Function<String, Space> measure;
+  private volatile Set<String> low = Set.of();
+
+  EngineDiskMonitor() {
+    this(path -> new Space(new File(path).getUsableSpace(), new File(path).getTotalSpace()));
+  }
+
+  EngineDiskMonitor(Function<String, Space> measure) {
+    this.measure = measure;
+  }
+
+  /**
+   * Returns a condition for each directory that is low on space. May block on the filesystem.
+   *
+   * @param info the engine's reply to {@code GET /info}
+   */
+  List<NodeCondition> conditions(JsonNode info) {
+    List<String> nowLow = directories(info).stream().filter(this::isLow).toList();
+    low = Set.copyOf(nowLow);
+    return nowLow.stream()
+        .map(directory -> new NodeCondition(NodeCondition.Kind.LOW_DISK, directory))
+        .toList();
+  }
+
+  private static List<String> directories(JsonNode info) {
+    List<String> directories = new ArrayList<>();
+    String root = info.path("DockerRootDir").asText();
+    if (!root.isEmpty()) {
+      directories.add(root);
+    }
+    for (JsonNode status : info.path("DriverStatus")) {
+      if (status.path(1).asText().equals("io.containerd.snapshotter.v1")) {
+        directories.add(CONTAINERD_ROOT);
+      }
+    }
+    return directories;
+  }
+
+  private boolean isLow(String directory) {
+    Space space = measure.apply(directory);
+    long limit = Math.min(FREE_BYTES_MIN, space.totalBytes() / 10);
+    // Recovery needs a margin, or a disk near the limit would make the node register repeatedly.
+    return space.freeBytes() < (low.contains(directory) ? limit + limit / 4 : limit);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.Unit;
+import docker.swarmkit.v1.ContainerStatus;
+import docker.swarmkit.v1.Task;
+import java.util.List;
+
+/** The parsed result of inspecting a container. */
+record InspectedContainer(JsonNode inspected) {
+  private static final List<String> LOG_ATTRIBUTES =
+      List.of("labels", "labels-regex", "env", "env-regex", "tag");
+
+  String id() {
+    return inspected.path("Id").asText();
+  }
+
+  private JsonNode state() {
+    return inspected.path("State");
+  }
+
+  boolean isRunning() {
+    return state().path("Running").asBoolean();
+  }
+
+  /** Whether it has never been started. */
+  boolean isNew() {
+    return state().path("Status").asText().equals("created");
+  }
+
+  boolean hasHealth() {
+    return state().path("Health").isObject();
+  }
+
+  boolean isUnhealthy() {
+    return health().equals("unhealthy");
+  }
+
+  /** Returns whether the health check has a result, or there is no health check. */
+  boolean isSettled() {
+    return !health().equals("starting");
+  }
+
+  private String health() {
+    return state().path("Health").path("Status").asText();
+  }
+
+  boolean hasTty() {
+    return inspected.path("Config").path("Tty").asBoolean();
+  }
+
+  /** Returns whether the log driver is configured to store attributes with each line. */
+  boolean logsAttributes() {
+    JsonNode options = inspected.path("HostConfig").path("LogConfig").path("Config");
+    return LOG_ATTRIBUTES.stream().anyMatch(options::has);
+  }
+
+  /** Returns whether the container is connected to the engine network with this name. */
+  boolean isOn(String network) {
+    return inspected.path("NetworkSettings").path("Networks").has(network);
+  }
+
+  /** Returns the container's status and published ports, for the task's status. */
+  Unit unit(Task task) {
+    return new Unit(
+        ContainerStatus.newBuilder()
+            .setContainerId(id())
+            .setPid(state().path("Pid").asInt())
+            .setExitCode(state().path("ExitCode").asInt())
+            .build(),
+        PortBindings.published(task, inspected));
+  }
+
+  /** Returns the container's exit status. */
+  Exit exit(Task task) {
+    return Exit.of(unit(task), state().path("Error").asText());
+  }
+}

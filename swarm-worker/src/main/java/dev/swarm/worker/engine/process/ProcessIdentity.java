@@ -1,0 +1,89 @@
+package dev.swarm.worker.engine.process;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Identifies a process across daemon restarts by its PID, start time and the host's boot ID,
+ * because a PID alone may have been reused.
+ *
+ * @param startStamp the boot ID and start time; empty if the system does not provide them
+ */
+record ProcessIdentity(long pid, String startStamp) {
+  private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
+
+  /** Parses the supervisor's PID file: the PID, the boot ID and the {@code /proc/pid/stat} line. */
+  static Optional<ProcessIdentity> read(Path file) {
+    try {
+      List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+      if (lines.isEmpty()) {
+        return Optional.empty();
+      }
+      long pid = Long.parseLong(lines.getFirst().strip());
+      String birth =
+          lines.size() < 3 || lines.get(2).isEmpty()
+              ? ""
+              : lines.get(1).strip() + " " + startTime(lines.get(2));
+      return Optional.of(new ProcessIdentity(pid, birth));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException | NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  boolean isAlive() {
+    Optional<ProcessHandle> handle = ProcessHandle.of(pid).filter(ProcessHandle::isAlive);
+    return handle.isPresent() && (startStamp.isEmpty() || startStamp.equals(currentStartStamp()));
+  }
+
+  /**
+   * Returns whether a process group with this PID can only be this process's group. A PID is not
+   * reused while its group has members. Always false after a reboot.
+   */
+  boolean mayLeadGroup() {
+    boolean sameBoot = startStamp.isEmpty() || startStamp.startsWith(boot() + " ");
+    return sameBoot && (isAlive() || ProcessHandle.of(pid).isEmpty());
+  }
+
+  /** Completes when the process has exited. */
+  CompletableFuture<Void> gone() {
+    if (!isAlive()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return ProcessHandle.of(pid)
+        .map(handle -> handle.onExit().<Void>thenApply(ended -> null))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  private String currentStartStamp() {
+    try {
+      String stat =
+          Files.readString(
+              Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1);
+      return boot() + " " + startTime(stat);
+    } catch (IOException e) {
+      return "gone";
+    }
+  }
+
+  private static String boot() {
+    try {
+      return Files.readString(BOOT).strip();
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /** Returns field 22 of {@code /proc/pid/stat}. Field 2, in parentheses, may contain spaces. */
+  private static String startTime(String stat) {
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+    return fields.length > 19 ? fields[19] : "";
+  }
+}

@@ -1,0 +1,148 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.NodeDirectory;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts and ends memberships, and keeps the data directory and the state machine in step. The
+ * caller must hold the operation lock.
+ */
+final class MembershipController {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipController.class);
+  private static final String CANNOT_RESUME = "this node cannot resume its swarm membership: ";
+
+  private final NodeStateMachine machine;
+  private final Membership.Host host;
+  private final NodeDirectory directory;
+  private final ManagerRole.Factory managers;
+  private final Clock clock;
+
+  MembershipController(
+      NodeStateMachine machine, Membership.Host host, ManagerRole.Factory managers, Clock clock) {
+    this.machine = machine;
+    this.host = host;
+    this.directory = host.directory();
+    this.managers = managers;
+    this.clock = clock;
+  }
+
+  /**
+   * Resumes the membership in the data directory. If that fails, the node enters an error state.
+   *
+   * @return false if the directory holds no membership; the state is then unchanged
+   */
+  boolean resumeStored(Optional<KeyPassphrase> unlock) throws IOException {
+    Optional<NodeIdentity> identity;
+    try {
+      identity = directory.identity().load();
+    } catch (CredentialException e) {
+      fail("this node's certificate cannot be used: " + e.getMessage());
+      return true;
+    }
+    Optional<NodeDirectory.State> state = directory.state();
+    if (identity.isEmpty() || state.isEmpty()) {
+      return false;
+    }
+    directory.forgetJoin();
+    try {
+      identity.get().requireValidAt(clock.now());
+      var _ = start(identity.get(), state.get(), startup(Startup.Kind.RESUME, unlock));
+    } catch (CredentialException e) {
+      String error =
+          "this node's certificate cannot be used now (%s): run 'swarm node readmit %s' on a manager"
+                  .formatted(e.getMessage(), identity.get().nodeId())
+              + ", then run the printed command on this node, or leave the swarm with"
+              + " --force";
+      machine.changeTo(new NodeState.Expired(identity.get(), state.get(), unlock, error));
+      LOG.error(error);
+    } catch (IOException | RuntimeException e) {
+      fail(CANNOT_RESUME + Reason.of(e));
+    }
+    return true;
+  }
+
+  Startup startup(Startup.Kind kind, Optional<KeyPassphrase> unlock) {
+    return new Startup(kind, unlock, managers);
+  }
+
+  /** Stores a new membership and starts it. If that fails, the files are deleted again. */
+  Membership create(NodeIdentity identity, NodeDirectory.State state, Startup startup) {
+    try {
+      directory.create();
+      directory.store(state);
+      directory.storeIdentity(identity, startup.unlock());
+      return start(identity, state, startup);
+    } catch (IOException | RuntimeException e) {
+      // A node that was closed meanwhile keeps the files, and resumes from them at its next start.
+      if (!machine.isClosed()) {
+        deleteFiles();
+      }
+      throw e instanceof SwarmException typed
+          ? typed
+          : new SwarmException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Starts a membership whose files are stored. */
+  Membership start(NodeIdentity identity, NodeDirectory.State state, Startup startup)
+      throws IOException {
+    Membership membership = Membership.start(host, identity, state, startup);
+    try {
+      machine.changeTo(new NodeState.Member(membership));
+      return membership;
+    } catch (RuntimeException e) {
+      membership.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Starts a closed membership again, with the given addresses.
+   *
+   * @return empty if that failed; the node is then in the failed state
+   */
+  Optional<Membership> restart(
+      NodeIdentity identity, NodeDirectory.State state, Optional<KeyPassphrase> unlock) {
+    try {
+      directory.store(state);
+      return Optional.of(start(identity, state, startup(Startup.Kind.RESUME, unlock)));
+    } catch (IOException | RuntimeException e) {
+      fail(CANNOT_RESUME + Reason.of(e));
+      return Optional.empty();
+    }
+  }
+
+  /** The error for a {@link #restart} that failed. */
+  SwarmException failure() {
+    return new SwarmException(machine.current().status().error());
+  }
+
+  /** Makes the node inactive, and removes its networks and its swarm state files. */
+  void discard() {
+    machine.changeTo(new NodeState.Inactive());
+    host.runtime().networks().ifPresent(networks -> networks.leave());
+    deleteFiles();
+  }
+
+  private void deleteFiles() {
+    try {
+      directory.delete();
+    } catch (IOException e) {
+      fail("cannot remove this node's swarm state files: " + e.getMessage());
+    }
+  }
+
+  private void fail(String error) {
+    machine.changeTo(new NodeState.Failed(error));
+    LOG.error(error);
+  }
+}

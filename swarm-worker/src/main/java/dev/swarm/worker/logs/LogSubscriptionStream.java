@@ -1,0 +1,235 @@
+package dev.swarm.worker.logs;
+
+import com.google.protobuf.Timestamp;
+import dev.swarm.core.port.AgentLink.LogPublication;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.LogOptions;
+import docker.swarmkit.v1.LogContext;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.LogStream;
+import docker.swarmkit.v1.LogSubscriptionOptions;
+import docker.swarmkit.v1.PublishLogsMessage;
+import docker.swarmkit.v1.SubscriptionMessage;
+import docker.swarmkit.v1.Task;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Flow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams task logs to the manager for one subscription, with back-pressure: at most {@link
+ * #WINDOW} messages per task are buffered. Confined to the event loop.
+ */
+final class LogSubscriptionStream {
+  static final int WINDOW = 64;
+  private static final int BATCH_MESSAGES_MAX = 64;
+  private static final int BATCH_BYTES_MAX = 512 << 10;
+  private static final Duration NOT_READY_RETRY = Duration.ofMillis(20);
+
+  private final SubscriptionMessage message;
+  private final LogPublication publication;
+  private final Engine engine;
+  private final EventLoop loop;
+  private final Runnable done;
+  private final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
+  private final ArrayDeque<Line> queue = new ArrayDeque<>();
+  private boolean offered;
+  private boolean over;
+  private boolean flushing;
+  private Cancellable timer = () -> {};
+
+  private record Line(Source source, LogMessage message) {}
+
+  LogSubscriptionStream(
+      SubscriptionMessage message,
+      LogPublication publication,
+      Engine engine,
+      EventLoop loop,
+      Runnable done) {
+    this.message = message;
+    this.publication = publication;
+    this.engine = engine;
+    this.loop = loop;
+    this.done = done;
+  }
+
+  LogSelector selector() {
+    return message.getSelector();
+  }
+
+  boolean follows() {
+    return message.getOptions().getFollow();
+  }
+
+  /** Starts reading the log of {@code task}, unless it is already being read. */
+  void add(Task task) {
+    if (over || sources.containsKey(task.getId())) {
+      return;
+    }
+    Source source = new Source(task);
+    sources.put(task.getId(), source);
+    engine.logs(task, options(message.getOptions()), source);
+  }
+
+  /** Signals that all current tasks were added. A following subscription may get more later. */
+  void offered() {
+    offered = true;
+    wake();
+  }
+
+  /** Ends the subscription gracefully by sending a close message. */
+  void finish() {
+    if (over) {
+      return;
+    }
+    publication.send(
+        PublishLogsMessage.newBuilder().setSubscriptionId(message.getId()).setClose(true).build());
+    publication.complete();
+    cancel();
+  }
+
+  void cancel() {
+    if (over) {
+      return;
+    }
+    over = true;
+    timer.cancel();
+    queue.clear();
+    sources.values().forEach(Source::cancel);
+    done.run();
+  }
+
+  private void wake() {
+    if (!flushing && !over) {
+      flushing = true;
+      loop.execute(this::flush);
+    }
+  }
+
+  private void flush() {
+    flushing = false;
+    if (over) {
+      return;
+    }
+    if (publication.ended()) {
+      cancel();
+      return;
+    }
+    while (!queue.isEmpty() && publication.ready()) {
+      publication.send(batch());
+    }
+    boolean allRead = sources.values().stream().allMatch(source -> source.ended);
+    if (queue.isEmpty() && offered && allRead && !follows()) {
+      finish();
+    } else if (!queue.isEmpty()) {
+      flushing = true;
+      timer = loop.schedule(NOT_READY_RETRY, this::flush);
+    }
+  }
+
+  private PublishLogsMessage batch() {
+    PublishLogsMessage.Builder batch =
+        PublishLogsMessage.newBuilder().setSubscriptionId(message.getId());
+    int bytes = 0;
+    while (!queue.isEmpty()
+        && batch.getMessagesCount() < BATCH_MESSAGES_MAX
+        && bytes < BATCH_BYTES_MAX) {
+      Line line = queue.removeFirst();
+      bytes += line.message().getData().size();
+      batch.addMessages(line.message());
+      line.source().taken();
+    }
+    return batch.build();
+  }
+
+  private static LogOptions options(LogSubscriptionOptions wanted) {
+    List<LogStream> streams = new ArrayList<>(wanted.getStreamsList());
+    boolean all = streams.isEmpty();
+    // On the wire −1 − n means the last n lines; 0 and above mean all.
+    long tail = wanted.getTail() < 0 ? -wanted.getTail() - 1 : -1;
+    Timestamp since = wanted.getSince();
+    return new LogOptions(
+        all || streams.contains(LogStream.LOG_STREAM_STDOUT),
+        all || streams.contains(LogStream.LOG_STREAM_STDERR),
+        wanted.getFollow(),
+        tail,
+        wanted.hasSince() && since.getSeconds() > 0
+            ? Optional.of(Instant.ofEpochSecond(since.getSeconds(), since.getNanos()))
+            : Optional.empty());
+  }
+
+  /** Receives one task's log. The engine calls it on the engine's own threads. */
+  private final class Source implements Flow.Subscriber<LogMessage> {
+    private final LogContext context;
+    private Flow.@Nullable Subscription upstream;
+    private boolean ended;
+
+    Source(Task task) {
+      context =
+          LogContext.newBuilder()
+              .setServiceId(task.getServiceId())
+              .setNodeId(task.getNodeId())
+              .setTaskId(task.getId())
+              .build();
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      loop.execute(
+          () -> {
+            upstream = subscription;
+            if (over) {
+              subscription.cancel();
+            } else {
+              subscription.request(WINDOW);
+            }
+          });
+    }
+
+    @Override
+    public void onNext(LogMessage line) {
+      LogMessage full = line.toBuilder().setContext(context).build();
+      loop.execute(
+          () -> {
+            if (!over) {
+              queue.add(new Line(this, full));
+              wake();
+            }
+          });
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      onComplete();
+    }
+
+    @Override
+    public void onComplete() {
+      loop.execute(
+          () -> {
+            ended = true;
+            wake();
+          });
+    }
+
+    void taken() {
+      if (upstream != null) {
+        upstream.request(1);
+      }
+    }
+
+    void cancel() {
+      if (upstream != null) {
+        upstream.cancel();
+      }
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.kernel.KernelState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures the host's firewalls to forward the routing mesh's traffic. A failure is logged, and
+ * the next audit tries again. Not thread-safe.
+ */
+final class FirewallForwarding {
+  private static final Logger LOG = LoggerFactory.getLogger(FirewallForwarding.class);
+  private static final String IP_FORWARD = "net.ipv4.ip_forward";
+
+  private final KernelPrograms programs;
+  private final FilterTable table;
+  private final FirewalldZone zone;
+  private boolean owesDropPolicy;
+  private List<String> lastFailures = List.of();
+
+  FirewallForwarding(KernelPrograms programs) {
+    this.programs = programs;
+    this.table = new FilterTable(programs, "iptables");
+    this.zone = new FirewalldZone(programs);
+  }
+
+  /**
+   * Notes whether the batches turn on IP forwarding. Docker Engine sets the FORWARD policy to DROP
+   * only if it turns forwarding on itself. If the daemon gets there first, as it does at boot, the
+   * daemon must set the policy, or the host would route between all its networks.
+   */
+  void beforeApply(List<Batch> batches) throws KernelException {
+    for (Batch batch : batches) {
+      if (batch.namespace().equals(KernelState.HOST) && batch.lines().contains(IP_FORWARD + "=1")) {
+        ProcessResult current = programs.run(List.of("sysctl", "-n", IP_FORWARD), "");
+        owesDropPolicy |= current.out().strip().equals("0");
+      }
+    }
+  }
+
+  /** Adds what is missing, and restores the order of the rules. */
+  void allow() {
+    List<String> failures = new ArrayList<>();
+    try {
+      installRules();
+    } catch (KernelException e) {
+      failures.add(String.valueOf(e.getMessage()));
+    }
+    try {
+      zone.assign();
+    } catch (KernelException e) {
+      failures.add(String.valueOf(e.getMessage()));
+    }
+    if (!failures.isEmpty() && !failures.equals(lastFailures)) {
+      LOG.warn(
+          "the firewall may block published ports and their tasks' outbound traffic: {}",
+          String.join("; ", failures));
+    }
+    lastFailures = failures;
+  }
+
+  private void installRules() throws KernelException {
+    Optional<ForwardRules> rules = table.list().map(ForwardRules::new);
+    if (rules.isEmpty()) {
+      return;
+    }
+    table.apply(rules.get().install());
+    // The policy would cut off the containers of an engine that does not use iptables.
+    if (owesDropPolicy && rules.get().isEngineActive()) {
+      table.apply(List.of("-P FORWARD DROP"));
+      owesDropPolicy = false;
+    }
+  }
+
+  /** Removes what {@link #allow} added. */
+  void forbid() {
+    try {
+      table.apply(table.list().map(ForwardRules::new).map(ForwardRules::remove).orElse(List.of()));
+      zone.release();
+    } catch (KernelException e) {
+      LOG.debug(
+          "cannot remove the firewall rules for a deleted network interface: {}", e.getMessage());
+    }
+  }
+}

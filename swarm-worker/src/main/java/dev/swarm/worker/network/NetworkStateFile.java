@@ -1,0 +1,119 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.UpdateReader;
+import dev.swarm.core.network.UpdateWriter;
+import dev.swarm.core.network.ViewChange;
+import dev.swarm.v1.NetworkUpdate;
+import dev.swarm.v1.NetworksRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves this node's network state for the next daemon start. It does not use fsync, because a power
+ * loss also clears the kernel state that the file describes. Thread-safe.
+ */
+final class NetworkStateFile {
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkStateFile.class);
+  private static final SavedState NOTHING =
+      new SavedState(new NodeId(""), SystemDataPlane.VXLAN_PORT, NetworkView.EMPTY);
+
+  private final Path file;
+  private SavedState latest;
+  private SavedState written;
+
+  NetworkStateFile(Path file) {
+    this.file = file;
+    latest = read(file);
+    written = latest;
+  }
+
+  /**
+   * The saved network state.
+   *
+   * @param vxlanPort the UDP port of VXLAN
+   */
+  record SavedState(NodeId node, int vxlanPort, NetworkView view) {}
+
+  /** Returns the latest state; it has no networks if the file was missing or unreadable. */
+  synchronized SavedState latest() {
+    return latest;
+  }
+
+  private static SavedState read(Path file) {
+    if (!Files.exists(file)) {
+      return NOTHING;
+    }
+    try {
+      NetworksRecord record = NetworksRecord.parseFrom(Files.readAllBytes(file));
+      UpdateReader reader = new UpdateReader();
+      NetworkView view = NetworkView.EMPTY;
+      for (NetworkUpdate update : record.getStateList()) {
+        view = reader.take(update).map(view::apply).orElse(view);
+      }
+      return new SavedState(new NodeId(record.getNodeId()), record.getVxlanPort(), view);
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn(
+          "cannot load this node's saved network state; waiting for the managers to send the"
+              + " current state: {}",
+          e.getMessage());
+      return NOTHING;
+    }
+  }
+
+  synchronized void delete() {
+    written = latest;
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot delete the saved network state of the cluster that this node left: {}",
+          e.getMessage());
+    }
+  }
+
+  /**
+   * Records a new state. Large networks change often, so the write is deferred unless the node,
+   * port or set of networks changed: the next daemon would delete networks that are not in the
+   * file.
+   *
+   * @return whether a write is still pending
+   */
+  synchronized boolean remember(SavedState now) {
+    SavedState before = latest;
+    latest = now;
+    if (!before.node().equals(now.node())
+        || before.vxlanPort() != now.vxlanPort()
+        || !before.view().networks().keySet().equals(now.view().networks().keySet())) {
+      write();
+    }
+    return latest.view() != written.view();
+  }
+
+  /** Writes the latest state if it has not been written yet. */
+  synchronized void write() {
+    if (latest.equals(written)) {
+      return;
+    }
+    written = latest;
+    NetworksRecord record =
+        NetworksRecord.newBuilder()
+            .setNodeId(latest.node().value())
+            .setVxlanPort(latest.vxlanPort())
+            .addAllState(UpdateWriter.write(ViewChange.between(NetworkView.EMPTY, latest.view())))
+            .build();
+    Path unfinished = file.resolveSibling(file.getFileName() + "~");
+    try {
+      Files.write(unfinished, record.toByteArray());
+      Files.move(
+          unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      LOG.warn("cannot save this node's network state: {}", e.getMessage());
+    }
+  }
+}

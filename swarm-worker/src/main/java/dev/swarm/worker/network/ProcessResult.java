@@ -1,0 +1,28 @@
+package dev.swarm.worker.network;
+
+/**
+ * The result of running an external command.
+ *
+ * @param code its exit code
+ * @param out its standard output
+ * @param message the beginning of its standard error
+ */
+record ProcessResult(int code, String out, String message) {
+  /** The JDK reports the end by a signal as this number plus the signal. */
+  private static final int SIGNALLED = 128;
+
+  private static final int SIGNAL_MAX = 64;
+
+  /** Describes the failure, for use after the name of the program. */
+  String failure() {
+    String end =
+        code > SIGNALLED && code <= SIGNALLED + SIGNAL_MAX
+            ? "crashed with signal " + (code - SIGNALLED)
+            : "failed with code " + code;
+    return message.isEmpty() ? end : end + ": " + message;
+  }
+
+  boolean succeeded() {
+    return code == 0;
+  }
+}

@@ -1,0 +1,242 @@
+package dev.swarm.worker.network.names;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.SystemClock;
+import dev.swarm.worker.network.names.UpstreamSelector.Server;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.xbill.DNS.Header;
+import org.xbill.DNS.Rcode;
+
+/**
+ * Forwards queries to upstream servers with their transport and options unchanged. Each query gets
+ * a random port and ID, and only a matching response counts. Blocks the caller.
+ *
+ * <p>Docker gives each server 4 s in turn, but the engine gives this resolver only 4 s in total.
+ * The waits therefore overlap: the next server is queried when half of the remaining time has
+ * passed, and its response is used only if all earlier servers fail or time out. As in Docker, a
+ * slow server with private zones takes precedence over a fast fallback.
+ */
+final class DnsForwarder {
+  /** The time for all servers together, which must be less than the engine's timeout of 4 s. */
+  static final Duration TOTAL_TIMEOUT = Duration.ofMillis(3_600);
+
+  private static final int STRAYS_MAX = 16;
+  private static final int STREAM_BYTES_MAX = 65_535;
+  private static final int DATAGRAM_BYTES_MAX = 8_192; // twice what servers send
+
+  private final SocketOpener socketOpener;
+  private final RandomGenerator random;
+  private final Duration timeout;
+  private final Executor workers;
+  private final Clock clock;
+
+  /** Opens sockets in the network namespace from which a server is reachable. */
+  interface SocketOpener {
+    DatagramChannel datagrams(Server server) throws IOException;
+
+    SocketChannel stream(Server server) throws IOException;
+  }
+
+  /** The protocol over which a query arrived and is forwarded. */
+  enum Transport {
+    UDP,
+    TCP
+  }
+
+  /**
+   * Creates a forwarder.
+   *
+   * @param random must be unpredictable, because it generates query IDs
+   * @param timeout the timeout for all servers together
+   * @param workers runs each query on its own virtual thread
+   */
+  DnsForwarder(
+      SocketOpener socketOpener,
+      RandomGenerator random,
+      Duration timeout,
+      Executor workers,
+      Clock clock) {
+    this.workers = workers;
+    this.clock = clock;
+    this.socketOpener = socketOpener;
+    this.random = random;
+    this.timeout = timeout;
+  }
+
+  /** For queries to a single server, which need no other threads. */
+  DnsForwarder(SocketOpener socketOpener, RandomGenerator random, Duration timeout) {
+    this(socketOpener, random, timeout, Runnable::run, new SystemClock());
+  }
+
+  /** Returns the first server's usable response, else the last failure response, else SERVFAIL. */
+  byte[] ask(DnsQuery dnsQuery, List<Server> servers, Transport transport) {
+    long deadline = clock.nanoTime() + timeout.toNanos();
+    byte[] result =
+        DnsResponses.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.SERVFAIL);
+    CompletableFuture<Void> answered = new CompletableFuture<>();
+    List<Attempt> attempts = new ArrayList<>();
+    try {
+      for (Server server : servers) {
+        Attempt attempt = start(dnsQuery, server, transport, deadline, answered);
+        attempts.add(attempt);
+        await(CompletableFuture.anyOf(attempt.response(), answered), millisUntil(deadline) / 2);
+        if (answered.isDone()) {
+          break;
+        }
+      }
+      for (Attempt attempt : attempts) {
+        await(attempt.response(), millisUntil(deadline));
+        result = attempt.response().getNow(Optional.empty()).orElse(result);
+        if (isAnswer(result)) {
+          break;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      // An interrupt closes the attempt's socket.
+      attempts.forEach(attempt -> attempt.task().cancel(true));
+    }
+    return result;
+  }
+
+  /** A query to one server. The response is empty after a timeout or a network error. */
+  private record Attempt(FutureTask<?> task, CompletableFuture<Optional<byte[]>> response) {}
+
+  private Attempt start(
+      DnsQuery dnsQuery,
+      Server server,
+      Transport transport,
+      long deadline,
+      CompletableFuture<Void> answered) {
+    CompletableFuture<Optional<byte[]>> response = new CompletableFuture<>();
+    Runnable exchange =
+        () -> {
+          try {
+            byte[] reply = exchange(dnsQuery, server, transport, millisUntil(deadline));
+            if (isAnswer(reply)) {
+              answered.complete(null);
+            }
+            response.complete(Optional.of(reply));
+          } catch (IOException | UnsupportedAddressTypeException e) {
+            response.complete(Optional.empty());
+          }
+        };
+    FutureTask<Boolean> task = new FutureTask<>(exchange, true);
+    workers.execute(task);
+    return new Attempt(task, response);
+  }
+
+  private static void await(CompletableFuture<?> done, int millis) throws InterruptedException {
+    try {
+      var _ = done.get(millis, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller checks whether there is a response.
+    }
+  }
+
+  /** At least 1, because a socket timeout of 0 is infinite. */
+  private int millisUntil(long deadline) {
+    return Math.clamp((deadline - clock.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
+  }
+
+  /** Other errors go to the client, which may retry differently, for example without EDNS. */
+  private static boolean isAnswer(byte[] reply) {
+    int code = reply[3] & 0xf;
+    return code != Rcode.SERVFAIL && code != Rcode.REFUSED;
+  }
+
+  private byte[] exchange(DnsQuery dnsQuery, Server server, Transport transport, int millis)
+      throws IOException {
+    byte[] question = dnsQuery.bytes().clone();
+    ByteBuffer.wrap(question).putShort((short) random.nextInt());
+    byte[] answer =
+        switch (transport) {
+          case UDP -> byDatagram(question, dnsQuery, server, millis);
+          case TCP -> byStream(question, dnsQuery, server, millis);
+        };
+    answer[0] = dnsQuery.bytes()[0];
+    answer[1] = dnsQuery.bytes()[1];
+    return answer;
+  }
+
+  private byte[] byDatagram(byte[] question, DnsQuery dnsQuery, Server server, int millis)
+      throws IOException {
+    try (DatagramChannel channel = socketOpener.datagrams(server);
+        DatagramSocket socket = channel.socket()) {
+      socket.connect(server.address());
+      socket.send(new DatagramPacket(question, question.length));
+      socket.setSoTimeout(millis);
+      DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_BYTES_MAX], DATAGRAM_BYTES_MAX);
+      for (int strays = 0; strays < STRAYS_MAX; strays++) {
+        packet.setLength(DATAGRAM_BYTES_MAX);
+        socket.receive(packet);
+        byte[] answer = Arrays.copyOf(packet.getData(), packet.getLength());
+        if (answers(answer, question, dnsQuery)) {
+          return answer;
+        }
+      }
+      throw new SocketTimeoutException(
+          server.address() + " sent a DNS response that does not match the query");
+    }
+  }
+
+  private byte[] byStream(byte[] question, DnsQuery dnsQuery, Server server, int millis)
+      throws IOException {
+    try (SocketChannel channel = socketOpener.stream(server);
+        Socket socket = channel.socket()) {
+      socket.connect(server.address(), millis);
+      socket.setSoTimeout(millis);
+      socket.getOutputStream().write(DnsTcpFraming.framed(question));
+      byte[] answer = DnsTcpFraming.read(socket.getInputStream(), STREAM_BYTES_MAX);
+      if (!answers(answer, question, dnsQuery)) {
+        throw new IOException(
+            server.address() + " sent a DNS response that does not match the query");
+      }
+      return answer;
+    }
+  }
+
+  /** Whether the reply matches the query's ID and question, ignoring letter case. */
+  private static boolean answers(byte[] reply, byte[] question, DnsQuery dnsQuery) {
+    // A server that cannot parse a query, such as one with EDNS, may return only a header.
+    boolean unparsed =
+        reply.length == Header.LENGTH
+            && (reply[3] & 0xf) != Rcode.NOERROR
+            && (reply[3] & 0xf) != Rcode.NXDOMAIN;
+    int end =
+        Header.LENGTH + (unparsed ? 0 : dnsQuery.asked().getName().length() + 2 * Short.BYTES);
+    if (reply.length < end || question.length < end) {
+      return false;
+    }
+    boolean same = reply[0] == question[0] && reply[1] == question[1] && reply[2] < 0;
+    for (int i = Header.LENGTH; i < end; i++) {
+      same &= lower(reply[i]) == lower(question[i]);
+    }
+    return same;
+  }
+
+  private static int lower(byte letter) {
+    return letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter;
+  }
+}

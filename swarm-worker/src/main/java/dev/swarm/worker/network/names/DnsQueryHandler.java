@@ -1,0 +1,123 @@
+package dev.swarm.worker.network.names;
+
+import dev.swarm.core.names.Answer;
+import dev.swarm.core.names.Names;
+import dev.swarm.core.names.Question;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.network.names.DnsForwarder.Transport;
+import dev.swarm.worker.network.names.DnsQuery.ParseResult;
+import dev.swarm.worker.network.names.UpstreamSelector.Server;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xbill.DNS.Rcode;
+
+/**
+ * Handles DNS queries from containers: answers swarm names, and forwards the rest to upstream
+ * servers. Thread-safe.
+ */
+final class DnsQueryHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(DnsQueryHandler.class);
+  private static final int STREAM_BYTES_MAX = 65_535;
+
+  private final Lookup lookup;
+  private final Function<Answer.Elsewhere, List<Server>> servers;
+  private final DnsForwarder dnsForwarder;
+  private final RandomGenerator random;
+
+  /** Resolves a query locally; see {@link Names#answer}. */
+  interface Lookup {
+    Answer answer(String network, Ipv4 asking, Question question, int turn);
+  }
+
+  /** The action for a received message: reply, ignore or forward. */
+  sealed interface Outcome {
+    record Reply(byte[] bytes) implements Outcome {}
+
+    record Ignore() implements Outcome {}
+
+    /** The query must be forwarded to upstream servers, which blocks. */
+    record Forward(DnsQuery query, Answer.Elsewhere elsewhere, Transport transport)
+        implements Outcome {}
+  }
+
+  /**
+   * Creates a handler.
+   *
+   * @param names supplies the current DNS records
+   * @param random rotates the addresses in each answer
+   */
+  DnsQueryHandler(
+      Supplier<Names> names,
+      UpstreamSelector upstreamSelector,
+      DnsForwarder dnsForwarder,
+      RandomGenerator random) {
+    this(
+        (network, asking, question, turn) -> names.get().answer(network, asking, question, turn),
+        upstreamSelector::of,
+        dnsForwarder,
+        random);
+  }
+
+  DnsQueryHandler(
+      Lookup lookup,
+      Function<Answer.Elsewhere, List<Server>> servers,
+      DnsForwarder dnsForwarder,
+      RandomGenerator random) {
+    this.lookup = lookup;
+    this.servers = servers;
+    this.dnsForwarder = dnsForwarder;
+    this.random = random;
+  }
+
+  /** Parses a message and decides how to handle it. Does not block. */
+  Outcome handle(String network, Ipv4 asking, byte[] message, Transport transport) {
+    return switch (DnsQuery.read(message)) {
+      case ParseResult.Nothing _ -> new Outcome.Ignore();
+      case ParseResult.Refused(byte[] reply) -> new Outcome.Reply(reply);
+      case ParseResult.Asked(DnsQuery dnsQuery) -> answer(network, asking, dnsQuery, transport);
+    };
+  }
+
+  private Outcome answer(String network, Ipv4 asking, DnsQuery dnsQuery, Transport transport) {
+    Question question = dnsQuery.question();
+    if (dnsQuery.isTransfer()) {
+      return new Outcome.Reply(failure(dnsQuery, Rcode.NOTIMP));
+    }
+    Answer answer;
+    try {
+      answer = lookup.answer(network, asking, question, random.nextInt());
+    } catch (RuntimeException fault) {
+      LOG.error("cannot answer DNS query {}", question, fault);
+      return new Outcome.Reply(failure(dnsQuery, Rcode.SERVFAIL));
+    }
+    if (answer instanceof Answer.Elsewhere elsewhere) {
+      return new Outcome.Forward(dnsQuery, elsewhere, transport);
+    }
+    int bytesMax =
+        switch (transport) {
+          case UDP -> dnsQuery.bytesMax();
+          case TCP -> STREAM_BYTES_MAX;
+        };
+    return new Outcome.Reply(DnsResponses.of(dnsQuery, answer, bytesMax));
+  }
+
+  /** Forwards a query to the container's upstream servers and returns the response. Blocks. */
+  byte[] forward(Outcome.Forward forward) {
+    return dnsForwarder.ask(
+        forward.query(), servers.apply(forward.elsewhere()), forward.transport());
+  }
+
+  /** Returns SERVFAIL, for use when too many queries are being forwarded. */
+  static byte[] busy(Outcome.Forward forward) {
+    return failure(forward.query(), Rcode.SERVFAIL);
+  }
+
+  private static byte[] failure(DnsQuery dnsQuery, int code) {
+    return DnsResponses.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), code);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.swarm.worker.network.names;
+
+import dev.swarm.core.names.Answer.Elsewhere;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.network.NamespaceSockets;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Selects the upstream servers for a container's query, as Docker's embedded resolver does. The
+ * container's own servers, or else the engine's, are queried from the container's network
+ * namespace. Without either, the host's servers are queried from the host's namespace.
+ */
+final class UpstreamSelector {
+  private static final int SERVERS_MAX = 3;
+  private static final Ipv4 EMBEDDED_RESOLVER = Ipv4.of("127.0.0.11");
+
+  private final ConfiguredServers configured;
+  private final DnsDefaults defaults;
+  private final Predicate<Ipv4> isOwnAddress;
+
+  /**
+   * An upstream server. It is queried from the host's namespace if neither option is present.
+   *
+   * @param network the overlay network from whose namespace it is queried
+   * @param container the container namespace from which it is queried
+   */
+  record Server(InetSocketAddress address, Optional<String> network, Optional<Path> container) {
+    Server(InetSocketAddress address, Optional<String> network) {
+      this(address, network, Optional.empty());
+    }
+  }
+
+  /**
+   * @param isOwnAddress whether the daemon's resolver listens on an address
+   */
+  UpstreamSelector(
+      ConfiguredServers configured, DnsDefaults defaults, Predicate<Ipv4> isOwnAddress) {
+    this.configured = configured;
+    this.defaults = defaults;
+    this.isOwnAddress = isOwnAddress;
+  }
+
+  /** Returns the servers in order of preference. */
+  List<Server> of(Elsewhere query) {
+    List<InetSocketAddress> servers = withoutLoops(configured.of(query.network(), query.asking()));
+    if (servers.isEmpty()) {
+      servers = withoutLoops(defaults.engineServers());
+    }
+    if (!servers.isEmpty()) {
+      Optional<Path> namespace = namespace(query);
+      return namespace.isPresent()
+          ? fromContainer(servers.stream(), namespace)
+          : fromOutside(servers, query);
+    }
+    Stream<InetSocketAddress> host = defaults.hostServers().stream().limit(SERVERS_MAX);
+    if (query.hasWayOut()) {
+      return host.map(address -> new Server(address, Optional.empty())).toList();
+    }
+    // All of the container's overlays are internal. A query from its own namespace leaves the node
+    // only if the container is also on a network with external access, such as a local bridge.
+    Optional<Path> namespace = namespace(query);
+    return namespace.isPresent()
+        ? fromContainer(
+            host.filter(address -> !address.getAddress().isLoopbackAddress())
+                .filter(address -> !isLoop(address)),
+            namespace)
+        : List.of();
+  }
+
+  /** A client that recreates a container copies this node's addresses into its DNS servers. */
+  private List<InetSocketAddress> withoutLoops(List<InetSocketAddress> servers) {
+    return servers.stream().filter(address -> !isLoop(address)).limit(SERVERS_MAX).toList();
+  }
+
+  private boolean isLoop(InetSocketAddress server) {
+    return ipv4(server).filter(isOwnAddress.or(EMBEDDED_RESOLVER::equals)).isPresent();
+  }
+
+  private Optional<Path> namespace(Elsewhere query) {
+    return configured
+        .namespace(query.network(), query.asking())
+        .flatMap(
+            path ->
+                NamespaceSockets.isNamespace(path)
+                    ? Optional.of(path)
+                    : defaults.engineFile(path).filter(NamespaceSockets::isNamespace));
+  }
+
+  private static List<Server> fromContainer(
+      Stream<InetSocketAddress> servers, Optional<Path> namespace) {
+    return servers.map(address -> new Server(address, Optional.empty(), namespace)).toList();
+  }
+
+  /** For a container whose namespace is unknown, because an earlier release started it. */
+  private static List<Server> fromOutside(List<InetSocketAddress> servers, Elsewhere query) {
+    return servers.stream()
+        .map(address -> new Server(address, ipv4(address).flatMap(query::networkOf)))
+        .filter(server -> server.network().isPresent() || query.hasWayOut())
+        .toList();
+  }
+
+  private static Optional<Ipv4> ipv4(InetSocketAddress server) {
+    return Ipv4.parse(server.getAddress().getHostAddress());
+  }
+}

@@ -1,0 +1,47 @@
+package dev.swarm.worker.network.plugin;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.worker.network.Cables;
+import dev.swarm.worker.network.HostPorts;
+import dev.swarm.worker.network.KernelException;
+import java.util.List;
+
+/**
+ * Forwards the plugin's veth and port operations to the data plane, once that is connected. Earlier
+ * removals are dropped, because the data plane reads the current endpoints when it connects.
+ */
+final class EndpointConnector implements Cables, HostPorts {
+  private final DeferredValue<Networks> networks = new DeferredValue<>();
+
+  private record Networks(Cables cables, HostPorts ports) {}
+
+  void connect(Cables cables, HostPorts ports) {
+    networks.set(new Networks(cables, ports));
+  }
+
+  void disconnect(String why) {
+    networks.fail(why);
+  }
+
+  @Override
+  public void plug(String network, Ipv4 address, String suffix) throws KernelException {
+    networks.await().cables().plug(network, address, suffix);
+  }
+
+  @Override
+  public void unplug(String network, Ipv4 address, String suffix) {
+    networks.getIfPresent().ifPresent(there -> there.cables().unplug(network, address, suffix));
+  }
+
+  @Override
+  public void publish(String network, Ipv4 address, List<PublishedPort> ports)
+      throws KernelException {
+    networks.await().ports().publish(network, address, ports);
+  }
+
+  @Override
+  public void revoke(String network, Ipv4 address) {
+    networks.getIfPresent().ifPresent(there -> there.ports().revoke(network, address));
+  }
+}

@@ -1,0 +1,41 @@
+package dev.swarm.worker.session;
+
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * An event loop decorator that passes task exceptions to a recovery handler. Otherwise a heartbeat
+ * or retry that throws would never be rescheduled, and the node would stay disconnected.
+ */
+final class ExceptionCatchingLoop implements EventLoop {
+  private final EventLoop loop;
+  private final Consumer<RuntimeException> faults;
+
+  /**
+   * @param faults receives each exception that a task throws, on the loop's thread
+   */
+  ExceptionCatchingLoop(EventLoop loop, Consumer<RuntimeException> faults) {
+    this.loop = loop;
+    this.faults = faults;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(() -> run(task));
+  }
+
+  @Override
+  public Cancellable schedule(Duration delay, Runnable task) {
+    return loop.schedule(delay, () -> run(task));
+  }
+
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException fault) {
+      faults.accept(fault);
+    }
+  }
+}

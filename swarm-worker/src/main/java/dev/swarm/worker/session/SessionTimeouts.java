@@ -1,0 +1,82 @@
+package dev.swarm.worker.session;
+
+import dev.swarm.core.spec.Defaults;
+import java.time.Duration;
+
+/** The timeouts and intervals of the agent's registration and heartbeats. */
+final class SessionTimeouts {
+  static final Duration FIRST_MESSAGE = Duration.ofSeconds(5);
+  // After a lost session, the first manager tried may be the failed leader, and the new leader
+  // waits only about 5 s.
+  static final Duration FIRST_MESSAGE_AMONG_OTHERS = Duration.ofMillis(2500);
+  // An attempt that fails after this long counts as a timeout; other managers are then preferred.
+  static final Duration SILENT_TRY = Duration.ofMillis(1500);
+  static final Duration SILENT_AVOIDED = Duration.ofSeconds(8);
+  static final Duration DESCRIBE = Duration.ofSeconds(15);
+  static final Duration DESCRIPTION_CHECK = Duration.ofSeconds(20);
+  // A timer that fires this late indicates that this node was paused.
+  static final Duration LATE = Duration.ofMillis(500);
+  // In a small cluster, both the leader and its successor have marked the node Down by then.
+  static final Duration SMALL_CLUSTER_BEAT_TIMEOUT = Duration.ofSeconds(3);
+  static final Duration BEAT_TIMEOUT = Duration.ofSeconds(5);
+  // How long heartbeats may succeed only on new connections before the persistent one is dropped.
+  static final Duration STANDING_SILENCE_MAX = Duration.ofSeconds(10);
+  static final Duration HEDGE = Duration.ofMillis(400);
+  static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
+  // A longer heartbeat period indicates a large cluster, where each node hedges only once.
+  static final Duration FEW_NODES_PERIOD_MAX = Duration.ofSeconds(2);
+  // A connection opened during a partition waits seconds to retransmit its SYN, so after a 2 s
+  // partition only one opened near the end connects quickly.
+  static final int HEDGES_MAX = 12;
+  static final Duration HEDGE_AGAIN_MIN = Duration.ofMillis(200);
+  static final Duration PERIOD_MIN = Duration.ofMillis(50);
+  static final Duration PERIOD_MAX = Duration.ofMinutes(5);
+  // How long a stopping daemon waits for the manager to acknowledge its shutdown notice.
+  static final Duration SHUTDOWN_NOTICE_TIMEOUT = Duration.ofSeconds(2);
+  // A session that lasted this long was stable, so its failure resets the backoff.
+  static final Duration STABLE_SESSION = Duration.ofSeconds(8);
+
+  private SessionTimeouts() {}
+
+  /** Returns the timeout for a heartbeat, including its hedges. */
+  static Duration beatTimeout(Duration period) {
+    return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? SMALL_CLUSTER_BEAT_TIMEOUT : BEAT_TIMEOUT;
+  }
+
+  /**
+   * How long a heartbeat may go unanswered before it is repeated on a new connection. Each repeat
+   * costs a TLS handshake, so a manager that answers slowly is given twice its last round trip.
+   */
+  static Duration hedgeAfter(Duration period, Duration roundTrip) {
+    long slow = Math.min(2 * roundTrip.toNanos(), HEDGE_OF_SLOW_MAX.toNanos());
+    return Duration.ofNanos(Math.max(slow, hedgeAfter(period).toNanos()));
+  }
+
+  static Duration hedgeAfter(Duration period) {
+    Duration half = period.dividedBy(2);
+    return half.compareTo(HEDGE) < 0 ? half : HEDGE;
+  }
+
+  /** Returns the delay between two hedges of one heartbeat. */
+  static Duration hedgeAgainAfter(Duration period) {
+    Duration first = hedgeAfter(period);
+    return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
+  }
+
+  /** Returns the maximum number of hedges for one heartbeat. */
+  static int hedges(Duration period) {
+    return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? HEDGES_MAX : 1;
+  }
+
+  /** Clamps the manager's heartbeat period, so that a bad value cannot cause a busy loop. */
+  static Duration period(com.google.protobuf.Duration sent) {
+    Duration period = Duration.ofSeconds(sent.getSeconds(), sent.getNanos());
+    if (period.isZero() || period.isNegative()) {
+      return Defaults.HEARTBEAT_PERIOD;
+    }
+    if (period.compareTo(PERIOD_MIN) < 0) {
+      return PERIOD_MIN;
+    }
+    return period.compareTo(PERIOD_MAX) > 0 ? PERIOD_MAX : period;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.swarm.worker.task;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.OnDisconnect;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Tracks how long this node has been out of contact with the managers. Confined to the event loop.
+ */
+final class ManagerContactTracker {
+  /**
+   * The wait before local restarts. It outlasts an election, since managers should decide if they
+   * can.
+   */
+  static final Duration ALONE_AFTER = Duration.ofSeconds(10);
+
+  /**
+   * After this long, the managers may have replaced this node's tasks and deleted their records.
+   */
+  static final Duration AWAY_AFTER = Duration.ofMinutes(1);
+
+  private final Clock clock;
+  private boolean silent = true;
+  private long sinceNanos;
+
+  /** Whether a heartbeat has been acknowledged. If so, the next fields hold its send time. */
+  private boolean known;
+
+  private long sentNanos;
+  private Instant sentAt = Instant.EPOCH;
+
+  /** Starts in the disconnected state. */
+  ManagerContactTracker(Clock clock) {
+    this.clock = clock;
+    sinceNanos = clock.nanoTime();
+  }
+
+  void begin() {
+    if (!silent) {
+      silent = true;
+      sinceNanos = clock.nanoTime();
+    }
+  }
+
+  void end() {
+    silent = false;
+    answered(clock.nanoTime(), clock.now()); // a registration proves contact, like a heartbeat
+  }
+
+  void answered(long nanos, Instant at) {
+    known = true;
+    sentNanos = nanos;
+    sentAt = at;
+  }
+
+  /**
+   * Returns whether the last acknowledged heartbeat was sent more than {@code limit} ago. Checks
+   * both clocks, because the monotonic clock stops during suspend and the wall clock can be
+   * changed.
+   */
+  boolean isLongerThan(Duration limit) {
+    if (!known) {
+      return lasted().compareTo(OnDisconnect.UNKNOWN_FOR) > 0;
+    }
+    Duration passed = Duration.ofNanos(clock.nanoTime() - sentNanos);
+    Duration byPeople = Duration.between(sentAt, clock.now());
+    return passed.compareTo(limit) > 0 || byPeople.compareTo(limit) > 0;
+  }
+
+  boolean isSilent() {
+    return silent;
+  }
+
+  /** Returns the time until this node may restart tasks locally; zero or less if it already may. */
+  Duration untilLocalRestart() {
+    return ALONE_AFTER.minus(lasted());
+  }
+
+  boolean isAway() {
+    return silent && lasted().compareTo(AWAY_AFTER) > 0;
+  }
+
+  private Duration lasted() {
+    return Duration.ofNanos(clock.nanoTime() - sinceNanos);
+  }
+}

@@ -1,0 +1,131 @@
+package dev.swarm.worker.task;
+
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.engine.Engine;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes containers that an earlier run of this agent left in the engine without a task record.
+ * Confined to the event loop.
+ */
+final class OrphanContainerCleaner {
+  private static final Logger LOG = LoggerFactory.getLogger(OrphanContainerCleaner.class);
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  private final Engine engine;
+  private final EventLoop loop;
+  private final Predicate<String> known;
+  private final Runnable cleared;
+  private final TreeSet<String> removing = new TreeSet<>();
+  private boolean listing;
+  private boolean closed;
+
+  /**
+   * @param known whether the task with this id has a record
+   * @param cleared called when {@link #mayRun} becomes false
+   */
+  OrphanContainerCleaner(Engine engine, EventLoop loop, Predicate<String> known, Runnable cleared) {
+    this.engine = engine;
+    this.loop = loop;
+    this.known = known;
+    this.cleared = cleared;
+  }
+
+  /** Whether the cleanup is still in progress. The volumes of a stray container are unknown. */
+  boolean mayRun() {
+    return listing || !removing.isEmpty();
+  }
+
+  void removeAll() {
+    listing = true;
+    engine
+        .list()
+        .whenComplete(
+            (ids, error) ->
+                onLoop(
+                    () -> {
+                      if (error == null) {
+                        removeUnknown(ids);
+                      } else {
+                        LOG.warn(
+                            "cannot list leftover task containers yet: {}",
+                            TaskStatusMapper.text(error));
+                        retry(this::removeAll);
+                      }
+                    }));
+  }
+
+  private void removeUnknown(List<String> ids) {
+    listing = false;
+    ids.stream().filter(known.negate()).forEach(removing::add);
+    for (String id : List.copyOf(removing)) {
+      LOG.info(
+          "removing the container of task {}, because this node has no saved state for that task",
+          id);
+      remove(id);
+    }
+    notifyIfCleared();
+  }
+
+  private void remove(String id) {
+    engine
+        .remove(id)
+        .whenComplete(
+            (done, error) ->
+                onLoop(
+                    () -> {
+                      if (error != null) {
+                        LOG.warn(
+                            "the leftover container of task {} could not be removed: {}",
+                            id,
+                            TaskStatusMapper.text(error));
+                      }
+                      if (error != null && TaskStatusMapper.isAway(error)) {
+                        retry(() -> removeUnlessKnown(id));
+                      } else {
+                        finished(id);
+                      }
+                    }));
+  }
+
+  private void removeUnlessKnown(String id) {
+    if (known.test(id)) {
+      finished(id);
+    } else {
+      remove(id);
+    }
+  }
+
+  private void finished(String id) {
+    removing.remove(id);
+    notifyIfCleared();
+  }
+
+  private void notifyIfCleared() {
+    if (!mayRun()) {
+      cleared.run();
+    }
+  }
+
+  private void retry(Runnable again) {
+    loop.schedule(RETRY, () -> onLoop(again));
+  }
+
+  private void onLoop(Runnable action) {
+    loop.execute(
+        () -> {
+          if (!closed) {
+            action.run();
+          }
+        });
+  }
+
+  void close() {
+    closed = true;
+  }
+}

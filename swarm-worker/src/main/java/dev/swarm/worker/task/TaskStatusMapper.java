@@ -1,0 +1,82 @@
+package dev.swarm.worker.task;
+
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.StatusWarnings;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.Unit;
+import docker.swarmkit.v1.ContainerStatus;
+import docker.swarmkit.v1.PortStatus;
+import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.TaskStatus;
+import java.util.concurrent.CompletionException;
+
+/** Converts engine results to task statuses. The caller sets the timestamp. */
+final class TaskStatusMapper {
+  static final int ERROR_CHARS_MAX = 4096;
+
+  private TaskStatusMapper() {}
+
+  /** Returns the status after a successful operation, with the details from {@code unit}. */
+  static TaskStatus.Builder reached(TaskStatus status, TaskState state, String message, Unit unit) {
+    TaskStatus.Builder next =
+        status.toBuilder()
+            .setState(state)
+            .setMessage(StatusWarnings.message(message, status.getMessage(), unit.warnings()))
+            .setErr("");
+    if (!unit.container().equals(ContainerStatus.getDefaultInstance())) {
+      next.setContainer(unit.container());
+    }
+    if (!unit.ports().isEmpty()) {
+      next.setPortStatus(PortStatus.newBuilder().addAllPorts(unit.ports()));
+    }
+    return next;
+  }
+
+  static TaskStatus.Builder exited(TaskStatus status, Exit exit) {
+    return exit.failure().isEmpty()
+        ? reached(status, TaskState.COMPLETE, "finished", exit.unit())
+        : reached(status, TaskState.FAILED, status.getMessage(), exit.unit())
+            .setErr(bounded(exit.failure()));
+  }
+
+  /**
+   * Returns the status after a failure: REJECTED before the task was starting, otherwise FAILED.
+   */
+  static TaskStatus.Builder failed(TaskStatus status, Throwable error) {
+    boolean started = status.getState().getNumber() >= TaskState.STARTING_VALUE;
+    TaskStatus.Builder next =
+        status.toBuilder()
+            .setState(started ? TaskState.FAILED : TaskState.REJECTED)
+            .setErr(bounded(text(error)));
+    if (cause(error) instanceof EngineException known
+        && !known.container().equals(ContainerStatus.getDefaultInstance())) {
+      next.setContainer(known.container());
+    }
+    return next;
+  }
+
+  /** Returns whether the error only means that the engine was unreachable. */
+  static boolean isAway(Throwable error) {
+    return cause(error) instanceof EngineException known && known.isAway();
+  }
+
+  /** Keeps the task's state, and sets the error that shows why it is waiting for the engine. */
+  static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
+    return status.toBuilder().setErr(bounded(text(error)));
+  }
+
+  /** Returns the user-facing text of an engine error. */
+  static String text(Throwable error) {
+    return Reason.of(error);
+  }
+
+  private static Throwable cause(Throwable error) {
+    Throwable inner = error.getCause();
+    return error instanceof CompletionException && inner != null ? cause(inner) : error;
+  }
+
+  private static String bounded(String text) {
+    return text.length() <= ERROR_CHARS_MAX ? text : text.substring(0, ERROR_CHARS_MAX);
+  }
+}

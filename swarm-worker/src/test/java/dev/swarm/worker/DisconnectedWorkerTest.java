@@ -1,0 +1,238 @@
+package dev.swarm.worker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.Duration;
+import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.worker.scripted.FaultyDisk;
+import dev.swarm.worker.scripted.ScriptedEngine;
+import dev.swarm.worker.scripted.ScriptedManager;
+import docker.swarmkit.v1.RestartPolicy;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.TaskStatus;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a worker's behaviour while no manager is reachable, and after it reconnects. */
+final class DisconnectedWorkerTest {
+  private static final RestartPolicy ALWAYS = policy(RestartCondition.ANY).build();
+
+  private final VirtualTime loop = new VirtualTime();
+  private final ScriptedEngine engine = new ScriptedEngine(loop);
+  private final FaultyDisk disk = new FaultyDisk();
+  private final ScriptedManager manager = new ScriptedManager(loop);
+  private Worker worker = open();
+
+  private static RestartPolicy.Builder policy(RestartCondition condition) {
+    return RestartPolicy.newBuilder()
+        .setCondition(condition)
+        .setDelay(Duration.newBuilder().setSeconds(5));
+  }
+
+  private Worker open() {
+    return Worker.builder()
+        .nodeId(() -> "n1")
+        .hostname("host-1")
+        .engine(engine)
+        .disk(disk)
+        .eventLoop(loop)
+        .clock(loop)
+        .random(new SplittableRandom(1))
+        .links(manager::connect)
+        .managers(List.of("m1:2377"))
+        .build();
+  }
+
+  @BeforeEach
+  void start() {
+    worker.start();
+    loop.passMillis(100);
+  }
+
+  private void run(RestartPolicy policy) {
+    manager.assign(task("t1", TaskState.RUNNING, policy));
+    loop.passMillis(1000);
+    assertEquals(TaskState.RUNNING, last("t1").getState());
+  }
+
+  private void loseManager() {
+    manager.refusing = true;
+    manager.reset();
+    loop.passMillis(1000);
+  }
+
+  private void findManager() {
+    manager.refusing = false;
+    loop.passMillis(5000);
+  }
+
+  @Test
+  void crashedTaskIsRestartedLocallyWhileDisconnected() {
+    run(ALWAYS);
+    loseManager();
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    assertEquals(2, engine.starts);
+    assertTrue(engine.isRunning("t1"));
+    findManager();
+    assertEquals(2, engine.starts);
+    assertEquals(TaskState.RUNNING, last("t1").getState());
+    assertTrue(manager.reports("t1").stream().allMatch(s -> s.getState() != TaskState.FAILED));
+  }
+
+  @Test
+  void quickReconnectReportsFailureInsteadOfRestartingLocally() {
+    run(ALWAYS);
+    loseManager();
+    engine.exit("t1", 1);
+    loop.passMillis(2000);
+    findManager();
+    assertEquals(TaskState.FAILED, last("t1").getState());
+    loop.passMillis(60_000);
+    assertEquals(1, engine.starts);
+  }
+
+  @Test
+  void taskAlreadyReportedAsFailedIsNotRestartedLocally() {
+    run(ALWAYS);
+    manager.standingSilent = true; // the report is sent but never acknowledged
+    engine.exit("t1", 1);
+    loop.passMillis(100);
+    loseManager();
+    loop.passMillis(60_000);
+    assertEquals(1, engine.starts);
+    manager.standingSilent = false;
+    findManager();
+    assertEquals(TaskState.FAILED, last("t1").getState());
+  }
+
+  @Test
+  void restartPolicyNonePreventsLocalRestart() {
+    run(policy(RestartCondition.NONE).build());
+    loseManager();
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    assertEquals(1, engine.starts);
+    findManager();
+    assertEquals(TaskState.FAILED, last("t1").getState());
+  }
+
+  @Test
+  void localRestartCountSurvivesWorkerRestart() {
+    run(policy(RestartCondition.ON_FAILURE).setMaxAttempts(2).build());
+    loseManager();
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    assertEquals(2, engine.starts);
+    worker.close();
+    loop.passMillis(100);
+    worker = open();
+    worker.start();
+    for (int i = 0; i < 4; i++) {
+      loop.passMillis(60_000);
+      engine.exit("t1", 1);
+    }
+    assertEquals(3, engine.starts);
+    findManager();
+    assertEquals(TaskState.FAILED, last("t1").getState());
+  }
+
+  @Test
+  void locallyRestartedTaskIsShutDownOnRequestAfterReconnect() {
+    run(ALWAYS);
+    loseManager();
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    manager.assigned.put("t1", task("t1", TaskState.SHUTDOWN, ALWAYS));
+    findManager();
+    assertEquals(TaskState.SHUTDOWN, last("t1").getState());
+    assertFalse(engine.isRunning("t1"));
+    assertEquals(2, engine.starts);
+  }
+
+  @Test
+  void afterLongDisconnectStaleTasksStopBeforeNewOnesStart() {
+    run(ALWAYS);
+    loseManager();
+    loop.passMillis(7_200_000);
+    manager.assigned.remove("t1");
+    manager.assigned.put("t0", task("t0", TaskState.RUNNING, ALWAYS));
+    findManager();
+    assertTrue(engine.isRunning("t0"));
+    assertFalse(engine.boxes.containsKey("t1"));
+    assertEquals(1, engine.mostAtOnce);
+  }
+
+  @Test
+  void unstoppableStaleTaskDelaysNewTasksOnlyUntilTimeout() {
+    run(ALWAYS);
+    loseManager();
+    loop.passMillis(7_200_000);
+    engine.stopFails = true;
+    manager.assigned.put("t1", task("t1", TaskState.SHUTDOWN, ALWAYS));
+    manager.assigned.put("t0", task("t0", TaskState.RUNNING, ALWAYS));
+    findManager();
+    assertFalse(engine.isRunning("t0"));
+    loop.passMillis(60_000);
+    assertTrue(engine.isRunning("t0"));
+  }
+
+  private static Task limited(TaskState desired) {
+    Task.Builder task = task("t1", desired, ALWAYS).toBuilder();
+    task.getServiceAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "stop=30s");
+    return task.build();
+  }
+
+  @Test
+  void taskIsStoppedWhenItsDisconnectLimitPasses() {
+    manager.assign(limited(TaskState.RUNNING));
+    loop.passMillis(60_000);
+    assertTrue(engine.isRunning("t1"));
+    loseManager();
+    loop.passMillis(28_000);
+    assertTrue(engine.isRunning("t1"));
+    loop.passMillis(3000);
+    assertFalse(engine.isRunning("t1"));
+    loop.passMillis(600_000);
+    assertEquals(1, engine.starts);
+    findManager();
+    assertEquals(TaskState.FAILED, last("t1").getState());
+    assertTrue(last("t1").getErr().contains("no manager answered this node for 30 s"));
+  }
+
+  @Test
+  void workerRestartedWithoutManagerSoonStopsTaskWithDisconnectLimit() {
+    manager.assign(limited(TaskState.RUNNING));
+    loop.passMillis(1000);
+    manager.refusing = true;
+    worker.close();
+    loop.passMillis(100);
+    worker = open();
+    worker.start();
+    loop.passMillis(7000);
+    assertFalse(engine.isRunning("t1"));
+  }
+
+  private TaskStatus last(String taskId) {
+    return manager.reports(taskId).getLast();
+  }
+
+  private static Task task(String id, TaskState desired, RestartPolicy policy) {
+    Task.Builder task =
+        Task.newBuilder()
+            .setId(id)
+            .setServiceId("svc")
+            .setNodeId("n1")
+            .setDesiredState(desired)
+            .setStatus(TaskStatus.newBuilder().setState(TaskState.ASSIGNED));
+    task.getSpecBuilder().setRestart(policy);
+    return task.build();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.swarm.worker.engine.docker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.model.NodeCondition;
+import dev.swarm.worker.engine.docker.EngineDiskMonitor.Space;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EngineDiskMonitorTest {
+  private final ObjectNode info = EngineApi.JSON.createObjectNode().put("DockerRootDir", "/data");
+  private Space space = new Space(0, 0);
+  private final EngineDiskMonitor disk = new EngineDiskMonitor(_ -> space);
+
+  private List<String> lowAt(long freeMiB, long totalMiB) {
+    space = new Space(freeMiB << 20, totalMiB << 20);
+    return disk.conditions(info).stream().map(NodeCondition::detail).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4095, 1000000, true",
+    "4096, 1000000, false",
+    "999, 10000, true",
+    "1000, 10000, false"
+  })
+  void spaceIsLowBelowFourGibibytesOrATenthOfASmallDisk(long free, long total, boolean low) {
+    assertEquals(low ? List.of("/data") : List.of(), lowAt(free, total));
+  }
+
+  @Test
+  void conditionClearsOnlyWellAboveTheLimit() {
+    assertEquals(List.of("/data"), lowAt(900, 10_000));
+    assertEquals(List.of("/data"), lowAt(1200, 10_000));
+    assertEquals(List.of(), lowAt(1300, 10_000));
+    assertEquals(List.of(), lowAt(1200, 10_000));
+  }
+
+  @Test
+  void containerdImageStoreIsCheckedToo() {
+    info.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
+    assertEquals(List.of("/data", "/var/lib/containerd"), lowAt(1, 10_000));
+  }
+
+  @Test
+  void missingDirectoryIsNotReported(@TempDir Path directory) {
+    info.put("DockerRootDir", directory.resolve("missing").toString());
+    assertEquals(List.of(), new EngineDiskMonitor().conditions(info));
+  }
+}

@@ -1,0 +1,64 @@
+package dev.swarm.worker.network;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.PublishedPort.Transport;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the binding of published ports on one host address. No other test uses these loopback
+ * addresses.
+ */
+final class PortReserverTest {
+  private static final String FIRST = "127.26.0.1";
+  private static final String SECOND = "127.26.0.2";
+
+  private static PublishedPort on(String address, int port) {
+    return new PublishedPort(Transport.TCP, port, 80, Optional.of(Ipv4.of(address)));
+  }
+
+  private static ServerSocket listen(String address, int port) throws IOException {
+    return new ServerSocket(port, 1, InetAddress.ofLiteral(address));
+  }
+
+  @Test
+  void aPortConflictsOnlyWithProgramsOnItsOwnAddress() throws IOException {
+    try (ServerSocket other = listen(FIRST, 0);
+        PortReserver holder = new PortReserver()) {
+      int port = other.getLocalPort();
+
+      assertEquals(
+          Set.of(on(FIRST, port)), holder.hold(List.of(on(FIRST, port), on(SECOND, port))));
+
+      String refusal = holder.refusal(on(FIRST, port)).orElseThrow();
+      assertTrue(refusal.startsWith("port " + FIRST + ":" + port + "/tcp of this node is held by"));
+      assertEquals(Optional.empty(), holder.refusal(on(SECOND, port)));
+      assertThrows(BindException.class, () -> listen(SECOND, port).close());
+      assertEquals(Set.of(), holder.hold(List.of()));
+      listen(SECOND, port).close();
+    }
+  }
+
+  @Test
+  void anAddressThatTheNodeLacksIsNamedInTheRefusal() {
+    PublishedPort elsewhere = on("203.0.113.26", 5432);
+    try (PortReserver holder = new PortReserver()) {
+      assertEquals(Set.of(elsewhere), holder.hold(List.of(elsewhere)));
+      assertEquals(
+          Optional.of(
+              "cannot publish port 203.0.113.26:5432/tcp: this node does not have that address"),
+          holder.refusal(elsewhere));
+    }
+  }
+}

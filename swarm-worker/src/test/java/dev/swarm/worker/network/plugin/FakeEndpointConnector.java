@@ -1,0 +1,37 @@
+package dev.swarm.worker.network.plugin;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.worker.network.Cables;
+import dev.swarm.worker.network.HostPorts;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A fake data plane that records the plugin's veth pairs and published ports. */
+final class FakeEndpointConnector implements Cables, HostPorts {
+  final Set<String> cables = new TreeSet<>();
+  final Map<String, List<PublishedPort>> ports = new TreeMap<>();
+
+  @Override
+  public synchronized void plug(String network, Ipv4 address, String suffix) {
+    cables.add(network + " " + address + " " + suffix);
+  }
+
+  @Override
+  public synchronized void unplug(String network, Ipv4 address, String suffix) {
+    cables.remove(network + " " + address + " " + suffix);
+  }
+
+  @Override
+  public synchronized void publish(String network, Ipv4 address, List<PublishedPort> published) {
+    ports.put(network + " " + address, published);
+  }
+
+  @Override
+  public synchronized void revoke(String network, Ipv4 address) {
+    ports.remove(network + " " + address);
+  }
+}
