@@ -28,7 +28,6 @@ public final class Host {
       for dir in docker containerd netns containers libpod runc; do
         mkdir -p /run/$dir && mount -t tmpfs tmpfs /run/$dir || exit 1
       done
-      mount -t tmpfs tmpfs /dev/shm || exit 1
       mount --bind "$2" /etc/resolv.conf && ip link set lo up && echo up
       cat >/dev/null
       """;
