@@ -17,4 +17,10 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.PACKAGE})
 @PublicApi
-public @interface PublicApi {}
+public @interface PublicApi {
+  /** Marks a member of a supported type that only the daemon may call. */
+  @Documented
+  @Retention(RetentionPolicy.RUNTIME)
+  @Target(ElementType.METHOD)
+  @interface Excluded {}
+}

@@ -1,5 +1,6 @@
 package dev.swarm.host;
 
+import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Writes files durably (with fsync) and replaces them atomically. */
+@PublicApi
 public final class DurableFiles {
   /** The suffix of a temporary file that is being written. A crash may leave such a file behind. */
   public static final String UNFINISHED = "~";

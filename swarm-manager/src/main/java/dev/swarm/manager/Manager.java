@@ -1,5 +1,6 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.control.node.CertificateStanding;
@@ -120,6 +121,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods are thread-safe. Once the manager is closed or has stopped by itself, pending and
  * new stages fail with an {@link IllegalStateException}, and its agent links are closed.
  */
+@PublicApi
 public final class Manager implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manager.class);
   private static final String CLOSED = "the manager has been shut down";

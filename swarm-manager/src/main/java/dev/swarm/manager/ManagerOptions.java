@@ -1,5 +1,6 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.Validity;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
  *     autolock is turned off; may block, and is retried if it fails
  * @param certificateValidity overrides the cluster's certificate lifetime
  */
+@PublicApi
 public record ManagerOptions(
     IdentityHolder identity,
     Optional<Path> directory,

@@ -1,5 +1,6 @@
 package dev.swarm.worker;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
@@ -90,6 +91,7 @@ import org.slf4j.LoggerFactory;
  *     .build();
  * }</pre>
  */
+@PublicApi
 public final class Worker implements AutoCloseable {
   private static final Duration LEAVE_BEYOND_GRACE = Duration.ofMinutes(2);
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);

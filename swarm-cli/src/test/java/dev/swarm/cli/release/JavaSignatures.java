@@ -2,6 +2,8 @@ package dev.swarm.cli.release;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.swarm.core.PublicApi;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -180,6 +182,7 @@ final class JavaSignatures {
 
   private static boolean isVisible(Member member) {
     return !member.isSynthetic()
+        && !((AnnotatedElement) member).isAnnotationPresent(PublicApi.Excluded.class)
         && (Modifier.isPublic(member.getModifiers())
             || Modifier.isProtected(member.getModifiers()));
   }

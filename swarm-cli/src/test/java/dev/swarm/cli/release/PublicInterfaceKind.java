@@ -10,9 +10,7 @@ import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.metrics.MetricSignatures;
 import io.grpc.Context;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,23 +38,13 @@ enum PublicInterfaceKind {
   /** Lists the current state of this interface, one signature per line. */
   SortedSet<String> current() throws IOException, ReflectiveOperationException {
     return switch (this) {
-      case JAVA -> JavaSignatures.of(documentedTypes());
+      case JAVA -> JavaSignatures.of(PublicApiTypes.all());
       case PROTOBUF -> ProtobufSignatures.current();
       case COMMANDS -> commands();
       case DAEMON_OPTIONS -> daemonOptions();
       case ROUTES -> routes();
       case METRICS -> MetricSignatures.current();
     };
-  }
-
-  private static List<Class<?>> documentedTypes() throws IOException, ClassNotFoundException {
-    List<Class<?>> types = new ArrayList<>();
-    for (String line : Files.readAllLines(RELEASES.resolve("documented-types.txt"))) {
-      if (!line.isBlank() && !line.startsWith("#")) {
-        types.add(Class.forName(line, false, PublicInterfaceKind.class.getClassLoader()));
-      }
-    }
-    return types;
   }
 
   private static SortedSet<String> commands() {

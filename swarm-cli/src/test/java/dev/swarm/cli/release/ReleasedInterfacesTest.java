@@ -33,31 +33,28 @@ class ReleasedInterfacesTest {
     String name = System.getProperty("release.record");
     if (name != null) {
       Path release = Files.createDirectories(PublicInterfaceKind.RELEASES.resolve(name));
-      for (PublicInterfaceKind publicInterfaceKind : PublicInterfaceKind.values()) {
-        Files.write(
-            publicInterfaceKind.file(release),
-            publicInterfaceKind.current(),
-            StandardOpenOption.CREATE_NEW);
+      for (PublicInterfaceKind kind : PublicInterfaceKind.values()) {
+        Files.write(kind.file(release), kind.current(), StandardOpenOption.CREATE_NEW);
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource(PublicInterfaceKind.class)
-  void nothingReleasedIsRemovedOrChanged(PublicInterfaceKind publicInterfaceKind) throws Exception {
-    Set<String> released = released(publicInterfaceKind);
+  void nothingReleasedIsRemovedOrChanged(PublicInterfaceKind kind) throws Exception {
+    Set<String> released = released(kind);
 
-    assertFalse(released.isEmpty(), "no release recorded " + publicInterfaceKind);
+    assertFalse(released.isEmpty(), "no release recorded " + kind);
     assertEquals(
         "",
-        String.join("\n", breaks(released, publicInterfaceKind.current())),
+        String.join("\n", breaks(released, kind.current())),
         "this change breaks programs written for a release");
   }
 
-  private static Set<String> released(PublicInterfaceKind publicInterfaceKind) throws IOException {
+  private static Set<String> released(PublicInterfaceKind kind) throws IOException {
     Set<String> lines = new TreeSet<>();
     try (Stream<Path> releases = Files.list(PublicInterfaceKind.RELEASES)) {
-      for (Path file : releases.map(publicInterfaceKind::file).filter(Files::exists).toList()) {
+      for (Path file : releases.map(kind::file).filter(Files::exists).toList()) {
         lines.addAll(Files.readAllLines(file));
       }
     }

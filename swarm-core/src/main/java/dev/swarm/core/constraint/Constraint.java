@@ -1,5 +1,6 @@
 package dev.swarm.core.constraint;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeRole;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
  * @param key as the user wrote it
  * @param equal true for {@code ==}, false for {@code !=}
  */
+@PublicApi
 public record Constraint(String key, boolean equal, String value) {
   private static final Pattern FORM = Pattern.compile("\\s*(\\S+?)\\s*(==|!=)\\s*(.*?)\\s*");
   private static final Pattern KEY = Pattern.compile("(?i)[a-z_][a-z0-9\\-_./]*");

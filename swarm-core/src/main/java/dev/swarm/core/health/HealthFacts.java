@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.orchestrator.MassFailure;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.Snapshot;
@@ -19,6 +20,7 @@ import java.util.List;
  * @param services all services, sorted by name
  * @param waits tasks that wait for their Down node
  */
+@PublicApi
 public record HealthFacts(
     Instant at,
     List<ManagerHealth> managers,

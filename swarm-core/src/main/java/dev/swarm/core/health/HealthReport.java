@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.PublicApi;
 import java.util.List;
 
 /**
@@ -7,6 +8,7 @@ import java.util.List;
  *
  * @param problems one message for each problem, with its remedy, the most severe first
  */
+@PublicApi
 public record HealthReport(Status status, Quorum quorum, List<String> problems, HealthFacts facts) {
   /** The overall status, from best to worst. */
   public enum Status {

@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param certificateLife the lifetime of certificates in this cluster
  * @param conditions the problems that the node reported about itself
  */
+@PublicApi
 public record NodeHealth(
     NodeId id,
     String name,

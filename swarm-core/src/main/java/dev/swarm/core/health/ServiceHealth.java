@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.UpdateStatus;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * @param reason the latest error of one overdue or crash-looping slot; empty if there is none
  * @param pausedUpdate the status message of a paused update or rollback
  */
+@PublicApi
 public record ServiceHealth(
     String name,
     int desired,

@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import java.time.Duration;
 
 /**
@@ -15,6 +16,7 @@ import java.time.Duration;
  * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
  *     assigned to another; otherwise {@link NodeId#NONE}. Like the cause, it is only shown to users
  */
+@PublicApi
 public record Attempt(
     boolean restart,
     int failures,

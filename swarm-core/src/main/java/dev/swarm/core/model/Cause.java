@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -10,6 +11,7 @@ import java.util.function.Function;
  * The reason for a controller's action, such as creating or shutting down a task. It is stored
  * compactly with the task and is only for display: no decision depends on it.
  */
+@PublicApi
 public sealed interface Cause {
   /**
    * Returns the text for users. The key fact comes first, because clients truncate after 30

@@ -1,5 +1,7 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * A generic resource, such as a GPU, that a task holds on its node: either one named resource or a
  * count of discrete units.
@@ -7,4 +9,5 @@ package dev.swarm.core.model;
  * @param name empty for discrete units
  * @param count the number of units; 1 for a named resource
  */
+@PublicApi
 public record Claim(String kind, String name, int count) {}

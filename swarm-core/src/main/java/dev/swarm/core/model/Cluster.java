@@ -1,10 +1,13 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * The cluster object: its spec, certificate authority, join tokens and keys.
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
+@PublicApi
 public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   public String name() {
     return object.getSpec().getAnnotations().getName();

@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.Driver;
@@ -11,6 +12,7 @@ import java.util.Map;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
+@PublicApi
 public record Config(String id, Meta meta, docker.swarmkit.v1.Config object)
     implements Payload<Config> {
   /** Creates a config that has no ID yet. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param usesMax how many nodes may join with the token; 0 for unlimited
  * @param node the initial role, availability and labels of joining nodes
  */
+@PublicApi
 public record Invitation(
     String id,
     Meta meta,

@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -9,6 +10,7 @@ import java.util.OptionalInt;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
+@PublicApi
 public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
   public static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 

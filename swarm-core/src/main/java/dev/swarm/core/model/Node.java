@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Subject;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IssuanceStatus;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param networks the network attachments of the node's load balancer
  * @param issued the node's certificate history; only the store updates it
  */
+@PublicApi
 public record Node(
     NodeId id,
     Meta meta,

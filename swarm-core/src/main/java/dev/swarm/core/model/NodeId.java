@@ -1,6 +1,9 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
+
 /** Identifies a node. IDs sort by their text, which keeps decisions deterministic. */
+@PublicApi
 public record NodeId(String value) implements Comparable<NodeId> {
   /** Stands for an absent or not yet known node. */
   public static final NodeId NONE = new NodeId("");

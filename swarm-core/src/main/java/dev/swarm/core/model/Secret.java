@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.SecretSpec;
@@ -11,6 +12,7 @@ import java.util.Map;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
+@PublicApi
 public record Secret(String id, Meta meta, docker.swarmkit.v1.Secret object)
     implements Payload<Secret> {
   /** Creates a secret that has no ID yet. */

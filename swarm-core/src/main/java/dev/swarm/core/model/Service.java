@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ServiceMode;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
  * @param template the template for new tasks
  * @param job the job's iteration and start time; present only in job modes
  */
+@PublicApi
 public record Service(
     ServiceId id,
     Meta meta,

@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import java.time.Instant;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * @param claims generic resources, assigned together with the node; empty for most tasks
  * @param attempt the restart history
  */
+@PublicApi
 public record Task(
     TaskId id,
     Meta meta,

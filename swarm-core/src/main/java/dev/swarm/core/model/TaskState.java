@@ -1,9 +1,12 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * The lifecycle states of a task. A task's state only advances. Managers advance it up to {@link
  * #ASSIGNED}, and the agent from there on.
  */
+@PublicApi
 public enum TaskState {
   NEW(0),
   PENDING(64),

@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
  * @param policy the spec, parsed
  * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
  */
+@PublicApi
 public record TaskTemplate(
     ServiceId serviceId,
     long specVersion,

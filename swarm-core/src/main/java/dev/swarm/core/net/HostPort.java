@@ -1,5 +1,6 @@
 package dev.swarm.core.net;
 
+import dev.swarm.core.PublicApi;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
  *     all local addresses
  * @param port 1 to 65535
  */
+@PublicApi
 public record HostPort(String host, int port) {
   /** The default port of managers. */
   public static final int SWARM_PORT = 2377;

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.PublicApi;
 import java.util.Optional;
 
 /**
@@ -7,6 +8,7 @@ import java.util.Optional;
  *
  * @param length the prefix length in bits
  */
+@PublicApi
 public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Prefix> {
   public Ipv4Prefix {
     if (length < 0 || length > Integer.SIZE) {

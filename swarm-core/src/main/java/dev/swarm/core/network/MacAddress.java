@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.PublicApi;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -8,6 +9,7 @@ import java.util.Optional;
  *
  * @param bits the six bytes, big-endian
  */
+@PublicApi
 public record MacAddress(long bits) implements Comparable<MacAddress> {
   private static final int BYTES = 6;
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  * An incremental update to one network's state. Each entry holds an object's new value, or empty if
  * it was removed.
  */
+@PublicApi
 public record NetworkChange(
     Optional<NetworkShape> shape,
     SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints,

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * Decides from data path probes which backends to leave out of DNS and load balancing while no
  * manager reports failed nodes. Not thread-safe.
  */
+@PublicApi
 public final class UnreachableNodes {
   /** A node is unreachable after this many consecutive unanswered probes. */
   public static final int MISSES = 3;

@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.PublicApi;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import java.util.TreeMap;
  * @param index the last Raft log index that the updated view includes
  * @param networks the updates by network ID
  */
+@PublicApi
 public record ViewChange(long index, SortedMap<String, News> networks) {
 
   /** The update for one network. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reports which replicas wait for which Down node, and until when. */
+@PublicApi
 public final class NodeWaits {
   private static final Comparator<Wait> ORDER =
       Comparator.comparing(Wait::serviceName)

@@ -1,9 +1,12 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * Signals an unusable certificate, key, CSR or token. The message is user-facing and never contains
  * secrets.
  */
+@PublicApi
 public final class CredentialException extends Exception {
   private static final long serialVersionUID = 1L;
 

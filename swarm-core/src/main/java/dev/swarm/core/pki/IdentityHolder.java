@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import javax.net.ssl.SSLContext;
 
@@ -9,6 +10,7 @@ import javax.net.ssl.SSLContext;
  * older TLS sessions, which belong to their context. Existing connections are unaffected.
  * Thread-safe.
  */
+@PublicApi
 public final class IdentityHolder {
   private final Clock clock;
   private volatile NodeIdentity current;

@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeRole;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -11,6 +12,7 @@ import java.util.List;
  * Credentials of a node: trusted root, certificate chain and private key, checked to belong
  * together. Immutable.
  */
+@PublicApi
 public final class NodeIdentity {
   private static final double RENEW_FROM = 0.5;
   private static final double RENEW_UNTIL = 0.8;

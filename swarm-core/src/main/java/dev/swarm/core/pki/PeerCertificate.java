@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param serial in hexadecimal; empty if the forwarding manager did not send it
  */
+@PublicApi
 public record PeerCertificate(PeerIdentity holder, String serial) {
   private static final int HEXADECIMAL = 16;
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeRole;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
  * @param role the subject's OU: the role the node had when the certificate was issued
  * @param nodeId the subject's CN
  */
+@PublicApi
 public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
   /**
    * The OU of a manager's certificate, and the name clients verify on every call with mutual TLS.

@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -13,6 +14,7 @@ import java.util.List;
  * The cluster's trusted root CA certificates, as a PEM bundle. Its exact bytes are kept because
  * join tokens contain their digest. During a rotation it holds two root CAs.
  */
+@PublicApi
 public final class RootCertificate {
   /** The largest bundle accepted, in bytes. */
   public static final int BYTES_MAX = 64 * 1024;

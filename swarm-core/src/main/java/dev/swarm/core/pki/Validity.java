@@ -1,5 +1,6 @@
 package dev.swarm.core.pki;
 
+import dev.swarm.core.PublicApi;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param backdate how long before issue the certificate is already valid, for nodes with slow
  *     clocks
  */
+@PublicApi
 public record Validity(Duration lifetime, Duration backdate) {
   private static final Duration BACKDATE = Duration.ofHours(1);
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.plan;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
@@ -9,6 +10,7 @@ import java.time.Instant;
  * uncommitted ones. It must not block, and may run more than once.
  */
 @FunctionalInterface
+@PublicApi
 public interface Decision<R> {
   Verdict<R> decide(Snapshot draft, Context context);
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.plan;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.store.Snapshot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionStage;
  * Submits requests to the control loop, the only way for other code to change the cluster state.
  * Thread-safe.
  */
+@PublicApi
 public interface Requests {
   /** The newest committed state that this manager knows. Never blocks. */
   Snapshot snapshot();

@@ -1,5 +1,6 @@
 package dev.swarm.core.port;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletionStage;
  * <p>No method blocks. The implementation chooses the thread that calls receivers and completes
  * stages.
  */
+@PublicApi
 public interface AgentLink extends AutoCloseable {
   /** SwarmKit's error text with which a manager ends the session of an unknown node. */
   String UNKNOWN_NODE = "node not registered";

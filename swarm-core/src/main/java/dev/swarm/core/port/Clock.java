@@ -1,8 +1,10 @@
 package dev.swarm.core.port;
 
+import dev.swarm.core.PublicApi;
 import java.time.Instant;
 
 /** A source of wall-clock and monotonic time, either real or simulated. */
+@PublicApi
 public interface Clock {
   /** Returns the wall-clock time. It may jump, so never use it to measure durations. */
   Instant now();

@@ -1,11 +1,13 @@
 package dev.swarm.core.port;
 
+import dev.swarm.core.PublicApi;
 import java.time.Duration;
 
 /**
  * A serial executor that runs tasks in submission order, so that state confined to it needs no
  * lock. It is a thread in production and a priority queue in simulations.
  */
+@PublicApi
 public interface EventLoop {
   /** Runs {@code task} soon. May be called from any thread. */
   void execute(Runnable task);

@@ -1,5 +1,6 @@
 package dev.swarm.core.port;
 
+import dev.swarm.core.PublicApi;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -7,6 +8,7 @@ import java.util.Arrays;
 
 /** Generates unique IDs of 25 base-36 characters. Thread-safe. */
 @FunctionalInterface
+@PublicApi
 public interface IdSource {
   String next();
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.sim;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
  * A simulated clock and event loop (discrete-event simulation). Time advances only on request, and
  * events run in order of due time, then of submission. Not thread-safe.
  */
+@PublicApi
 public final class VirtualTime implements Clock, EventLoop {
   private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final long NEVER = Long.MAX_VALUE / 2;

@@ -1,5 +1,6 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.PortConfig;
 
 /**
@@ -7,6 +8,7 @@ import docker.swarmkit.v1.PortConfig;
  *
  * @param address the host address; empty if the task occupies the port on all addresses
  */
+@PublicApi
 public record NodePort(int port, PortConfig.Protocol protocol, String address) {
   /** A port on all addresses. */
   public NodePort(int port, PortConfig.Protocol protocol) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Constraint;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.GenericResource;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
  * @param runtime {@code container} or the kind of a generic runtime
  * @param usesHostAddresses whether a port is published on one host address
  */
+@PublicApi
 public record TaskPolicy(
     long nanoCpus,
     long memoryBytes,

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * One mutation of the cluster state, as stored in the Raft log. A change that no longer applies,
  * for example because its task is gone, is a no-op on every manager.
  */
+@PublicApi
 public sealed interface Change {
   record PutCluster(Cluster cluster) implements Change {}
 

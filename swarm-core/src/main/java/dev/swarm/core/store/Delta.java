@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Network;
@@ -15,6 +16,7 @@ import java.util.Optional;
  *
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
  */
+@PublicApi
 public record Delta(
     List<Changed<Cluster>> clusters,
     List<Changed<Node>> nodes,

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.NodePort;
@@ -14,6 +15,7 @@ import dev.swarm.core.spec.NodePort;
  * @param ports how many tasks that may be running hold each port
  * @param generic the amount held of each generic resource; each key has a count of 1
  */
+@PublicApi
 public record NodeLoad(
     long nanoCpus,
     long memoryBytes,

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.NodePort;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param vxlanId the last allocated VXLAN ID; initially 0
  * @param port the last allocated routing mesh port; initially 0
  */
+@PublicApi
 public record Rotation(String subnet, int vxlanId, int port) {
   public static final Rotation START = new Rotation("", 0, 0);
 

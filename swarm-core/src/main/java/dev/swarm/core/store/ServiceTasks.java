@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 
@@ -13,6 +14,7 @@ import dev.swarm.core.model.TaskId;
  * @param numbers the slot numbers in use
  * @param completed the number of runnable tasks that have completed
  */
+@PublicApi
 public record ServiceTasks(
     Table<Slot, SlotTasks> slots,
     Table<Slot, Slot> runnable,

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Slot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.List;
  * @param last the highest number taken; 0 for none
  * @param gaps the numbers below it that are free
  */
+@PublicApi
 public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
   static final SlotNumbers NONE = new SlotNumbers(0, Table.empty());
 

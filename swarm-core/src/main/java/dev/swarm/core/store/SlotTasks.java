@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.TaskId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.List;
  * @param restarts the restart times under spec version {@code restartVersion}, oldest first; at
  *     most {@link #RESTARTS_MAX}
  */
+@PublicApi
 public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restartVersion) {
   /** A limit of more attempts than this per window is effectively unlimited. */
   public static final int RESTARTS_MAX = 1000;

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  * @param onDownNodes runnable replicas that are assigned to a Down node
  * @param volumeNodes the node that last held each slot's node-local volume; see {@link VolumeNodes}
  */
+@PublicApi
 public record Snapshot(
     long index,
     Instant at,

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable, persistent hash map (HAMT) whose versions share unchanged parts. No other class
  * depends on the underlying library. Iteration is in hash order, so sort before making decisions.
  */
+@PublicApi
 public final class Table<K, V> {
   private static final Table<?, ?> EMPTY = new Table<>(ExtensionsKt.persistentHashMapOf());
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Payload;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param bearers the number of objects with each name; request validation enforces uniqueness, the
  *     store does not
  */
+@PublicApi
 public record TakenNames(Table<String, Integer> bearers) {
   static final TakenNames NONE = new TakenNames(Table.empty());
 

@@ -1,6 +1,7 @@
 package dev.swarm.manager.ca;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.model.Cluster;
@@ -50,6 +51,7 @@ import java.util.List;
  * @param identity the first manager's certificate and key, to store on its disk
  * @param networks the ingress network and the predefined networks
  */
+@PublicApi
 public record ClusterBootstrap(
     Cluster cluster, Node node, NodeIdentity identity, List<Network> networks) {
   /** Returns the cluster spec with all default values. */

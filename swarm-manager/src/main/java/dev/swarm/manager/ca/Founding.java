@@ -1,6 +1,7 @@
 package dev.swarm.manager.ca;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -23,6 +24,7 @@ import java.util.List;
  * @deprecated use {@link ClusterBootstrap}
  */
 @Deprecated
+@PublicApi
 public record Founding(Cluster cluster, Node node, NodeIdentity identity, List<Network> networks) {
   public static final Duration HEARTBEAT_DEFAULT = Defaults.HEARTBEAT_PERIOD;
 

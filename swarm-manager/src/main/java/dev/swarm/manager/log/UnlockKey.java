@@ -1,5 +1,7 @@
 package dev.swarm.manager.log;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * The unlock key under its former name.
  *
@@ -7,6 +9,7 @@ package dev.swarm.manager.log;
  */
 @Deprecated
 @SuppressWarnings("SameNameButDifferent") // the released name is the purpose of this class
+@PublicApi
 public final class UnlockKey extends dev.swarm.manager.raft.storage.UnlockKey {
   /**
    * @param key 32 bytes; copied

@@ -1,5 +1,6 @@
 package dev.swarm.manager.loop;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
@@ -9,6 +10,7 @@ import java.time.Instant;
  * @deprecated use {@link dev.swarm.host.SystemClock}
  */
 @Deprecated
+@PublicApi
 public final class SystemClock implements Clock {
   private final Clock clock = new dev.swarm.host.SystemClock();
 

@@ -1,9 +1,12 @@
 package dev.swarm.manager.metrics;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * Receives a manager's timing and size metrics. Called from any thread, including latency-critical
  * ones, so it must be fast and must not block or throw.
  */
+@PublicApi
 public interface Measures {
   /** Discards all metrics. */
   Measures NONE =

@@ -1,5 +1,6 @@
 package dev.swarm.manager.micrometer;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.ServiceHealth;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * Registers Micrometer gauges for cluster objects and health, computed on each scrape. As in Docker
  * Engine, the object counts are zero while no manager runs.
  */
+@PublicApi
 public final class ClusterGauges implements MeterBinder {
   private final Supplier<Optional<Manager>> manager;
   private volatile TaskCounts tasks = TaskCounts.of(Snapshot.EMPTY);

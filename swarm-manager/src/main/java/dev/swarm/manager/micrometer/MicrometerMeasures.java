@@ -1,5 +1,6 @@
 package dev.swarm.manager.micrometer;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.manager.metrics.Measures;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * Records a manager's timers and counters in a Micrometer registry. Metrics that Docker Engine also
  * has get the same names after the registry's name conversion.
  */
+@PublicApi
 public final class MicrometerMeasures implements Measures {
   /** Docker Engine's histogram buckets, plus finer ones for very fast operations. */
   private static final Duration[] USUAL = {

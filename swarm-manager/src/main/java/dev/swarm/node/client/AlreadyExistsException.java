@@ -1,9 +1,11 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.SwarmException;
 import org.jspecify.annotations.Nullable;
 
 /** Another object already has the requested name or published port. */
+@PublicApi
 public final class AlreadyExistsException extends SwarmException {
   private static final long serialVersionUID = 1L;
 

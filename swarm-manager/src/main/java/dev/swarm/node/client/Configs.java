@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigSpec;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The operations on configs. Unlike secrets, configs are returned with their data. */
+@PublicApi
 public final class Configs extends SwarmObjects<Config> {
   Configs(Connection connection) {
     super(connection, "config", Config.class, Config::getId);

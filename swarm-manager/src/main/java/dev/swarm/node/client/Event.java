@@ -1,11 +1,14 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
+
 /**
  * A change to an object in the swarm. Events arrive in commit order, and contain no secret data or
  * private keys.
  *
  * @param <T> the object's protobuf message
  */
+@PublicApi
 public sealed interface Event<T> {
   /**
    * An object was created.

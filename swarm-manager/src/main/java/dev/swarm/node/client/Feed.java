@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.UnavailableException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -19,6 +20,7 @@ import java.util.stream.StreamSupport;
  *
  * @param <T> the type of item
  */
+@PublicApi
 public interface Feed<T> extends Iterable<T>, AutoCloseable {
   /** Returns the next item, or empty if the timeout expires or the feed has ended. */
   Optional<T> poll(Duration timeout);

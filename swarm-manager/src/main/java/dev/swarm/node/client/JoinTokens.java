@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Cluster;
 
 /**
@@ -8,6 +9,7 @@ import docker.swarmkit.v1.Cluster;
  * @param worker admits a node as a worker
  * @param manager admits a node as a manager, which controls the whole swarm
  */
+@PublicApi
 public record JoinTokens(String worker, String manager) {
   static JoinTokens of(Cluster cluster) {
     var tokens = cluster.getRootCa().getJoinTokens();

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import java.time.Instant;
 
 /**
@@ -12,6 +13,7 @@ import java.time.Instant;
  * @param stderr whether the task wrote to standard error instead of standard output
  * @param data the raw bytes, including the line terminator
  */
+@PublicApi
 public record LogLine(String taskId, String nodeId, Instant time, boolean stderr, ByteString data) {
   /** Returns the line decoded as UTF-8, without its line terminator. */
   public String text() {

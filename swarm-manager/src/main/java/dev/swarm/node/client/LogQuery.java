@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.LogSubscriptionOptions;
@@ -11,6 +12,7 @@ import java.time.Instant;
  * <p>A feed that does not follow ends after the existing lines. If some nodes could not deliver
  * their logs, the feed then throws a {@link SwarmException} that names them.
  */
+@PublicApi
 public final class LogQuery {
   private final LogSubscriptionOptions options;
 

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.function.Consumer;
 
@@ -7,6 +8,7 @@ import java.util.function.Consumer;
  * Builds a network spec; see {@link Specs#overlay}. Each method modifies and returns this builder,
  * which is not thread-safe.
  */
+@PublicApi
 public final class NetworkBuilder {
   private final NetworkSpec.Builder spec;
 

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The operations on swarm-scoped networks. */
+@PublicApi
 public final class Networks extends SwarmObjects<Network> {
   Networks(Connection connection) {
     super(connection, "network", Network.class, Network::getId);

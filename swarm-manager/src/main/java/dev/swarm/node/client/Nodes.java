@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
  * are those of its spec. Methods that take a node throw {@link NotFoundException} if the node does
  * not exist.
  */
+@PublicApi
 public final class Nodes extends SwarmObjects<Node> {
   Nodes(Connection connection) {
     super(connection, "node", Node.class, Node::getId);

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ServiceMode;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * A service spec that was committed, and whose tasks may still be starting. The waits continue
  * through leader changes. A timeout ends only the wait, not the rollout.
  */
+@PublicApi
 public final class Rollout {
   private final Connection connection;
   private final Service service;

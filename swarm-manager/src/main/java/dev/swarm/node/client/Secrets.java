@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateSecretRequest;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** The operations on secrets. Only tasks receive a secret's data; the client never returns it. */
+@PublicApi
 public final class Secrets extends SwarmObjects<Secret> {
   Secrets(Connection connection) {
     super(connection, "secret", Secret.class, Secret::getId);

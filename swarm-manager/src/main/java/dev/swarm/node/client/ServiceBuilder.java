@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ConfigReference;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  * changes nothing, so the same code can create and update a service. Methods for container settings
  * throw {@link IllegalStateException} if the service has another runtime.
  */
+@PublicApi
 public final class ServiceBuilder {
   private static final int READ_ONLY_FILE = 0444;
 

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  * The operations on services. A write returns once the new spec is committed; use the returned
  * {@link Rollout} to wait for the tasks.
  */
+@PublicApi
 public final class Services extends SwarmObjects<Service> {
   Services(Connection connection) {
     super(connection, "service", Service.class, Service::getId);

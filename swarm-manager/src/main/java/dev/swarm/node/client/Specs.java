@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
@@ -17,6 +18,7 @@ import java.util.List;
  * swarm.services().create(container("web", "nginx").replicas(3).network("backend").publish(8080, 80));
  * }
  */
+@PublicApi
 public final class Specs {
   private Specs() {}
 

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
@@ -45,6 +46,7 @@ import java.util.function.Supplier;
  * InvalidRequestException}. An interrupted call throws a plain {@code SwarmException} and leaves
  * the thread's interrupt status set.
  */
+@PublicApi
 public final class SwarmClient {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.function.Predicate;
  *
  * @param <T> the object's protobuf message
  */
+@PublicApi
 public abstract sealed class SwarmObjects<T extends Message>
     permits Services, Tasks, Nodes, Networks, Secrets, Configs {
   final Connection connection;

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.GetTaskRequest;
 import docker.swarmkit.v1.ListTasksRequest;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
  * The operations on tasks. Lists include the finished tasks that the swarm keeps as history. A task
  * has its service's labels, and a name such as {@code web.1.ID}.
  */
+@PublicApi
 public final class Tasks extends SwarmObjects<Task> {
   Tasks(Connection connection) {
     super(connection, "task", Task.class, Task::getId);

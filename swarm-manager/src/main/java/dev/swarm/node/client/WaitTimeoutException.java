@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.SwarmException;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A wait timed out. The message explains what was still missing, such as which tasks were not
  * running and why.
  */
+@PublicApi
 public final class WaitTimeoutException extends SwarmException {
   private static final long serialVersionUID = 1L;
 

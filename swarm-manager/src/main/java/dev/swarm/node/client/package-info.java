@@ -4,6 +4,8 @@
  * dev.swarm.node.client.Specs}.
  */
 @NullMarked
+@PublicApi
 package dev.swarm.node.client;
 
+import dev.swarm.core.PublicApi;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package dev.swarm.worker.disk;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Disk;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
  * Stores each value as a file of mode 0600 in one directory of mode 0700. Safe for use by many
  * threads.
  */
+@PublicApi
 public final class FileDisk implements Disk {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
   private final Path directory;

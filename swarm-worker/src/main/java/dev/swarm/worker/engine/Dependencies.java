@@ -1,10 +1,12 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.Secret;
 import java.util.Optional;
 
 /** The secrets and configs that were assigned to this node. An immutable view. */
+@PublicApi
 public interface Dependencies {
   /**
    * Returns the secret {@code id}, preferring a version created specifically for {@code taskId}.

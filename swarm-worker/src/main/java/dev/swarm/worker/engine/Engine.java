@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
@@ -20,6 +21,7 @@ import java.util.concurrent.Flow;
  * failure of that operation. {@link #prepare}, {@link #start} and {@link #await} have no time
  * limit.
  */
+@PublicApi
 public interface Engine extends AutoCloseable {
   /** Returns whether this engine supports the runtime that {@code spec} requests. */
   boolean runs(TaskSpec spec);

@@ -1,8 +1,10 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ContainerStatus;
 
 /** An operation that an engine could not carry out. The message is for users. */
+@PublicApi
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final transient ContainerStatus container;

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import docker.swarmkit.v1.EngineDescription;
@@ -15,6 +16,7 @@ import java.util.Objects;
  * @param engine version, labels and plugins; a plugin of type {@link #RUNTIME} names a supported
  *     runtime. A node that lists no runtime runs only containers.
  */
+@PublicApi
 public record EngineOffer(Platform platform, Resources resources, EngineDescription engine) {
   /** The plugin type under which runtimes are advertised. */
   public static final String RUNTIME = Node.RUNTIME_PLUGIN;

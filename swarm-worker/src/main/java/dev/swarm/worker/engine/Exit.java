@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import java.util.Objects;
 
 /**
@@ -7,6 +8,7 @@ import java.util.Objects;
  *
  * @param failure the error to show, or empty if the task succeeded
  */
+@PublicApi
 public record Exit(Unit unit, String failure) {
   public Exit {
     Objects.requireNonNull(unit, "unit");

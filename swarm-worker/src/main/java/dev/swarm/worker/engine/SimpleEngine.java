@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.host.SystemClock;
 import docker.swarmkit.v1.EngineDescription;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
  * the JVM: after a restart they are reported as failed and replaced. Implement {@link Engine}
  * directly for tasks that outlive the JVM, or that need a preparation step or a health check.
  */
+@PublicApi
 public abstract class SimpleEngine implements Engine {
   /** The code of a task; see {@link SimpleEngine#run}. */
   @FunctionalInterface

@@ -4,9 +4,11 @@ import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Task;
 
 /** Gives the code of a {@link SimpleEngine} access to its task. Instances are thread-safe. */
+@PublicApi
 public final class TaskContext {
   private final Task task;
   private final MemoryTaskLog log;

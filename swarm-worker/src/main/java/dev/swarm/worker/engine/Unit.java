@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.PortConfig;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Objects;
  * @param ports the host-mode ports, with the port numbers actually bound
  * @param warnings problems that did not stop the task; the worker adds them to the task's status
  */
+@PublicApi
 public record Unit(ContainerStatus container, List<PortConfig> ports, List<String> warnings) {
   public static final Unit NONE = new Unit(ContainerStatus.getDefaultInstance(), List.of());
 

@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.NetworkView;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The implementation of a node's overlay networks: the Linux kernel, or a simulation. Thread-safe.
  */
+@PublicApi
 public interface DataPlane {
   /** Returns the last desired view, possibly from before a restart, or an empty view. */
   NetworkView wanted();

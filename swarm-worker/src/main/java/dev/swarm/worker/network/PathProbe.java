@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.UnreachableNodes.Target;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Tests whether other nodes' kernels answer through an overlay network. */
+@PublicApi
 public interface PathProbe {
   /**
    * Probes all targets once, without blocking. The stage completes on any thread after about a

@@ -117,8 +117,11 @@ public final class DockerRuntime {
 
     /**
      * Enables overlay networks on a plugin socket that is already served, for socket activation.
-     * The node closes the plugin. This method exists for the daemon and is not supported API.
+     * The node closes the plugin.
+     *
+     * @hidden
      */
+    @PublicApi.Excluded
     public Builder inheritedPlugin(EnginePlugin plugin) {
       inheritedPlugin = Optional.of(plugin);
       return this;

@@ -1,5 +1,6 @@
 package dev.swarm.worker.secret;
 
+import dev.swarm.core.PublicApi;
 import java.nio.file.Path;
 
 /**
@@ -7,4 +8,5 @@ import java.nio.file.Path;
  *
  * @param target the absolute path inside the container
  */
+@PublicApi
 public record FileMount(Path source, String target) {}

@@ -1,5 +1,6 @@
 package dev.swarm.worker.secret;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.worker.disk.ForeignTree;
 import dev.swarm.worker.disk.PrivateDirectory;
 import dev.swarm.worker.engine.Dependencies;
@@ -30,6 +31,7 @@ import java.util.regex.Pattern;
  * Writes each task's secrets and configs to a directory that only the daemon's user can enter, on a
  * tmpfs if the host has one. Thread-safe if each task is handled by one thread at a time.
  */
+@PublicApi
 public final class SecretFiles {
   private static final FileAttribute<?> OWNER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));

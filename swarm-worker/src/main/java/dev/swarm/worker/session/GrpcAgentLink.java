@@ -1,5 +1,6 @@
 package dev.swarm.worker.session;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.StreamReceiver;
@@ -47,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * An {@link AgentLink} over gRPC. The caller configures TLS on the channels. The persistent channel
  * needs keep-alive pings, or a stream on a dead connection would never fail. Thread-safe.
  */
+@PublicApi
 public final class GrpcAgentLink implements AgentLink {
   private static final long BEAT_TIMEOUT_MILLIS = 5_000;
   private static final long REPORT_TIMEOUT_MILLIS = 10_000;

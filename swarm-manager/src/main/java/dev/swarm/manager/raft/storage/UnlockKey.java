@@ -1,5 +1,6 @@
 package dev.swarm.manager.raft.storage;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.model.Cluster;
 import java.security.MessageDigest;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is not final only because a deprecated subclass keeps its former name.
  */
+@PublicApi
 public class UnlockKey {
   /** A fixed key ID, since there is only one unlock key at a time. */
   private static final long ID = 0;

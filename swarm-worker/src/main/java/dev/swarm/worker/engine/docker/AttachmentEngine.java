@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.engine.Dependencies;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
  * Runs network attachment tasks, which reserve a swarm network address for a standalone container.
  * Such a task has no process: it lasts while a container uses the address. Thread-safe.
  */
+@PublicApi
 public final class AttachmentEngine implements Engine {
   /** How long an attachment waits for its container to be created. */
   static final Duration CLAIMED_WITHIN = Duration.ofSeconds(60);

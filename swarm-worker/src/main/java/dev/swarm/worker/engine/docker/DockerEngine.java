@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * Runs container tasks through the Docker Engine API, on Docker Engine or Podman. Containers carry
  * the same labels as in Docker's swarm mode, which identify them after a restart. Thread-safe.
  */
+@PublicApi
 public final class DockerEngine implements Engine {
   /** The environment variable that disables image pulls when set to 1, as in Docker Engine. */
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";

@@ -1,7 +1,10 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.PublicApi;
+
 /** A listener for completed image pulls, for metrics. Called from any thread. */
 @FunctionalInterface
+@PublicApi
 public interface ImagePulls {
   ImagePulls UNWATCHED = (there, nanos) -> {};
 

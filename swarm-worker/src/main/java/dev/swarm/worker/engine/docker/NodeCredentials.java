@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.PublicApi;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.DockerConfig;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Optional;
  * Registry credentials that a node's operator provides for pulls that fail with the service's own.
  * Any service scheduled on the node can run every image that these credentials can pull.
  */
+@PublicApi
 public final class NodeCredentials {
   private final DockerConfig config;
 

@@ -1,0 +1,28 @@
+package dev.swarm.cli.release;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.node.SwarmNode;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks the boundary between the supported Java API and the internal types. */
+class PublicApiTest {
+  @Test
+  void supportedSignaturesUseOnlySupportedTypes() {
+    Set<String> marked = PublicApiTypes.all().stream().map(Class::getName).collect(toSet());
+
+    String unmarked =
+        JavaSignatures.of(PublicApiTypes.all()).stream()
+            .map(line -> line.split("[ $]", 2)[0])
+            .distinct()
+            .filter(topLevelType -> !marked.contains(topLevelType))
+            .collect(joining("\n"));
+
+    assertTrue(marked.contains(SwarmNode.class.getName()));
+    assertEquals("", unmarked, "mark these types @PublicApi, or keep them out of the signatures");
+  }
+}
