@@ -99,7 +99,7 @@ public enum DaemonOption {
       Flag.value(
           "bootstrap-expect",
           "NUMBER",
-          "Initialize a swarm once this many peers are reachable: a majority, preferably all"),
+          "Peers needed to initialize a swarm; use all of them, or at least a majority"),
       false),
   BOOTSTRAP_PEERS(
       Flag.list(

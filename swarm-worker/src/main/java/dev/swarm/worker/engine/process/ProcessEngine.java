@@ -136,7 +136,7 @@ public final class ProcessEngine implements Engine {
           "cannot determine the exit status of the task's process: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new EngineException("interrupted while managing a process task", e);
+      throw new EngineException("interrupted while waiting for the task's process", e);
     }
   }
 
@@ -287,7 +287,7 @@ public final class ProcessEngine implements Engine {
             throw new EngineException(String.valueOf(e.getMessage()), e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while managing a process task", e);
+            throw new EngineException("interrupted while starting, stopping or removing the task's process", e);
           } finally {
             process.lock().unlock();
           }
