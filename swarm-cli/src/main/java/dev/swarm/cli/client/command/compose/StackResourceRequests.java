@@ -82,6 +82,9 @@ public final class StackResourceRequests {
     request.put("Driver", network.text("driver").orElse("overlay"));
     JsonEdits.setMap(request, "Options", network.map("driver_opts"));
     request.put("Internal", network.on("internal")).put("Attachable", network.on("attachable"));
+    if (network.get("enable_ipv4").isPresent()) {
+      request.put("EnableIPv4", network.on("enable_ipv4"));
+    }
     if (network.get("enable_ipv6").isPresent()) {
       request.put("EnableIPv6", network.on("enable_ipv6"));
     }

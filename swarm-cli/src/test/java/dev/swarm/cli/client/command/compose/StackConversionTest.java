@@ -474,6 +474,16 @@ class StackConversionTest {
   }
 
   @Test
+  void networkWithIpv4DisabledIsRequestedWithoutIpv4() throws IOException {
+    ComposeProject composeProject =
+        project("services: {a: {image: x}}\nnetworks: {default: {enable_ipv4: false}}");
+
+    var networks = new StackResourceRequests(composeProject, new StackNamespace("app")).networks();
+
+    assertEquals("false", networks.getFirst().path("EnableIPv4").asText());
+  }
+
+  @Test
   void secretAndConfigRequestsIncludeTheirData() throws IOException {
     Files.writeString(folder.resolve("key"), "hello\n");
     Files.writeString(
