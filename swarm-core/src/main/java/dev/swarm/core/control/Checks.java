@@ -24,7 +24,6 @@ public final class Checks {
     return wrong ? Optional.of(Refuse.invalid(message)) : OK;
   }
 
-  /** Checks each element and returns the first rejection. */
   public static <T> Optional<Rejection> each(
       Collection<? extends T> all, Function<? super T, Optional<Rejection>> check) {
     return all.stream().map(check).flatMap(Optional::stream).findFirst();

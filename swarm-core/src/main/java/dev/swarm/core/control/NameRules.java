@@ -45,7 +45,6 @@ public final class NameRules {
             .formatted(name, what, SECRET_CHARS_MAX));
   }
 
-  /** Validates the name of a generic runtime. */
   public static Optional<Rejection> runtime(String kind) {
     if (kind.equalsIgnoreCase("container") || kind.equalsIgnoreCase("attachment")) {
       return Checks.refuseIf(

@@ -109,7 +109,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(kind.noun(), id)));
   }
 
-  /** Returns all objects of this kind, sorted by ID. */
+  /** Returns all secrets or all configs, sorted by ID. */
   public Stream<T> list(Snapshot snapshot) {
     return kind.table().apply(snapshot).stream().sorted(Comparator.comparing(Payload::id));
   }

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 
 /** Checks the secrets, configs and networks that a spec refers to. */
 public final class References {
-  /** The networks that are built into every engine. */
   private static final Set<String> PREDEFINED = Set.of("host", "bridge", "none");
 
   private static final int USERS_NAMED_MAX = 10;

@@ -47,7 +47,6 @@ public final class Controllers implements Rules {
     }
   }
 
-  /** The controllers, in their order. */
   public List<Controller<?>> list() {
     return list;
   }

@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * The next Raft entry under construction: the committed state plus this iteration's uncommitted
- * changes. Each change is applied as it is added. A change that throws therefore fails only its
- * caller, leaves the draft unchanged and never enters the log.
+ * Builds the next Raft entry and tracks the cluster state that would result from it. Each change is
+ * applied as it is added, so a change that throws fails only its caller and never enters the log.
  */
 public final class Draft {
   /** The maximum size of one entry's changes, in bytes. */
@@ -40,7 +39,6 @@ public final class Draft {
     snapshot = base;
   }
 
-  /** Returns this entry's sequence number. */
   public long index() {
     return base.index() + 1;
   }
@@ -62,7 +60,6 @@ public final class Draft {
     return bytes;
   }
 
-  /** Encodes changes at the cluster's feature level. */
   public EntryCodec.Encoded encode(List<Change> more) {
     return EntryCodec.encode(base.featureLevel(), more);
   }
@@ -72,7 +69,7 @@ public final class Draft {
     return deltas;
   }
 
-  /** Decides a request against the state that includes all earlier changes. */
+  /** Accepts or rejects a request, based on the state with all changes added so far. */
   public <R> Verdict<R> decide(Decision<R> decision) {
     return rules.decide(decision, snapshot, new Decision.Context(now, index(), ids));
   }

@@ -15,11 +15,11 @@ public interface KeyEvents {
   void planned(Key key, Plan plan, int count, Snapshot before);
 
   /**
-   * Reports that the key's controller threw. The draft is unchanged and other keys continue. An
+   * Reports that the key's controller threw. No change was applied, and other keys continue. An
    * exception from this method ends the loop iteration.
    */
   void failed(Key key, Throwable fault);
 
-  /** Reports that a quarantined key was reconciled successfully. */
+  /** Reports that a key whose controller had thrown was reconciled successfully. */
   void recovered(Key key);
 }

@@ -12,7 +12,6 @@ import java.util.List;
  * quarantined, and all others continue. Not thread-safe.
  */
 public final class KeyQueue {
-  /** The maximum number of keys reconciled per loop iteration. */
   private static final int KEYS_PER_ITERATION = 20_000;
 
   private final Rules rules;
@@ -38,7 +37,7 @@ public final class KeyQueue {
     rules.wake(now, delta, pending::add);
   }
 
-  /** Starts a sweep over all keys. Keys queued by changes do not wait for it to finish. */
+  /** Queues all keys for a full resync, which does not block keys queued by changes. */
   public void wakeAll(Snapshot snapshot) {
     pending.sweep(rules.all(snapshot));
   }
@@ -58,7 +57,7 @@ public final class KeyQueue {
     return quarantined.keys();
   }
 
-  /** Reconciles queued keys, at least one, until the draft reaches {@code bytesMax}. */
+  /** Reconciles at least one queued key, and more until the Raft entry reaches {@code bytesMax}. */
   public void reconcile(Draft draft, int bytesMax) {
     timers.due(draft.now()).forEach(pending::add);
     for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {

@@ -6,9 +6,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.stream.Stream;
 
-/**
- * The keys that await reconciliation: those queued by changes, and those of a sweep over all keys.
- */
+/** The reconcile keys that await processing, queued by state changes or by a full resync. */
 final class PendingKeys {
   private final LinkedHashSet<Key> woken = new LinkedHashSet<>();
   private Iterator<Key> sweep = Collections.emptyIterator();
@@ -22,14 +20,14 @@ final class PendingKeys {
     woken.add(key);
   }
 
-  /** Starts a sweep over {@code all}, replacing any unfinished sweep. */
+  /** Starts a full resync of {@code all}, replacing any unfinished one. */
   void sweep(Stream<Key> all) {
     sweep = all.iterator();
   }
 
   /**
-   * Removes the next key; there must be one. Queued keys alternate with sweep keys, so that users
-   * do not wait for a sweep over a million tasks.
+   * Removes the next key; there must be one. Changed keys alternate with resync keys, so that a
+   * large resync does not delay users.
    */
   Key poll() {
     sweepNext = !sweepNext;

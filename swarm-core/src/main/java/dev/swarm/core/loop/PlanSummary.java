@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * shutdown, 1 created (node drained: n1)}.
  */
 public final class PlanSummary {
-  /** Limits the causes listed, to keep the line readable. */
   private static final int CAUSES_MAX = 4;
 
   private final Snapshot before;

@@ -20,7 +20,7 @@ public interface Rules {
   /** Returns all reconcile keys, for a new leader. */
   Stream<Key> all(Snapshot snapshot);
 
-  /** Reports the keys to reconcile after a change; see {@code Controller.wake}. */
+  /** Passes to {@code wake} the keys to reconcile after a change. */
   void wake(Snapshot now, Delta delta, Consumer<? super Key> wake);
 
   /** Plans the commands for one key. */
@@ -31,7 +31,7 @@ public interface Rules {
     return decision.decide(draft, context);
   }
 
-  /** Applies changes to the draft of Raft entry {@code index}. */
+  /** Applies changes to the uncommitted state of Raft entry {@code index}. */
   default Snapshot.Step apply(Snapshot draft, long index, Instant at, List<Change> changes) {
     return draft.apply(index, at, changes);
   }

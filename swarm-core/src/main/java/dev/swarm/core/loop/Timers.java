@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * The time at which each key is to be reconciled again. Nothing here needs to be stored: the times
- * follow from stored facts and are found again by reconciling the key.
+ * Tracks when each reconcile key is next due. Timers are not persisted, because reconciling a key
+ * recomputes its timer.
  */
 final class Timers {
   private record Timer(Instant at, Key key, long number) implements Comparable<Timer> {

@@ -17,7 +17,6 @@ import java.util.List;
 final class JobReconciler {
   private JobReconciler() {}
 
-  /** Whether the task belongs to an earlier iteration of its job. */
   static boolean isOfEarlierRun(Service service, Task task) {
     return service.mode().isJob()
         && !task.template().jobIteration().equals(service.template().jobIteration());

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The rescheduling hold after a mass failure. When many nodes fail together, the likely cause is
- * the network or this manager, and moving all their tasks would do more harm than waiting.
+ * Delays rescheduling when many nodes fail together. The likely cause is then the network or this
+ * manager, and moving all tasks would do more harm than waiting.
  *
- * <p>The hold follows from the nodes that are Down. It is also stored with each of them, so that it
- * does not end for one node when the others return.
+ * <p>The end of this hold is stored with each Down node, so that it still applies when the other
+ * nodes return.
  */
 public final class MassFailure {
   /** The length of the hold, counted from the last node's failure. */
@@ -32,20 +32,21 @@ public final class MassFailure {
         .orElseGet(() -> derivedHold(snapshot));
   }
 
-  /** Returns the time until which the tasks of a Down node are held. */
+  /** Returns the time before which a Down node's tasks are not rescheduled. */
   static Instant heldUntil(Snapshot snapshot, Node node) {
     Instant derived = derivedHold(snapshot);
     Instant stored = node.status().holdUntil();
     return derived.isAfter(stored) ? derived : stored;
   }
 
-  /** Whether a Down node is one of those whose tasks were held after a mass failure. */
+  /** Whether the node went Down as part of a mass failure. */
   static boolean includes(Snapshot snapshot, Node node) {
     return hasStoredHold(node) || wentTogether(snapshot, node);
   }
 
   /**
-   * Returns the Down node with the current hold stored in it; empty if nothing needs to be stored.
+   * Returns the node with the end of the rescheduling hold in its status; empty if no update is
+   * needed.
    */
   static Optional<Node> withStoredHold(Snapshot snapshot, Node node, Instant now) {
     Instant until = derivedHold(snapshot);
@@ -61,16 +62,13 @@ public final class MassFailure {
         : Optional.empty();
   }
 
-  /** Returns the end of the hold, as computed from the nodes that are Down now. */
+  /** Computes the end of the rescheduling hold from the nodes that are Down now. */
   static Instant derivedHold(Snapshot snapshot) {
     Instant last = snapshot.massDownAt();
     return last.equals(Instant.MIN) ? last : last.plus(GRACE);
   }
 
-  /**
-   * Whether the node has a stored mass-failure hold. A shorter hold only awaits other nodes'
-   * timeouts.
-   */
+  /** Whether the node's stored hold is long enough to stem from a confirmed mass failure. */
   private static boolean hasStoredHold(Node node) {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));
   }

@@ -22,9 +22,7 @@ import java.util.List;
  * tasks whose reservations no longer fit.
  */
 public final class NodeReconciler {
-  /**
-   * After this long Down, a node's tasks are orphaned, except those that still wait for the node.
-   */
+  /** How long a node is Down before its tasks are orphaned, unless they still wait for it. */
   static final Duration ORPHANED_AFTER = Duration.ofHours(24);
 
   private NodeReconciler() {}

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides whether a new task is held until its slot's stopping tasks end, and for how long. */
+/** Decides whether, and how long, a replacement task must wait for its predecessors to stop. */
 final class ReplacementStartGate {
   /** Time for a node to kill a task after its grace period and report that. */
   private static final Duration KILL_MARGIN = Duration.ofSeconds(30);
@@ -30,8 +30,8 @@ final class ReplacementStartGate {
   }
 
   /**
-   * Whether {@code old} is an at-most-one task, or writes storage on a node that can confirm its
-   * end.
+   * Whether {@code old} must stop before its replacement starts: it has an on-disconnect policy, or
+   * it writes persistent storage on a node that is not Down.
    */
   static boolean mustStopFirst(Snapshot snapshot, Task old) {
     if (!old.occupiesNode()) {
@@ -43,7 +43,7 @@ final class ReplacementStartGate {
   }
 
   /**
-   * Returns when a held task may start; {@link Instant#MAX} if only a status report can release it.
+   * Returns when a waiting replacement may start; {@link Instant#MAX} if it awaits a status report.
    */
   static Instant startAt(Snapshot snapshot, Service service, Task held) {
     Instant startAt = RestartDelay.dueAt(held);
@@ -82,8 +82,8 @@ final class ReplacementStartGate {
   }
 
   /**
-   * Returns when the wait ends for a node that failed while stopping a task, and may still be
-   * writing to shared storage.
+   * Returns when a replacement may start if its predecessor's node failed during the shutdown. The
+   * predecessor may still write to shared storage.
    */
   private static Instant afterNodeLoss(Service service, Task stopping, Instant downSince) {
     if (Storage.of(stopping.template().spec()) != Storage.SHARED

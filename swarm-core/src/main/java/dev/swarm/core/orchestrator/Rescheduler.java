@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Replaces the replicas of one service whose wait for a Down node is over. One plan shuts a task
- * down, creates its replacement and assigns that to a node. A task whose replacement fits nowhere
- * is left alone, even if several tasks compete for the last free resources.
+ * Moves a service's replicas off Down nodes once their reschedule delay has passed. A task is shut
+ * down only in the same plan that assigns its replacement, so it stays if no other node has
+ * capacity.
  */
 final class Rescheduler {
   /** Each replacement takes up to four commands. */
@@ -38,7 +38,7 @@ final class Rescheduler {
   private final Instant now;
   private final Plan.Builder plan = Plan.builder();
 
-  /** Keyed by the ID of the slot's newest task, which stands in for the ID of its replacement. */
+  /** The proposed replacements, by the ID of the task to replace. */
   private final Map<TaskId, Move> moves = new HashMap<>();
 
   private record Move(List<Command> shutdowns, Command.Create create) {}
@@ -79,7 +79,8 @@ final class Rescheduler {
   }
 
   /**
-   * Proposes a replacement for the slot of {@code task}, if all tasks of the slot are done waiting.
+   * Proposes a replacement for {@code task} if all runnable tasks of its slot are due for
+   * rescheduling.
    */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();
@@ -116,7 +117,8 @@ final class Rescheduler {
   }
 
   /**
-   * Turns a dry-run command into real ones. Error reports are dropped, as their tasks do not exist.
+   * Adds the real commands for one result of the scheduler's dry run. Scheduling errors are
+   * dropped.
    */
   private void adopt(Command command) {
     if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {

@@ -63,7 +63,6 @@ final class RollingUpdater {
     };
   }
 
-  /** Adds the next commands of the service's update to the plan. */
   static void advance(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     switch (stateOf(service)) {
@@ -159,8 +158,8 @@ final class RollingUpdater {
   }
 
   /**
-   * Shuts down a global service's old tasks on Down nodes, which are all that is left of the
-   * update. Those nodes get the new task when they return.
+   * Finishes a global service's update by shutting down old tasks on Down nodes. Those nodes get
+   * the new task when they return.
    */
   private void shutDownOnDownNodes(List<Task> absent) {
     for (Task old : absent) {
@@ -289,7 +288,7 @@ final class RollingUpdater {
             outdated, fresh, false, settled, failure, settled ? Instant.MAX : watched));
   }
 
-  /** Marks the slot as busy until {@code delayed}. */
+  /** Returns {@code then}, marked busy if {@code delayed} is in the future. */
   private SlotProgress until(Instant delayed, SlotProgress then) {
     if (!delayed.isAfter(now)) {
       return then;
@@ -359,8 +358,7 @@ final class RollingUpdater {
   }
 
   /**
-   * Stops the tasks left by an interrupted update, and the serving task once its replacement is
-   * ready.
+   * Stops a slot's surplus old tasks immediately, and the last one once its replacement is ready.
    */
   private void stopOld(SlotProgress slotProgress) {
     List<Task> old = slotProgress.old();

@@ -81,10 +81,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     services.stream().filter(id -> isUpdating(now, id)).sorted().map(ServiceKey::new).forEach(wake);
   }
 
-  /**
-   * Whether the change left the task's slot without a replacement, which may need a service-level
-   * decision.
-   */
+  /** Whether the change left the task's slot vacant, so that the service may need to refill it. */
   private static boolean leftItsSlotVacant(Snapshot now, Changed<Task> changed) {
     Task task = changed.latest();
     ServiceTasks left = now.tasksOf(task.serviceId());

@@ -92,8 +92,7 @@ public final class ServiceReconciler {
   }
 
   /**
-   * Reconciles a global service on the nodes that have no runnable task: new nodes, and nodes whose
-   * task ended permanently under another spec. Other slots are reconciled individually.
+   * Reconciles a global service on each node that has no runnable task of it, such as a new node.
    */
   private static void coverNodes(
       Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 
 /** The controller for the individual slots of services, using {@link SlotReconciler}. */
 public final class SlotController implements Controller<SlotKey> {
-  /** The reconcile key for one slot. Without a service, it covers a node's attachment tasks. */
+  /**
+   * The reconcile key for one slot. With no service, it stands for the network attachments of a
+   * node's standalone containers.
+   */
   public record SlotKey(ServiceId service, Slot slot) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

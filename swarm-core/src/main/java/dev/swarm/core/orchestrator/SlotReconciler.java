@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reconciles one slot of a service: replaces tasks that ended or must leave their node, starts held
- * tasks when they are due, and prunes the task history.
+ * Reconciles one slot of a service: replaces tasks that ended or must leave their node, starts
+ * delayed replacements, and prunes the task history.
  */
 public final class SlotReconciler {
   /** How long a replacement waits, at least, for its predecessor to stop on another node. */
@@ -83,8 +83,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Whether an attachment task must be deleted here because no detach request will come. Its node
-   * is gone, or is a native node, which only reports that the task ended.
+   * Whether a network attachment task will get no detach request: its node is gone, it is orphaned,
+   * or it ended on a Swarm daemon node.
    */
   private boolean isLeftBehind(Task task) {
     Node node = snapshot.nodes().get(task.node());
@@ -140,8 +140,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Classifies a task. {@link Rescheduler} replaces a stranded task, unless an update has already
-   * placed another.
+   * Decides whether a task stays. A task stranded on a Down node is evicted if its slot has a task
+   * on a live node.
    */
   private TaskDisposition fitness(Service service, Task task, List<Task> runnable) {
     TaskDisposition taskDisposition = TaskDisposition.of(snapshot, task, service, now);
@@ -307,7 +307,10 @@ public final class SlotReconciler {
         || (!task.isRunnable() && task.state().isBefore(TaskState.ASSIGNED));
   }
 
-  /** Returns the slot's newest failed task during an update, which needs it to count failures. */
+  /**
+   * Returns the slot's newest task that failed in the ongoing update, which is kept for counting
+   * failures.
+   */
   private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();
     return tasks.stream()

@@ -18,7 +18,6 @@ import java.util.Optional;
 sealed interface TaskDisposition {
   TaskDisposition FIT = new Stays();
 
-  /** The task stays on its node. */
   record Stays() implements TaskDisposition {}
 
   /** The task's node is Down, and its reschedule delay or a mass-failure hold has not ended. */
@@ -85,7 +84,6 @@ sealed interface TaskDisposition {
     return fenced || !task.occupiesNode() ? new Evicted(why) : new StrandedOnDownNode(why);
   }
 
-  /** Maps a task's terminal state to a cause. */
   static Cause end(Task task) {
     return switch (task.state()) {
       case COMPLETE -> Cause.Plain.COMPLETED;

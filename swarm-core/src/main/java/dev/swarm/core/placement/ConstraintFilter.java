@@ -10,12 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Passes nodes that meet the placement constraints of the service. The refusal names those that
- * were not met.
- */
+/** Passes nodes that meet the service's placement constraints. */
 final class ConstraintFilter implements Filter.Selecting {
-  /** Limits the constraints listed, to keep the message readable. */
   private static final int NAMED_MAX = 3;
 
   @Override

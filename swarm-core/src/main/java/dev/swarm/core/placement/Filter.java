@@ -11,7 +11,9 @@ import java.util.stream.Stream;
  * {@link Filters}.
  */
 public sealed interface Filter {
-  /** Whether the filter applies to these tasks. Called once per scheduling pass, not per node. */
+  /**
+   * Whether the filter applies to tasks with these requirements. Called once per scheduling pass.
+   */
   boolean concerns(Needs needs);
 
   /** Returns the rejection message format, with %d for the node count and %s for a plural "s". */

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The filter pipeline for the tasks of one template during one scheduling pass. It runs the filters
- * in order and counts each rejected node against the first filter that it fails.
+ * Runs the scheduling filters for tasks with the same spec. Counts each rejected node against the
+ * first filter that it fails, for the error message.
  */
 public final class Filters {
   private static final List<Filter.OfNode> OF_NODE =
@@ -78,7 +78,7 @@ public final class Filters {
     return filters.admit(node) && filters.admit(new Room(node, tasks.load(), service.id()));
   }
 
-  /** Whether the node passes the attribute filters. Counts a rejection. */
+  /** Whether the node passes the attribute filters; if not, counts the rejection. */
   public boolean admit(Node node) {
     int refusing = firstRefusing(node);
     if (refusing < 0) {
@@ -97,7 +97,7 @@ public final class Filters {
     return -1;
   }
 
-  /** Whether the node has capacity for one more task. Counts a rejection. */
+  /** Whether the node can fit one more task; if not, counts the rejection. */
   public boolean admit(Room room) {
     for (int i = 0; i < ofRoom.length; i++) {
       if (!ofRoom[i].admits(room, needs)) {

@@ -39,7 +39,6 @@ final class GenericResourcePool {
     }
   }
 
-  /** Whether the wanted count of each kind is free. */
   boolean has(Map<String, Integer> wanted) {
     return wanted.entrySet().stream().allMatch(want -> free(want.getKey()) >= want.getValue());
   }

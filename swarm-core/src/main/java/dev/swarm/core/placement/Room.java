@@ -47,7 +47,6 @@ public final class Room {
     return wanted.isEmpty() || generic().has(wanted);
   }
 
-  /** Built lazily, because few services reserve generic resources. */
   private GenericResourcePool generic() {
     if (generic == null) {
       generic = new GenericResourcePool(node, load);

@@ -15,7 +15,9 @@ final class RuntimeFilter implements Filter.Selecting {
     return true;
   }
 
-  /** A node whose engine is unavailable keeps its tasks; {@link EngineFilter} holds new ones. */
+  /**
+   * Ignores engine outages, so that the node keeps its tasks; {@link EngineFilter} blocks new ones.
+   */
   @Override
   public boolean selects(Node node, TaskPolicy policy) {
     String runtime = policy.runtime();

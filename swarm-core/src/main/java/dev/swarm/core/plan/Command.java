@@ -20,7 +20,6 @@ import java.util.function.Consumer;
  * A state change that a controller requests, with its reason. It is committed as {@code Change}s.
  */
 public sealed interface Command {
-  /** Returns the reason for the command. */
   Cause cause();
 
   /**
@@ -92,12 +91,12 @@ public sealed interface Command {
     return new Make(Change.AdvanceTask.desire(task, desired, cause), cause);
   }
 
-  /** Lets a held task start. */
+  /** Sets the desired state of a task that waits at READY, so that it starts. */
   static Command start(TaskId task, TaskState desired) {
     return new Make(Change.AdvanceTask.desire(task, desired), Cause.Plain.DUE);
   }
 
-  /** Releases a delayed task to the scheduler. */
+  /** Moves a delayed task to PENDING, so that it is scheduled. */
   static Command release(TaskId task, TaskState desired, Instant now) {
     TaskStatus status = TaskStatus.of(TaskState.PENDING, now, "pending task scheduling");
     return new Make(

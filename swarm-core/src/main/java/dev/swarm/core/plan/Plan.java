@@ -12,7 +12,6 @@ import java.util.List;
  * @param more whether the plan was truncated, so that the key must be requeued immediately
  */
 public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
-  /** The plan for a key that needs no action. */
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
   /** The command limit per plan, which limits the size of a loop iteration and of a Raft entry. */

@@ -1,6 +1,6 @@
 /**
- * Controllers and decisions, and the values that they return: commands, a time to reconcile again,
- * and reasons.
+ * Interfaces for reconcilers and request handlers, and their results: plans, commands and
+ * rejections.
  */
 @NullMarked
 package dev.swarm.core.plan;

@@ -30,9 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Schedules a batch of tasks that share a template and have no preset node. Tasks with node-local
- * volumes return to those nodes first. For the rest, the nodes are filtered once, and each task
- * then costs one priority queue step.
+ * Chooses nodes for a batch of tasks with the same spec. A task with a node-local volume prefers
+ * that volume's node. For the rest, nodes are filtered once and then taken from a priority queue.
  */
 final class BatchPlacement {
   private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
@@ -45,7 +44,7 @@ final class BatchPlacement {
   private final TaskPolicy policy;
   private final Needs needs;
 
-  /** For each task that was refused a node, the task of its slot that is still stopping there. */
+  /** Maps each blocked task to its predecessor that is still stopping on the chosen node. */
   private final Map<TaskId, Task> blocked = new HashMap<>();
 
   private boolean placed;
@@ -61,7 +60,7 @@ final class BatchPlacement {
     needs = new Needs(service.id(), policy, networks);
   }
 
-  /** Adds an assignment or an explanation for each task; returns whether any task was placed. */
+  /** Plans an assignment or an error for each task; returns whether any task was placed. */
   static boolean place(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     BatchPlacement batch = new BatchPlacement(snapshot, service, tasks.getFirst(), now, plan);
@@ -75,7 +74,7 @@ final class BatchPlacement {
     return batch.placed;
   }
 
-  /** Returns the tasks that may go to any node. */
+  /** Places tasks on the nodes that hold their volumes; returns those that may go anywhere. */
   private List<Task> returnToVolumes(List<Task> tasks) {
     VolumeAffinity affinity = new VolumeAffinity(snapshot, service, needs, now);
     List<Task> rest = new ArrayList<>();
@@ -199,7 +198,7 @@ final class BatchPlacement {
     return apart ? nativeNodes : fit;
   }
 
-  /** Counts each node's tasks with an old spec; without this, new tasks would pile up elsewhere. */
+  /** Counts per node the tasks that an update will replace, so that spreading ignores them. */
   private Map<NodeId, Integer> leaving() {
     Map<NodeId, Integer> counts = new HashMap<>();
     for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {

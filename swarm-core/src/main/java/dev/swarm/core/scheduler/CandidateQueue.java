@@ -49,7 +49,6 @@ final class CandidateQueue {
     return candidates[position];
   }
 
-  /** Reinserts a polled candidate with its current rank. */
   void reinsert(int position) {
     heap[size] = number(position);
     int child = size++;

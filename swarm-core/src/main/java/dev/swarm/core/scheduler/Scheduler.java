@@ -35,10 +35,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Assigns nodes to the waiting tasks of one service. {@link BatchPlacement} chooses the node for
- * tasks that have none preset.
- */
+/** Assigns the pending tasks of one service to nodes. */
 public final class Scheduler {
   /**
    * The task limit per pass. It is high because assignments are small and every pass filters all
@@ -114,10 +111,7 @@ public final class Scheduler {
     return byAge != 0 ? byAge : a.id().compareTo(b.id());
   }
 
-  /**
-   * Copies the error to the remaining tasks after a full pass that placed nothing and changed no
-   * error.
-   */
+  /** Copies the scheduling error of {@code told} to pending tasks beyond the per-pass limit. */
   private static void explainRest(
       Snapshot snapshot,
       Table<TaskId, TaskId> waiting,
@@ -218,8 +212,8 @@ public final class Scheduler {
   }
 
   /**
-   * Places the tasks of one template per pass, so that the next pass sees the capacity that they
-   * used.
+   * Places tasks that have no preset node. Each pass places tasks of one spec only, so that the
+   * next pass sees the used capacity.
    */
   private static void placeAnywhere(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {

@@ -50,7 +50,7 @@ final class SpreadTree {
     return new SpreadTree("", candidates, labels);
   }
 
-  /** Removes the best candidate. The caller returns it if it can take another task. */
+  /** Removes and returns the best candidate node; the caller must requeue the choice. */
   Optional<Choice> choose() {
     if (branches.isEmpty()) {
       int best = queue.poll();
@@ -82,7 +82,8 @@ final class SpreadTree {
     }
 
     /**
-     * Counts the placed task and requeues the branches, and the candidate too if {@code another}.
+     * Counts a placed task and requeues the path. Requeues the node only if {@code another} task
+     * fits.
      */
     void giveBack(boolean another) {
       if (another) {
@@ -91,7 +92,7 @@ final class SpreadTree {
       putBack(1);
     }
 
-    /** Requeues the branches without the candidate, which got no task. */
+    /** Drops the candidate node, which got no task, and requeues its path. */
     void passOver() {
       putBack(0);
     }

@@ -4,7 +4,6 @@ package dev.swarm.core.spec;
 public final class Counts {
   private Counts() {}
 
-  /** Returns the count, capped at {@link Integer#MAX_VALUE}. */
   public static int of(long unsigned) {
     return unsigned < 0 || unsigned > Integer.MAX_VALUE ? Integer.MAX_VALUE : (int) unsigned;
   }

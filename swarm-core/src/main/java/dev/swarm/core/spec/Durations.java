@@ -43,7 +43,6 @@ public final class Durations {
         .build();
   }
 
-  /** Whether the timestamp is within protobuf's range. */
   public static boolean isValid(Timestamp wire) {
     return wire.getSeconds() >= FIRST.getEpochSecond()
         && wire.getSeconds() <= LAST.getEpochSecond()

@@ -21,7 +21,7 @@ public final class HostAddresses {
    */
   public static final String LABEL = "dev.swarm.publish-address";
 
-  /** In a request, asks for all addresses even if the stored port has one. Never stored. */
+  /** The wildcard address. In an update it clears a port's stored address; it is never stored. */
   public static final String ALL = "0.0.0.0";
 
   private static final Pattern ENTRY =
@@ -30,7 +30,7 @@ public final class HostAddresses {
   private HostAddresses() {}
 
   /**
-   * One entry of the label.
+   * One entry of the publish-address label.
    *
    * @param published 0 for all ports that no other entry names
    * @param protocol empty for every protocol
@@ -45,7 +45,7 @@ public final class HostAddresses {
     }
   }
 
-  /** The label's entries; no entries without the label, and empty if the label is malformed. */
+  /** Parses the publish-address label: an empty list if absent, an empty Optional if malformed. */
   public static Optional<List<Entry>> entries(Annotations service) {
     if (!service.containsLabels(LABEL)) {
       return Optional.of(List.of());
@@ -88,7 +88,7 @@ public final class HostAddresses {
     return chosen.isEmpty() ? List.of("") : chosen.stream().map(Entry::address).distinct().toList();
   }
 
-  /** {@code port} on {@code address}, in the form that is stored. */
+  /** Returns {@code port} with the host address set; a wildcard is stored as empty. */
   public static PortConfig on(PortConfig port, String address) {
     return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
   }

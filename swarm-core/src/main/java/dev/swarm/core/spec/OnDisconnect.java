@@ -42,7 +42,6 @@ public record OnDisconnect(Duration stopAfter) {
     return Optional.ofNullable(service.getLabelsMap().get(LABEL)).flatMap(OnDisconnect::parse);
   }
 
-  /** Whether the label is absent or valid. */
   public static boolean isValid(Annotations service) {
     return !service.containsLabels(LABEL) || of(service).isPresent();
   }

@@ -25,10 +25,10 @@ public record RescheduleDelay(Optional<Duration> limit) {
 
   public static final RescheduleDelay NEVER = new RescheduleDelay(Optional.empty());
 
-  /** The default with a writable node-local volume; it covers a reboot. */
+  /** The default delay for a task that writes a node-local volume; long enough for a reboot. */
   public static final Duration LOCAL_VOLUME = Duration.ofMinutes(5);
 
-  /** The default with a writable shared volume or bind mount. */
+  /** The default delay for a task that writes a shared volume or bind mount. */
   public static final Duration SHARED_STORAGE = Duration.ofSeconds(30);
 
   private static final Duration MAX = Duration.ofDays(365);
@@ -46,7 +46,6 @@ public record RescheduleDelay(Optional<Duration> limit) {
     return configured(service).orElseGet(() -> after(defaultFor(Storage.of(task))));
   }
 
-  /** Whether the label is absent or well-formed. */
   public static boolean isValid(Annotations service) {
     return !service.containsLabels(LABEL) || configured(service).isPresent();
   }

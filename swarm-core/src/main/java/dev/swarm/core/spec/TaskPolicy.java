@@ -50,7 +50,7 @@ public record TaskPolicy(
 
   public static final String CONTAINER = "container";
 
-  /** The plugin that a native node advertises if its engine supports image mounts. */
+  /** The plugin that a Swarm daemon node advertises if its engine supports image mounts. */
   public static final PluginDescription IMAGE_MOUNTS = plugin("Mount", "image");
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
@@ -131,7 +131,10 @@ public record TaskPolicy(
         usesHostAddresses);
   }
 
-  /** Returns the ports that a task binds exclusively on a node with or without overlay support. */
+  /**
+   * Returns the ports that a task binds on its node: only host-mode ports if the node supports
+   * overlay networks, otherwise all.
+   */
   public List<NodePort> portsOn(boolean carriesOverlays) {
     return carriesOverlays ? fixedPorts : hostPorts;
   }

@@ -27,7 +27,7 @@ public final class Blacklist {
         .build();
   }
 
-  /** Drops expired entries. An entry without an expiry stays forever. */
+  /** Drops expired blacklist entries. An entry without an expiry stays forever. */
   static Cluster withoutExpired(Cluster cluster, Instant now) {
     List<String> over =
         cluster.getBlacklistedCertificatesMap().entrySet().stream()

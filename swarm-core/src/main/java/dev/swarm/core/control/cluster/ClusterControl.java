@@ -112,8 +112,8 @@ public final class ClusterControl {
   }
 
   /**
-   * Strips the signing CA, which is stored in the root CA. Left in the spec, it would trigger a
-   * rotation on every update.
+   * Clears the signing CA's certificate and key, which {@code RootCA} stores. Left in the spec,
+   * they would trigger a CA rotation on every update.
    */
   private static ClusterSpec withoutKeys(ClusterSpec spec) {
     ClusterSpec.Builder kept = spec.toBuilder();

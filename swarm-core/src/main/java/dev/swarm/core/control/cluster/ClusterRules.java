@@ -122,7 +122,6 @@ final class ClusterRules {
     }
   }
 
-  /** Validates an update against the stored cluster. */
   static Optional<Rejection> checkAgainst(Cluster old, ClusterSpec spec) {
     return Checks.refuseIf(
         !old.name().equals(spec.getAnnotations().getName()),

@@ -6,11 +6,10 @@ import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.RootRotation;
 
 /**
- * Generates join tokens, keys and certificates on behalf of decisions, which must not use
- * randomness or clocks themselves. Thread-safe. The results are never logged.
+ * Generates join tokens, keys and certificates for request handlers, which must not use randomness
+ * or clocks themselves. Thread-safe. The results are never logged.
  */
 public interface ClusterSecrets {
-  /** Generates a join token for the given root CA. */
   String joinToken(RootCA root);
 
   /** Generates an autolock unlock key. */

@@ -22,7 +22,7 @@ public final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
-   * Returns the highest level that the cluster could use now.
+   * Returns the highest feature level that the cluster could use now.
    *
    * @param known the level that each voting manager supports
    */

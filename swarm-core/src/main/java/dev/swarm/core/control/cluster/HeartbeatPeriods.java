@@ -20,7 +20,7 @@ public final class HeartbeatPeriods {
     return period.equals(Defaults.HEARTBEAT_PERIOD) ? Duration.ZERO : period;
   }
 
-  /** Returns {@code updated} with a record of the period of {@code old}, if that period changed. */
+  /** Returns {@code updated}, recording the old heartbeat period if nodes may still be using it. */
   static Cluster withFormer(Cluster old, Cluster updated, Instant now) {
     Duration former = configured(old.getSpec());
     if (former.equals(configured(updated.getSpec()))
@@ -34,8 +34,8 @@ public final class HeartbeatPeriods {
   }
 
   /**
-   * The longest time that a node on a former period may still wait before its next heartbeat. Never
-   * more than that period, even if the clock was set back; zero once the period has passed.
+   * Returns how long a node that still uses the former heartbeat period may wait before its next
+   * heartbeat: between zero and that period, even if the clock was set back.
    */
   public static Duration remaining(Cluster cluster, Instant now) {
     Duration former = Durations.toJava(cluster.getFormerHeartbeatPeriod());

@@ -81,8 +81,8 @@ public final class RootRotations {
   }
 
   /**
-   * Advances a rotation by asking nodes to renew, or by finishing it. Replies whether anything
-   * changed.
+   * Advances a root CA rotation: asks nodes to renew their certificates, or finishes it. The result
+   * is true if anything changed.
    */
   public static Decision<Boolean> step(ClusterSecrets secrets) {
     return (draft, context) ->
@@ -122,8 +122,8 @@ public final class RootRotations {
   }
 
   /**
-   * Asks a registering node to renew again if it was issued a certificate from the new root but
-   * still uses an old one. The node lost the new certificate, and nothing else would ask it.
+   * Asks a registering node to renew again if it lost the certificate that the new root CA issued
+   * to it.
    */
   public static Node reminded(Node node, Snapshot draft) {
     return draft
@@ -137,7 +137,6 @@ public final class RootRotations {
         .orElse(node);
   }
 
-  /** Whether the node reports a certificate from this issuer. */
   private static boolean uses(Node node, ByteString issuer) {
     NodeTLSInfo tls = node.description().getTlsInfo();
     return tls.getCertIssuerPublicKey().equals(issuer);

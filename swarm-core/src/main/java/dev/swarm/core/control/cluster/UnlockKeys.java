@@ -10,7 +10,6 @@ import java.util.function.Supplier;
  * Manages the cluster's unlock key, which protects the managers' data at rest while autolock is on.
  */
 public final class UnlockKeys {
-  /** SwarmKit's subsystem name for this key. */
   private static final String SUBSYSTEM = "swarm-manager";
 
   private UnlockKeys() {}

@@ -1,4 +1,4 @@
-/** Requests about configs. */
+/** Control API handlers for Docker configs. */
 @NullMarked
 package dev.swarm.core.control.config;
 

@@ -168,7 +168,10 @@ public final class NetworkControl {
                                 .formatted(network.name(), task.id(), whereabouts(task, draft))));
   }
 
-  /** Returns a hint that names a standalone container and its node, the only place to detach it. */
+  /**
+   * Returns an error suffix that names an attachment task's container and node; empty for other
+   * tasks.
+   */
   private static String whereabouts(Task task, Snapshot draft) {
     TaskSpec spec = task.template().spec();
     if (!spec.hasAttachment()) {

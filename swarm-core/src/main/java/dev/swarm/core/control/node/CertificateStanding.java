@@ -7,9 +7,9 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 
 /**
- * The status of a peer's certificate according to one snapshot. {@link #REMOVED} and {@link
- * #DEMOTED} are permanent, because IDs and serials are never reused, so even a manager with stale
- * state can rely on them.
+ * Classifies a peer's TLS certificate against the cluster state, for authorization. {@link
+ * #REMOVED} and {@link #DEMOTED} are permanent, so even a manager with stale state can rely on
+ * them.
  */
 public enum CertificateStanding {
   /** Both the certificate and the node record have the manager role. */
@@ -20,9 +20,12 @@ public enum CertificateStanding {
   REMOVED,
   /** A manager certificate whose node was a worker at some time after it was issued. */
   DEMOTED,
-  /** The snapshot has no record of the node, or none yet. */
+  /** The snapshot has no record of the node. */
   UNKNOWN,
-  /** An unknown manager certificate of a recorded worker: newer than the snapshot, or forged. */
+  /**
+   * A manager certificate of a node that is recorded as a worker. It is newer than the snapshot, or
+   * forged.
+   */
   AHEAD;
 
   /** Classifies a certificate that the root CA signed for this cluster. */

@@ -37,7 +37,6 @@ public final class ForceNewCluster {
     };
   }
 
-  /** Returns the node with both its role and its desired role set to worker. */
   static Node asWorker(Node node) {
     return Roles.with(node, NodeRole.WORKER)
         .withSpec(node.spec().toBuilder().setDesiredRole(NodeRole.WORKER).build());

@@ -177,7 +177,7 @@ public final class InvitationControl {
     };
   }
 
-  /** Looks up a presented token among the tokens with limits. */
+  /** Looks up a join token among those with an expiry or use limit. */
   public static Optional<Invitation> find(Snapshot snapshot, String token) {
     try {
       return snapshot.invitations().find(JoinToken.parse(token).fingerprint());
@@ -186,7 +186,7 @@ public final class InvitationControl {
     }
   }
 
-  /** Returns the rejection for a token that is used up, expired or outdated. */
+  /** Rejects a join token that is used up, expired or predates a root CA rotation. */
   public static Optional<Rejection> refusal(Snapshot snapshot, Invitation known, Instant now) {
     return switch (known.state(now, digest(snapshot))) {
       case OPEN -> Optional.empty();

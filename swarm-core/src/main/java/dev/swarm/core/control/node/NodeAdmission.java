@@ -40,13 +40,11 @@ public final class NodeAdmission {
     return put(worker(id));
   }
 
-  /** Creates a worker without a recorded certificate. */
   static Node worker(NodeId id) {
     NodeSpec spec = NodeSpec.newBuilder().setMembership(NodeSpec.Membership.ACCEPTED).build();
     return node(id, spec, Certificate.getDefaultInstance());
   }
 
-  /** Creates a node in the desired role of its spec. */
   static Node node(NodeId id, NodeSpec spec, Certificate certificate) {
     return new Node(
         id,

@@ -120,9 +120,7 @@ public final class NodeControl {
     return Checks.OK;
   }
 
-  /**
-   * Whether no other voting manager would remain. Nodes still being promoted have no Raft log yet.
-   */
+  /** Whether no other voting manager would remain. Nodes still being promoted do not count. */
   private static boolean isLastManager(Node node, Voters voters, Snapshot draft) {
     return draft.nodes().stream()
         .filter(other -> !other.id().equals(node.id()))

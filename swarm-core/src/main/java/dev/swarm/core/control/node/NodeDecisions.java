@@ -31,7 +31,7 @@ public final class NodeDecisions {
       "the container engine of this node does not respond: the node gets no new tasks until the"
           + " engine responds";
 
-  /** Time for the dispatcher to notice a suspect's timeout and commit it. */
+  /** Time for the dispatcher to notice and commit a heartbeat timeout. */
   private static final Duration VERDICT_MARGIN = Duration.ofSeconds(1);
 
   private NodeDecisions() {}
@@ -125,12 +125,10 @@ public final class NodeDecisions {
   }
 
   /**
-   * As {@link #down(List, String)}. Nodes that fail together time out at slightly different
-   * moments. If this may be the start of a mass failure, the nodes' tasks are therefore held until
-   * the suspects' timeouts expire.
+   * Marks nodes Down. If they and the {@code suspects} would add up to a mass failure, delays
+   * rescheduling until the suspects time out.
    *
-   * @param suspects other nodes whose heartbeats are overdue, with the time left until they are
-   *     Down
+   * @param suspects other nodes with overdue heartbeats, and the time left until each is Down
    */
   public static Decision<Integer> down(
       List<NodeId> ids, String why, Map<NodeId, Duration> suspects) {

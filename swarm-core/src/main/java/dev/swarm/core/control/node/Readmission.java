@@ -24,12 +24,12 @@ import java.util.Optional;
  * certificate and the time, so it expires by itself and is invalid after use.
  */
 public final class Readmission {
-  /** A token is valid in the period in which it was issued, and in the next. */
+  /** A token is valid in the interval of this length in which it was issued, and in the next. */
   public static final Duration PERIOD = Duration.ofMinutes(15);
 
   private Readmission() {}
 
-  /** Issues a token for a native node that is not connected. */
+  /** Issues a readmission token for a disconnected node that runs the Swarm daemon. */
   public static Verdict<JoinToken> token(Snapshot now, NodeId id, Instant at) {
     Optional<Node> found = now.nodes().find(id);
     if (found.isEmpty() || now.cluster().isEmpty()) {
@@ -55,7 +55,6 @@ public final class Readmission {
     }
   }
 
-  /** Whether {@code presented} is a valid readmission token for the node. */
   public static boolean takes(Snapshot now, NodeId id, String presented, Instant at) {
     Optional<Node> node = now.nodes().find(id);
     if (node.isEmpty() || now.cluster().isEmpty()) {

@@ -20,10 +20,10 @@ import java.util.List;
  * which tasks run where.
  */
 public final class Restoration {
-  /** The version bits within one generation; more than any cluster uses. */
+  /** The low bits of an object version; the higher bits count restores. */
   private static final int GENERATION_BITS = 40;
 
-  /** A change takes about 200 bytes, and a Raft entry holds 2 MiB. */
+  /** Changes per Raft entry: each takes about 200 bytes of its 2 MiB. */
   private static final int CHANGES_MAX = 4000;
 
   private static final String AWAITED = "has not reconnected since the swarm was restored";

@@ -20,7 +20,6 @@ public final class RoleDecisions {
 
   /** The next action in a node's role change. */
   public enum Step {
-    /** No action is needed. */
     NOTHING,
     RECORD_MANAGER,
     RECORD_WORKER,

@@ -8,9 +8,8 @@ public final class Roles {
   private Roles() {}
 
   /**
-   * Returns {@code node} in {@code role}. A re-promoted node that still has its old manager
-   * certificate is told to renew: the demotion invalidated that certificate, but the node sees no
-   * role mismatch.
+   * Sets the node's role. Promoting a demoted node that still has its old, now invalid, manager
+   * certificate also requests a renewal.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

@@ -3,9 +3,9 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 
-/** A view of the Raft group's voting members, for validating role changes. Must not block. */
+/** Queries the Raft group's voting members, to validate role changes. Must not block. */
 public interface Voters {
-  /** The membership of a single-manager log that no other node can join. */
+  /** For a single manager that no other manager can join. */
   Voters ALONE =
       new Voters() {
         @Override
@@ -27,7 +27,6 @@ public interface Voters {
   /** Whether the software on {@code node} can join the Raft group. */
   boolean couldVote(Node node);
 
-  /** Whether {@code node} is a voting member. */
   boolean votes(NodeId node);
 
   /** Whether the remaining reachable managers would have a quorum without {@code node}. */

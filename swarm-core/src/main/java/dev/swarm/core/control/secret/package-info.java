@@ -1,4 +1,4 @@
-/** Requests about secrets. */
+/** Control API handlers for secrets. */
 @NullMarked
 package dev.swarm.core.control.secret;
 

@@ -53,7 +53,7 @@ public final class AttachmentWarnings {
     return warnings;
   }
 
-  /** Whether the alias is the service's short name, which a stack adds on every network. */
+  /** Whether the alias is the service's short name, which stack deploy adds on every network. */
   private static boolean isOwnName(String alias, ServiceSpec spec) {
     String stack = spec.getAnnotations().getLabelsOrDefault(STACK_LABEL, "");
     return spec.getAnnotations().getName().equals(stack + "_" + alias);

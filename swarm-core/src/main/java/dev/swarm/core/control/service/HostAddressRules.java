@@ -25,12 +25,10 @@ import java.util.function.BiPredicate;
 
 /** Validates ports that are published on one host address. */
 final class HostAddressRules {
-  /** Limits how many bindings the label can expand one port into. */
   private static final int LABEL_ENTRIES_MAX = 64;
 
   private HostAddressRules() {}
 
-  /** The values that the rules read together. */
   private record PublishSettings(Optional<String> label, List<PortConfig> ports) {
     static PublishSettings of(ServiceSpec spec) {
       return new PublishSettings(
@@ -50,7 +48,7 @@ final class HostAddressRules {
   }
 
   /**
-   * Validates the label. An entry that matches no port is rejected, because a typo would leave the
+   * Validates the publish-address label. Each port in it must be published, or a typo would leave a
    * port open on every address.
    */
   private static Optional<Rejection> label(ServiceSpec spec) {
@@ -121,7 +119,10 @@ final class HostAddressRules {
         });
   }
 
-  /** Requires the feature level, because an older manager would open the port on every address. */
+  /**
+   * Rejects host addresses until all managers support them; older ones would open the port on every
+   * address.
+   */
   static Optional<Rejection> supported(List<PortConfig> ports, Snapshot snapshot) {
     return snapshot.featureLevel() < FeatureLevel.HOST_ADDRESSES && HostAddresses.anyIn(ports)
         ? Optional.of(
@@ -144,9 +145,8 @@ final class HostAddressRules {
   }
 
   /**
-   * The spec to store for a request. Docker's clients drop the address when they send a spec back,
-   * so a port without an address keeps the address of the stored port that it replaces: the port
-   * with the same published number, or else the port with the same target.
+   * Returns {@code requested} with omitted host addresses copied from the stored ports, because
+   * Docker clients drop them on update. Ports are matched by published number, or else by target.
    *
    * @param stored the ports of the stored spec; none for a new service
    */

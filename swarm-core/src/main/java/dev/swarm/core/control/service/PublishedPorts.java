@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The ports that all other services have published, for finding conflicts and free ports. An
- * ingress port belongs to one service in the whole cluster, whatever its host address. A host-mode
- * port is exclusive only per node, which the scheduler enforces.
+ * An index of the ports that services publish, for finding conflicts and free ports. An ingress
+ * port is exclusive across the cluster, whatever its host address. A host-mode port is exclusive
+ * per node, which the scheduler enforces.
  */
 final class PublishedPorts {
   /** The start of the dynamic port range, as in SwarmKit's port allocator. */
@@ -145,9 +145,7 @@ final class PublishedPorts {
     return port.getPublishedPort() >= DYNAMIC_MIN && port.getPublishedPort() <= DYNAMIC_MAX;
   }
 
-  /**
-   * Searches from after the last allocated port, because a freed port may still be bound somewhere.
-   */
+  /** Finds a free dynamic port round-robin, because a recently freed port may still be bound. */
   private Optional<Integer> nextFree(PortConfig port, Set<NodePort> own) {
     int count = DYNAMIC_MAX - DYNAMIC_MIN + 1;
     int begin = last >= DYNAMIC_MIN && last < DYNAMIC_MAX ? last + 1 : DYNAMIC_MIN;

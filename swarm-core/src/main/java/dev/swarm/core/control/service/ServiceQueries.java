@@ -23,7 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers queries about services. */
+/** Handles requests to inspect and list services and to count their tasks. */
 public final class ServiceQueries {
   private static final int STATUSES_MAX = 100_000;
 
@@ -66,8 +66,8 @@ public final class ServiceQueries {
   }
 
   /**
-   * Returns the desired and running task counts of the requested services. An unknown service has
-   * no desired tasks; a global service desires one per node that it has a task for.
+   * Returns the desired and running task counts of the requested services. An unknown service has 0
+   * desired tasks.
    */
   public static Verdict<ListServiceStatusesResponse> statuses(
       Snapshot snapshot, ListServiceStatusesRequest request) {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /** Validates a service spec on its own, without regard to the cluster state. */
 final class ServiceRules {
-  /** A stored service holds its spec and the previous one, and must fit into one log entry. */
+  /** Small enough that the current and previous spec fit into one Raft entry. */
   static final int SPEC_BYTES_MAX = 500 << 10;
 
   static final long REPLICAS_MAX = 1_000_000;
@@ -46,7 +46,6 @@ final class ServiceRules {
         .or(() -> ProcessRules.check(spec));
   }
 
-  /** The fields that template expansion reads. */
   private record TemplateInputs(ContainerSpec container, Annotations service) {
     static TemplateInputs of(ServiceSpec spec) {
       return new TemplateInputs(spec.getTask().getContainer(), spec.getAnnotations());

@@ -29,7 +29,7 @@ record SpecField<T>(T requested, Optional<T> stored) {
     return new SpecField<>(requested, stored.filter(condition));
   }
 
-  /** Applies {@code rule} if the value has changed. */
+  /** Applies {@code rule} if the requested value differs from the stored one. */
   Optional<Rejection> check(Function<T, Optional<Rejection>> rule) {
     return stored.filter(requested::equals).isPresent() ? Checks.OK : rule.apply(requested);
   }

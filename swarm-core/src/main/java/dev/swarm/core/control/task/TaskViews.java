@@ -33,9 +33,8 @@ public final class TaskViews {
   }
 
   /**
-   * Converts a task for API clients. Its cause goes into an extension field, which other clients
-   * ignore. If the node reported no error, the error field explains a wait, the next restart, or
-   * the failure that caused a shutdown.
+   * Converts a task to its API message. If the node reported no error, the error field says why the
+   * task waits, when it restarts, or which failure shut it down.
    */
   static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
     docker.swarmkit.v1.Task.Builder told =
@@ -91,7 +90,7 @@ public final class TaskViews {
             : waiting + " (not rescheduled before " + time(until, snapshot.at()) + ")");
   }
 
-  /** Explains why a held task cannot start without the operator's help. */
+  /** Returns an error message if the task cannot start because its predecessor failed to stop. */
   private static Optional<String> failedStop(Task task, Snapshot snapshot) {
     return task.isHeld()
         ? StoppingTasks.on(snapshot, task, task.node())
