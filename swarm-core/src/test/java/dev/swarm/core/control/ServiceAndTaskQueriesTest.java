@@ -160,7 +160,7 @@ class ServiceAndTaskQueriesTest {
   }
 
   @Test
-  void taskCanBeReadAndRemovedOnce() {
+  void taskCanBeReadAndRemovedButSecondRemovalFails() {
     NodeId n1 = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     controlApiFixture.create(ControlApiFixture.spec("web"));
     String id = controlApiFixture.task("web", 1, n1, TaskState.FAILED).value();

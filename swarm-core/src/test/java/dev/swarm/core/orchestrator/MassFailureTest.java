@@ -80,7 +80,7 @@ class MassFailureTest {
   }
 
   @Test
-  void updateOfAGlobalServiceLeavesHeldTasksAlone() {
+  void globalUpdateKeepsTasksOnDownNodesDuringMassFailureGracePeriod() {
     ServiceSpec spec =
         ServiceSpecFixtures.constraint(ServiceSpecFixtures.global("agent"), "node.hostname!=c");
     ServiceId agent = clusterFixture.running(spec);
@@ -110,7 +110,7 @@ class MassFailureTest {
   }
 
   @Test
-  void tasksMoveSoonIfSecondUnresponsiveNodeRecovers() {
+  void tasksOfDownNodeAreRescheduledIfSecondUnresponsiveNodeStaysUp() {
     down(a, Map.of(b, APART));
     clusterFixture.advanceTime(APART.plusSeconds(1));
     assertEquals(Set.of(b, c), nodesInUse());

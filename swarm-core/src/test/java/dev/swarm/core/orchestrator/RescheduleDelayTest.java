@@ -176,7 +176,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void shortDelayDoesNotShortenTheOnDisconnectFence() {
+  void replacementWaitsForOnDisconnectTimeoutDespiteShortRescheduleDelay() {
     Task task = lose(ServiceSpecFixtures.label(after(DB, "5s"), OnDisconnect.LABEL, "stop=30s"));
     clusterFixture.advanceTime(
         Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN).minusMillis(1));

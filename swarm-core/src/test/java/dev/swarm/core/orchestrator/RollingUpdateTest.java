@@ -326,7 +326,7 @@ class RollingUpdateTest {
 
   /** Seed 51351 of the simulator. */
   @Test
-  void oldTaskFailingDuringPausedUpdateIsReplacedDespiteNewPolicy() {
+  void oldTaskFailingInPausedUpdateIsReplacedEvenIfNewSpecDisablesRestarts() {
     ServiceId id = running(3, u -> u.setFailureAction(FailureAction.PAUSE));
     spec = ServiceSpecFixtures.restart(spec, RestartCondition.NONE, Duration.ZERO);
     update(id, "two");

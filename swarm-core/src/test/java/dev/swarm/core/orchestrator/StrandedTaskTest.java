@@ -51,7 +51,7 @@ class StrandedTaskTest {
   }
 
   @Test
-  void taskIsReplacedOnceAnotherNodeFitsAndThenOrphanedIfOverdue() {
+  void taskOnLongDownNodeIsReplacedAndOrphanedOnceAnotherNodeFits() {
     Task task = stranded(PINNED);
     clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
     clusterFixture.label(new NodeId("b"), "zone", "x");
@@ -62,7 +62,7 @@ class StrandedTaskTest {
   }
 
   @Test
-  void drainStopsStrandedTask() {
+  void drainingDownNodeStopsTaskThatFitsNowhereElse() {
     Task task = stranded(PINNED);
     clusterFixture.availability(a, Availability.DRAIN);
     clusterFixture.settle();
@@ -70,7 +70,7 @@ class StrandedTaskTest {
   }
 
   @Test
-  void constraintChangeStopsStrandedTask() {
+  void constraintExcludingDownNodeStopsTaskThatFitsNowhereElse() {
     Task task = stranded(PINNED);
     clusterFixture.update(
         task.serviceId(), ServiceSpecFixtures.constraint(PINNED, "node.hostname!=a"));

@@ -98,7 +98,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void updateStaysOnTheVolumeAlthoughTheOldTaskHoldsTheHostPort() {
+  void updatedTaskStaysOnVolumeNodeAlthoughOldTaskHoldsHostPort() {
     ServiceSpec spec = ServiceSpecFixtures.port(DB, 5432);
     ServiceId id = start(spec);
     clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
@@ -125,7 +125,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void taskThatEndedWithItsNodeWaitsForTheRescheduleDelay() {
+  void replacementWaitsForDownVolumeNodeUntilRescheduleDelayEnds() {
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DISCONNECTED);
     crash(id);

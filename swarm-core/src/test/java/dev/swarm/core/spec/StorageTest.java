@@ -45,7 +45,7 @@ class StorageTest {
   }
 
   @Test
-  void localVolumeOutranksABindMount() {
+  void taskWithLocalVolumeAndBindMountIsClassifiedAsLocalStorage() {
     ServiceSpec spec =
         ServiceSpecFixtures.bind(
             ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "data"), "/srv");

@@ -102,7 +102,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void nativeNodeWithoutGossipCannotAttachToNetworkUsedByDockerNode() {
+  void swarmDaemonWithoutGossipCannotShareNetworkWithDockerEngine() {
     controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
     network("open", true);
     TaskId id = attach(request("open"));

@@ -136,7 +136,7 @@ class CertificateStatusTest {
 
   /** Treating such a certificate as demoted could cost the cluster its quorum. */
   @Test
-  void stateBeforePromotionClassifiesManagerCertificateAsAhead() {
+  void managerCertificateIsNotAcceptedBySnapshotFromBeforePromotion() {
     PeerCertificate worker = joins(NodeRole.WORKER);
     Snapshot before = controlApiFixture.snapshot;
     becomes(NodeRole.MANAGER);
@@ -165,7 +165,7 @@ class CertificateStatusTest {
   }
 
   @Test
-  void stateBeforeRepromotionDistinguishesOldAndNewCertificates() {
+  void snapshotOfDemotedNodeDistinguishesOldAndNewManagerCertificates() {
     PeerCertificate old = joins(NodeRole.MANAGER);
     Snapshot before = controlApiFixture.snapshot;
     becomes(NodeRole.WORKER);

@@ -44,7 +44,7 @@ class LocalVolumeWarningTest {
   }
 
   @Test
-  void neverRescheduledScaledGlobalOrBindServiceGetsNoWarning() {
+  void noWarningForRescheduleNeverMultipleReplicasGlobalModeOrBindMount() {
     assertEquals(
         Optional.empty(), warning(ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "never")));
     assertEquals(Optional.empty(), warning(ServiceSpecFixtures.replicas(DB, 3)));

@@ -52,7 +52,8 @@ class StoredSpecValidationTest {
 
   @ParameterizedTest
   @MethodSource("specsThatAreInvalidToday")
-  void updatesOfOtherFieldsAreAccepted(Consumer<ServiceSpec.Builder> edit) {
+  void serviceWithInvalidStoredFieldAcceptsUpdatesOfOtherFields(
+      Consumer<ServiceSpec.Builder> edit) {
     store(edit);
     controlApiFixture.reject(
         ServiceControl.create(
@@ -82,7 +83,7 @@ class StoredSpecValidationTest {
   }
 
   @Test
-  void offendingFieldsCanBeRemovedOneAtATimeButNotAddedAgain() {
+  void invalidStoredFieldsCanBeRemovedOneAtATimeButNotAddedAgain() {
     store(s -> limits(publish(process(s), 80)).setMemoryBytes(64 << 20));
 
     accept(s -> limits(s).clearMemoryBytes());
