@@ -20,10 +20,9 @@ public record SocketFile(Path path, String flag) {
   private static final int PATH_BYTES_MAX = 107;
 
   /**
-   * Removes a socket that nobody listens on, as a killed daemon leaves it, and creates the
-   * directory.
+   * Prepares the path for binding: creates the directory and deletes a stale socket.
    *
-   * @throws IOException if the path is too long, taken by a daemon or by another file
+   * @throws IOException if the path is too long, in use, or not a socket
    */
   public void makeWay() throws IOException {
     int length = path.toString().getBytes(StandardCharsets.UTF_8).length;
@@ -49,12 +48,11 @@ public record SocketFile(Path path, String flag) {
     Files.delete(path);
   }
 
-  /** Allows only the owner and the group, because a client of the socket controls the swarm. */
+  /** Restricts access to the owner and group, because socket clients control the swarm. */
   public void restrict() throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
   }
 
-  /** Allows only the owner. */
   public void restrictToOwner() throws IOException {
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
   }

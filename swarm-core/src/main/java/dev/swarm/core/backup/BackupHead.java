@@ -15,7 +15,7 @@ import java.util.SequencedMap;
  * @param facts the fields by name, in order; without line feeds
  */
 public record BackupHead(SequencedMap<String, String> facts) {
-  /** The field for the backup's timestamp. Programs read this field and the following ones. */
+  /** The name of the header field that holds the backup's timestamp. */
   public static final String TAKEN = "Taken";
 
   public static final String SWARM = "Swarm";
@@ -37,7 +37,6 @@ public record BackupHead(SequencedMap<String, String> facts) {
     return facts.getOrDefault(name, "");
   }
 
-  /** Returns the fields as text, one per line. */
   public String text() {
     StringBuilder text = new StringBuilder();
     for (Map.Entry<String, String> fact : facts.entrySet()) {

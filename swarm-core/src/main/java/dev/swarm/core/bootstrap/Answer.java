@@ -2,7 +2,7 @@ package dev.swarm.core.bootstrap;
 
 import java.util.Optional;
 
-/** A machine's response in the Paxos election of the bootstrap node. */
+/** A machine's response in the Paxos election of the node that initializes the swarm. */
 public sealed interface Answer {
   /** The machine is reachable and has never been in a swarm. */
   record Here() implements Answer {}

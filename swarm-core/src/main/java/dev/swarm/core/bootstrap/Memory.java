@@ -42,7 +42,10 @@ public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settl
     return new Step(this, new Answer.Overtaken(promised));
   }
 
-  /** Returns a state that answers every request with {@link Answer.Settled}. */
+  /**
+   * Returns the acceptor state of a machine in a swarm, which answers every request with {@link
+   * Answer.Settled}.
+   */
   public Memory inSwarm() {
     return new Memory(promised, accepted, true);
   }

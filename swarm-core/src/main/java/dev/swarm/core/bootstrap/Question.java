@@ -1,6 +1,6 @@
 package dev.swarm.core.bootstrap;
 
-/** A request to the other machines in the Paxos election of the bootstrap node. */
+/** A request in the Paxos election of the node that initializes the swarm. */
 public sealed interface Question {
   /** A probe for reachability and for an existing swarm. Changes no state. */
   record Look() implements Question {}

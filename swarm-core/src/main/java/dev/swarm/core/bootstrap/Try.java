@@ -6,16 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The Paxos proposer state for one round of the election of the bootstrap node: the current request
- * and its responses. A quorum of promises advances it from prepare to accept. Immutable.
+ * The immutable state of a Paxos proposer in one round of electing the node that initializes the
+ * swarm. It holds the current request and the responses so far.
  *
- * <p>A node is chosen once {@code needed} machines accept it in one round. As {@code needed} is a
- * majority, any two quorums overlap, and the later round adopts the earlier proposal. All rounds
- * thus choose the same node despite lost or late messages, unless every machine in the overlap has
- * lost its state. If all machines are needed, the overlap is all of them.
+ * <p>A node is chosen once a quorum accepts it in one round. Any two quorums overlap, so later
+ * rounds choose the same node, unless every machine in the overlap has lost its state.
  *
  * @param self the proposer's machine ID
- * @param needed the quorum size
+ * @param needed the quorum size, a majority
  * @param question the current request
  * @param answers the latest response from each address
  */
@@ -31,7 +29,7 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     /** The round is waiting for more responses. */
     record Asking() implements State {}
 
-    /** The probe reached a quorum, and no responding machine knows a swarm. */
+    /** A quorum of machines answered the probe, and none has been in a swarm. */
     record Complete() implements State {}
 
     record Chosen(String founder) implements State {}
@@ -57,7 +55,7 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
   }
 
   /**
-   * Starts a round that proposes this machine, unless another may already be chosen.
+   * Starts a Paxos round with a ballot above all known ballots.
    *
    * @param heard the highest ballot that other machines reported
    */
@@ -69,10 +67,9 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
   }
 
   /**
-   * Returns the state after a response.
+   * Returns the round with a response added.
    *
-   * @param asked the request that it answers; responses to earlier requests are ignored
-   * @param address the responding address
+   * @param asked the request that was answered; a response to an earlier request is ignored
    */
   public Try on(Question asked, String address, Heard answer) {
     if (!asked.equals(question)) {
@@ -95,14 +92,14 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
         .count();
   }
 
-  /** Returns whether this machine is among those that responded. */
+  /** Returns whether the proposer's own machine has responded. */
   public boolean isAsked() {
     return answers.values().stream().anyMatch(heard -> heard.machine().equals(self));
   }
 
   /**
-   * Returns the accepted proposal with the highest ballot, which may already be chosen, or else
-   * this machine.
+   * Returns the node to propose: the one in the highest accepted proposal, or this machine if there
+   * is none.
    */
   private String founder() {
     return answers.values().stream()

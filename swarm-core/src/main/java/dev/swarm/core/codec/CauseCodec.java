@@ -6,13 +6,10 @@ import dev.swarm.log.v1.Cause.Kind;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Converts task causes to and from their Raft log messages. {@link Cause.Plain} values map by name.
- */
+/** Converts the reason why a task was created or stopped ({@link Cause}) to and from protobuf. */
 final class CauseCodec {
   private CauseCodec() {}
 
-  /** Encodes a cause; empty if the cause is unknown. */
   static Optional<dev.swarm.log.v1.Cause> encode(Cause cause) {
     if (cause == Cause.Plain.NONE) {
       return Optional.empty();

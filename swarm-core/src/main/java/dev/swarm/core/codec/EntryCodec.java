@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** Encodes and decodes the changes of one Raft log entry. */
+/** Encodes and decodes the cluster state changes in one Raft log entry. */
 public final class EntryCodec {
   private EntryCodec() {}
 
@@ -57,8 +57,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns the changes that carry input from users or nodes. The others hold only IDs and
-     * numbers, are very numerous, and are always readable.
+     * Returns only the changes that carry input from users or nodes. Changes that hold just IDs and
+     * numbers always decode.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());
@@ -90,7 +90,6 @@ public final class EntryCodec {
       };
     }
 
-    /** Returns the first {@code count} changes. */
     public Encoded first(int count) {
       return new Encoded(changes.subList(0, count));
     }
@@ -163,10 +162,7 @@ public final class EntryCodec {
         entry.getChangesList().stream().map(EntryCodec::decode).toList());
   }
 
-  /**
-   * Returns the lowest feature level that supports a change. Request handlers check the level
-   * first.
-   */
+  /** Returns the lowest data format version that can encode the change. */
   private static int levelOf(Change change) {
     return switch (change) {
       case Change.PutCluster _,

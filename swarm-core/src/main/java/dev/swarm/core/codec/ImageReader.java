@@ -44,7 +44,7 @@ import java.util.OptionalLong;
 
 /** Deserializes the cluster state from a Raft snapshot that {@link ImageWriter} wrote. */
 public final class ImageReader {
-  /** Far above any real record, which comes from a Raft entry of at most 2 MiB. */
+  /** The size limit of a snapshot record, far above a Raft entry's 2 MiB. */
   private static final int RECORD_BYTES_MAX = 64 << 20;
 
   private final InputStream in;

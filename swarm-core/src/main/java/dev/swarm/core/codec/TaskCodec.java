@@ -23,9 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Converts tasks and task changes to and from their messages in Raft entries and Raft snapshots. A
- * new manager-only task field needs a component in {@link Attempt}, a field in log.proto, and a
- * line here for each direction.
+ * Converts tasks and task changes to and from protobuf, for Raft entries and snapshots. A new
+ * manager-only task field must be added to {@link Attempt}, log.proto and this class.
  */
 final class TaskCodec {
   private TaskCodec() {}
@@ -82,7 +81,9 @@ final class TaskCodec {
     return wire.build();
   }
 
-  /** Decodes the tasks of one Raft snapshot, interning equal attempts to save memory. */
+  /**
+   * Decodes the tasks of one Raft snapshot, sharing equal {@link Attempt} objects to save memory.
+   */
   static final class Reader {
     private final Map<Attempt, Attempt> attempts = new HashMap<>();
 
@@ -131,7 +132,7 @@ final class TaskCodec {
         CauseCodec.decode(wire.getCause()));
   }
 
-  /** Skips empty lists: most tasks have no networks or claims, and there may be a million tasks. */
+  /** Encodes a task assignment, skipping empty lists for speed. */
   static AssignTask encode(Change.AssignTask assign) {
     AssignTask.Builder wire =
         AssignTask.newBuilder()

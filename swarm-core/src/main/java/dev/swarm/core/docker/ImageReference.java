@@ -81,7 +81,6 @@ public record ImageReference(
     return text.isEmpty() || isId(text) ? text : parse(text).familiar().tagged().toString();
   }
 
-  /** Returns whether {@code text} is an image ID instead of a name. */
   public static boolean isId(String text) {
     String hex = text.startsWith(SHA256) ? text.substring(SHA256.length()) : text;
     return hex.length() == DIGEST_HEX_LENGTH

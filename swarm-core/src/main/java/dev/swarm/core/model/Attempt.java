@@ -24,10 +24,10 @@ public record Attempt(
     long endedAtMillis,
     Cause cause,
     NodeId volumeLeftOn) {
-  /** The attempt of a slot's first task, or of a replacement that is not a restart. */
+  /** The empty restart history of a task that does not restart an earlier task. */
   public static final Attempt FIRST = first(Cause.Plain.NONE);
 
-  /** An attempt that left no volume behind. */
+  /** Creates a restart history with {@code volumeLeftOn} unset. */
   public Attempt(
       boolean restart, int failures, long runningAtMillis, long endedAtMillis, Cause cause) {
     this(restart, failures, runningAtMillis, endedAtMillis, cause, NodeId.NONE);

@@ -14,8 +14,7 @@ import java.util.function.Function;
 @PublicApi
 public sealed interface Cause {
   /**
-   * Returns the text for users. The key fact comes first, because clients truncate after 30
-   * characters.
+   * Describes the cause for users. The key fact comes first, because clients show 30 characters.
    *
    * @param nodeName maps a node ID to its display name
    */

@@ -21,7 +21,7 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
     return object.getHoldsStill();
   }
 
-  /** See {@link FeatureLevel}. */
+  /** Returns the cluster's data format version; see {@link FeatureLevel}. */
   public int featureLevel() {
     return FeatureLevel.said(object.getFeatureLevel());
   }

@@ -9,13 +9,16 @@ public final class FeatureLevel {
   /** The lowest level; also assumed for binaries and clusters that report none. */
   public static final int FIRST = 4;
 
-  /** Adds join tokens with an expiry or use limit. */
+  /** The format version that adds join tokens with an expiry or use limit. */
   public static final int INVITATIONS = 5;
 
-  /** Adds mass-failure holds and the locations of node-local volumes to the state. */
+  /**
+   * The format version that adds delayed rescheduling after mass failures, and local volume
+   * locations.
+   */
   public static final int SAFE_FAILOVER = 6;
 
-  /** Adds publishing a port on one host address. */
+  /** The format version that adds publishing a port on one host address. */
   public static final int HOST_ADDRESSES = 6;
 
   private static final int KNOWN = SAFE_FAILOVER;
@@ -27,12 +30,12 @@ public final class FeatureLevel {
     return KNOWN;
   }
 
-  /** Normalizes a level from a message, in which 0 means unset, to at least {@link #FIRST}. */
+  /** Returns a received level, or {@link #FIRST} if it is unset (0) or lower. */
   public static int said(int level) {
     return Math.max(level, FIRST);
   }
 
-  /** Returns the error message for data ({@code what}) of an unsupported level. */
+  /** Returns the error message for data in a newer format; {@code what} names the data. */
   public static String unknown(String what, int level) {
     return "%s has feature level %d, but this Swarm version reads data formats only up to level %d: run a newer version"
         .formatted(what, level, known());

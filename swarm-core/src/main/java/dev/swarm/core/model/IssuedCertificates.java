@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificates issued to a node that may still be in use. Managers use them to recognize
- * certificates that predate a demotion. An unlisted serial is unknown to this state.
+ * The history of the certificates issued to a node. Managers use it to recognize a manager
+ * certificate that predates the node's demotion.
  *
  * @param until the latest expiry of any certificate, including replaced ones; the epoch if none is
  *     known
@@ -27,10 +27,10 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
 
   private static final int HEXADECIMAL = 16;
 
-  /** A node gets two or three per certificate lifetime; only a manager can request more. */
+  /** The most manager certificates recorded per node; two or three are normal. */
   private static final int MANAGER_CERTIFICATES_MAX = 64;
 
-  /** Allows for clock skew: a certificate that just expired may still be accepted somewhere. */
+  /** How long an expired certificate stays recorded, to allow for clock skew. */
   private static final Duration GRACE = Duration.ofDays(7);
 
   /**

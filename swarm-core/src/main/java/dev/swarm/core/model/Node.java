@@ -37,21 +37,21 @@ public record Node(
   public static final String NETWORK_PLUGIN = "Network";
 
   /**
-   * The network plugin of a native node that gets overlay state from the managers. Docker Engine
-   * nodes advertise {@link #OVERLAY} and use gossip instead.
+   * The network plugin advertised by a Swarm daemon node, which gets overlay state from the
+   * managers. Docker Engine nodes advertise {@link #OVERLAY}.
    */
   public static final String OVERLAY_AS_TOLD = "swarm-overlay";
 
-  /** The network plugin of a native node that also joins Docker Engine's gossip. */
+  /** The network plugin advertised by a Swarm daemon node that joins Docker Engine's gossip. */
   public static final String GOSSIP = "swarm-gossip";
 
-  /** The network plugin that a native node advertises if it can encrypt overlay traffic. */
+  /** The network plugin advertised by a node that can encrypt overlay traffic. */
   public static final String OVERLAY_ENCRYPTION = "swarm-ipsec";
 
-  /** The plugin type under which a native node advertises its runtimes. */
+  /** The plugin type under which the Swarm daemon advertises its task runtimes. */
   public static final String RUNTIME_PLUGIN = "Runtime";
 
-  /** Advertised in place of the container runtime while the engine is unresponsive. */
+  /** The runtime plugin name that a node advertises while its container engine is unresponsive. */
   public static final String ENGINE_AWAY = "engine-away";
 
   /** The network plugin of a Docker Engine node that supports overlay networks. */
@@ -88,13 +88,13 @@ public record Node(
    * @param message the reason for the state, for users
    * @param addr the source address of the node's connection, without a port
    * @param since when the node entered this state
-   * @param holdUntil for a Down node, until when its tasks are held because other nodes failed with
-   *     it; {@link Instant#EPOCH} if they are not
+   * @param holdUntil until when rescheduling is delayed because many nodes went Down together;
+   *     otherwise {@link Instant#EPOCH}
    */
   public record Status(State state, String message, String addr, Instant since, Instant holdUntil) {
     public static final Status NEW = new Status(State.UNKNOWN, "", "", Instant.EPOCH);
 
-    /** A status without a hold. */
+    /** Creates a status that does not delay rescheduling. */
     public Status(State state, String message, String addr, Instant since) {
       this(state, message, addr, since, Instant.EPOCH);
     }
@@ -125,12 +125,12 @@ public record Node(
     return spec.getAvailability() == NodeSpec.Availability.ACTIVE;
   }
 
-  /** Whether the node supports overlay networks, natively or through gossip. */
+  /** Whether the node supports overlay networks. */
   public boolean carriesOverlays() {
     return carriesOverlaysAsTold() || carriesOverlaysByGossip();
   }
 
-  /** Whether this is a native node that gets overlay state from the managers. */
+  /** Whether the node gets overlay network state from the managers rather than by gossip. */
   public boolean carriesOverlaysAsTold() {
     return hasNetworkPlugin(OVERLAY_AS_TOLD);
   }
@@ -140,7 +140,7 @@ public record Node(
     return hasNetworkPlugin(OVERLAY);
   }
 
-  /** Whether this native node announces its containers to Docker Engine nodes through gossip. */
+  /** Whether the node's Swarm daemon announces its containers to Docker Engine nodes by gossip. */
   public boolean tellsStock() {
     return hasNetworkPlugin(GOSSIP);
   }
@@ -164,7 +164,7 @@ public record Node(
     return false;
   }
 
-  /** Specs may omit the default tag of a managed plugin. Allocates nothing: this is a hot path. */
+  /** Whether {@code plugin} is {@code name}, with or without the default tag. Does not allocate. */
   private static boolean isNamed(String plugin, String name) {
     return plugin.equals(name)
         || (plugin.length() == name.length() + DEFAULT_TAG.length()

@@ -26,7 +26,7 @@ public record NodeCondition(Kind kind, String detail) {
 
   /** The kinds of condition. The names are part of the wire format. */
   public enum Kind {
-    /** An overlay exists in the engine as an old-style bridge. The detail is the network's name. */
+    /** An overlay network exists in the engine as an old-style bridge. The detail is its name. */
     LEGACY_NETWORK,
     /**
      * The node cannot apply its network state to the kernel, so it gets no new overlay tasks. The
@@ -39,7 +39,7 @@ public record NodeCondition(Kind kind, String detail) {
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /** Whether a description contains a condition of this kind. The scheduler calls this often. */
+    /** Whether the engine description contains a condition of this kind. */
     public boolean isReportedBy(EngineDescription engine) {
       for (PluginDescription plugin : engine.getPluginsList()) {
         if (pluginType.equals(plugin.getType())) {
@@ -76,7 +76,7 @@ public record NodeCondition(Kind kind, String detail) {
         .map(kind -> new NodeCondition(kind, plugin.getName()));
   }
 
-  /** The entry that represents this condition in a description. */
+  /** Encodes this condition as a plugin entry for the node's description. */
   public PluginDescription toPlugin() {
     return PluginDescription.newBuilder().setType(kind.pluginType).setName(detail).build();
   }

@@ -2,13 +2,13 @@ package dev.swarm.core.model;
 
 import java.util.List;
 
-/** What managers know about the hosts on which nodes run. */
+/** Looks up the IP networks that a node's host uses. */
 public final class NodeHosts {
   private NodeHosts() {}
 
   /**
-   * Returns the networks that the node's host uses, in CIDR notation and not validated. Of a Docker
-   * Engine node, only the address is known.
+   * Returns the host's networks as unvalidated CIDR strings. For a Docker Engine node, returns only
+   * its address.
    */
   public static List<String> networksOf(Node node) {
     return node.carriesOverlaysByGossip()

@@ -24,7 +24,7 @@ public final class RestartDelay {
 
   private RestartDelay() {}
 
-  /** Returns the slot's consecutive failures once {@code task} has ended or is replaced. */
+  /** Returns the number of consecutive failures in the task's slot, counting {@code task}. */
   public static int failuresAfter(Task task, Instant now) {
     boolean healthy = isHealthy(task, now);
     return switch (task.state()) {
@@ -49,7 +49,6 @@ public final class RestartDelay {
     return ran.compareTo(healthy) >= 0;
   }
 
-  /** Whether the restart needs no delay. */
   public static boolean isNone(RestartPolicy policy, int failures) {
     return policy.delay().isZero() && failures <= 1;
   }
@@ -89,7 +88,7 @@ public final class RestartDelay {
         : createdAt;
   }
 
-  /** Returns when the slot of an ended task may be retried. */
+  /** Returns when the restart backoff after an ended task expires. */
   public static Instant againAt(Task ended, Instant now) {
     RestartPolicy policy = ended.template().policy().restart();
     return ended.endedAt().plus(wait(policy, failuresAfter(ended, now), ended.id()));

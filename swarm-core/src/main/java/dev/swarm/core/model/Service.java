@@ -109,8 +109,8 @@ public record Service(
   }
 
   /**
-   * Returns a copy that reuses {@code old} if it is equivalent to the current template. Tasks then
-   * still share one template after an unrelated change, such as scaling.
+   * Returns a copy that uses the task template {@code old} if it equals the current one, so that
+   * old and new tasks share one object.
    */
   public Service keepingTemplate(TaskTemplate old) {
     boolean same =

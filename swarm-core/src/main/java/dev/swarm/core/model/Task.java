@@ -75,7 +75,7 @@ public record Task(
     return !isRunnable() && (state().isTerminal() || state().isBefore(TaskState.ASSIGNED));
   }
 
-  /** Whether the task is held in desired state READY, waiting to start or to be scheduled. */
+  /** Whether the task has desired state READY and has not ended, so it is waiting to start. */
   public boolean isHeld() {
     return desired == TaskState.READY && !state().isTerminal();
   }
@@ -95,7 +95,9 @@ public record Task(
     return !networks.isEmpty() && !state().isTerminal() && !isDead();
   }
 
-  /** Whether the task is runnable and owns addresses, so that its node needs its networks. */
+  /**
+   * Whether the task should run and has IP addresses, so its node must set up the task's networks.
+   */
   public boolean bindsNetworks() {
     return isRunnable() && holdsAddresses();
   }

@@ -39,9 +39,7 @@ public enum TaskState {
     return compareTo(RUNNING) > 0;
   }
 
-  /**
-   * For a desired state: whether the task should run, now or soon, indefinitely or to completion.
-   */
+  /** Whether a task with this desired state should run, now or soon. */
   public boolean isRunnable() {
     return compareTo(COMPLETE) <= 0;
   }
@@ -55,9 +53,8 @@ public enum TaskState {
   }
 
   /**
-   * Whether a node may report this state for a task in state {@code known}. The first terminal
-   * state is final: a node that lost its disk reports unknown tasks as shut down, even if they
-   * completed.
+   * Whether a node may report this state for a task in state {@code known}. A state never moves
+   * backwards, and the first terminal state is final.
    */
   public boolean mayBeSaidAfter(TaskState known) {
     return known.isTerminal() ? this == known : !isBefore(known);

@@ -31,8 +31,8 @@ public record TaskStatus(TaskState state, Instant at, String message, String err
   }
 
   /**
-   * Returns the status after the report {@code said}. This is the only place that keeps a status
-   * from moving backwards; see {@link TaskState#mayBeSaidAfter}.
+   * Returns the status after applying the report {@code said}, never moving the state backwards;
+   * see {@link TaskState#mayBeSaidAfter}.
    */
   public TaskStatus after(TaskStatus said) {
     return said.state.mayBeSaidAfter(state) ? said : this;

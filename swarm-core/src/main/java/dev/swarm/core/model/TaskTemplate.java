@@ -53,8 +53,8 @@ public record TaskTemplate(
   }
 
   /**
-   * Whether a task of {@code other} would run exactly like one of this, so that none needs
-   * replacing. Placement and registry credentials do not affect a running task and are ignored.
+   * Whether both templates run identical tasks, so that no task needs replacing. Ignores placement
+   * and registry credentials.
    */
   public boolean runsLike(TaskTemplate other) {
     return this == other
@@ -69,14 +69,17 @@ public record TaskTemplate(
     return runsLike(task.template()) && !hasNewCredentialsFor(task);
   }
 
-  /** Whether {@code task} has not pulled its image and has other credentials than this template. */
+  /**
+   * Whether {@code task} still needs its image and this template has different registry
+   * credentials.
+   */
   public boolean hasNewCredentialsFor(Task task) {
     return lacksImage(task) && !registryAuth().equals(task.template().registryAuth());
   }
 
   /**
-   * Whether {@code task} has not begun to pull its image, or was rejected. A pull in progress does
-   * not count: the task may become ready while its replacement is being created.
+   * Whether {@code task} has no image because it is not yet assigned or was rejected. A task that
+   * may be pulling could become ready while it is being replaced, so it does not count.
    */
   public static boolean lacksImage(Task task) {
     return task.state().isBefore(TaskState.ASSIGNED) || task.state() == TaskState.REJECTED;

@@ -50,7 +50,7 @@ public record HostPort(String host, int port) {
    * address, each with an optional {@code tcp://} prefix.
    *
    * @param otherwise the default port
-   * @throws IllegalArgumentException with a message that is worded to follow the invalid text
+   * @throws IllegalArgumentException with a message fragment such as "is longer than ..."
    */
   public static HostPort parse(String text, int otherwise) {
     String bare = text.strip();

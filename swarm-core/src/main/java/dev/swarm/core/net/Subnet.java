@@ -74,12 +74,10 @@ public record Subnet(String text, BigInteger address, int bits, int width) {
     return lowest ? text : text(first()) + "/" + bits;
   }
 
-  /** Returns the lowest address as a number. */
   public BigInteger first() {
     return address.shiftLeft(width - bits);
   }
 
-  /** Returns the highest address as a number. */
   public BigInteger last() {
     return address.add(BigInteger.ONE).shiftLeft(width - bits).subtract(BigInteger.ONE);
   }

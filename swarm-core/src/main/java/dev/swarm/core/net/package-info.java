@@ -1,4 +1,4 @@
-/** Addresses as values: a host with its port, a block of IP addresses. Nothing is resolved here. */
+/** Value types for host:port addresses and IP subnets. */
 @NullMarked
 package dev.swarm.core.net;
 

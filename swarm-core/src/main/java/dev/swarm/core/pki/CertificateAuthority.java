@@ -94,7 +94,6 @@ public final class CertificateAuthority {
     return new CertificateAuthority(root, key, List.of());
   }
 
-  /** Returns the root CA certificate that the cluster's nodes trust. */
   public RootCertificate root() {
     return root;
   }
@@ -176,9 +175,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Returns the certificate's own key identifier if it has one, as an external CA may have chosen
-   * it freely. Issuer and serial are never used, since they differ between a root CA and its
-   * cross-signed certificate.
+   * Returns the certificate's subject key identifier, or derives one from its public key. An
+   * external CA may have chosen any identifier.
    */
   private static SubjectKeyIdentifier keyIdentifier(X509Certificate certificate)
       throws IOException, GeneralSecurityException {
@@ -231,7 +229,7 @@ public final class CertificateAuthority {
     builder.addExtension(Extension.subjectAlternativeName, false, names(subject));
   }
 
-  /** Returns a leaf's DNS names. Only managers get the CA's name. */
+  /** Returns a node certificate's DNS names: role, node ID and, for managers, the CA's name. */
   private static GeneralNames names(PeerIdentity subject) {
     List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.dNSName, PeerIdentity.roleName(subject.role())));

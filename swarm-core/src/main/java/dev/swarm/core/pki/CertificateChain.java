@@ -19,11 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/**
- * A leaf certificate and the intermediates after it, each signed by the next; at least the leaf.
- */
+/** A non-empty X.509 chain: a leaf certificate followed by its intermediates. */
 record CertificateChain(List<X509Certificate> certificates) {
-  /** The largest chain accepted from a peer; a rotation in progress makes two. */
+  /** The most certificates accepted in a peer's chain; a root CA rotation needs two. */
   static final int LENGTH_MAX = 8;
 
   /** The largest chain accepted in PEM, in bytes. */

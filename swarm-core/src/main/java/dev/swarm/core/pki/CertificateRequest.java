@@ -35,7 +35,7 @@ public final class CertificateRequest {
     this.publicKey = publicKey;
   }
 
-  /** A request with an empty subject and no attributes, signed by {@code keys}. */
+  /** Creates a CSR with an empty subject, signed by {@code keys}. */
   public static CertificateRequest create(KeyPair keys, SecureRandom random) {
     try {
       var signer =

@@ -24,7 +24,7 @@ public final class IdentityHolder {
     return current;
   }
 
-  /** From now on new connections use {@code next}. */
+  /** Sets the certificate and key for new connections. */
   public void replace(NodeIdentity next) {
     current = next;
   }

@@ -33,7 +33,7 @@ public record JoinToken(String rootDigest, String secret) {
     }
   }
 
-  /** A token with a new secret for the cluster that trusts {@code root}. */
+  /** Generates a token with a random secret and the digest of {@code root}. */
   public static JoinToken generate(RootCertificate root, SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
@@ -41,9 +41,9 @@ public record JoinToken(String rootDigest, String secret) {
   }
 
   /**
-   * Reads a token as a user typed it; blanks around it are ignored.
+   * Parses a token, ignoring surrounding white space.
    *
-   * @throws CredentialException saying which part is wrong, without repeating the secret
+   * @throws CredentialException naming the invalid part, without the secret
    */
   public static JoinToken parse(String text) throws CredentialException {
     // "$(cat token.txt)" includes the file's byte order mark.
@@ -92,7 +92,7 @@ public record JoinToken(String rootDigest, String secret) {
     }
   }
 
-  /** The text to show to a user or to send to a manager. */
+  /** Returns the full token text, including the secret. */
   public String format() {
     return PREFIX + "-1-" + rootDigest + "-" + secret;
   }

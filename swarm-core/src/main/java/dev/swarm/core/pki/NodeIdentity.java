@@ -76,7 +76,7 @@ public final class NodeIdentity {
     return chain.certificates();
   }
 
-  /** {@link #chain} in PEM, as it is kept on disk. */
+  /** Returns the certificate chain in PEM. */
   public byte[] chainPem() {
     return chain.pem();
   }
@@ -85,7 +85,7 @@ public final class NodeIdentity {
     return key;
   }
 
-  /** Cluster, role and node id, as others read them from the certificate. */
+  /** Returns the cluster ID, role and node ID in the certificate. */
   public PeerIdentity self() {
     return self;
   }
@@ -124,12 +124,12 @@ public final class NodeIdentity {
     chain.requireValid(root, now);
   }
 
-  /** The DER of the name that signed the leaf: {@code NodeTLSInfo.cert_issuer_subject}. */
+  /** Returns the DER-encoded subject of the node certificate's issuer. */
   public byte[] issuerSubject() {
     return chain.leaf().getIssuerX500Principal().getEncoded();
   }
 
-  /** The DER of the key that signed the leaf: {@code NodeTLSInfo.cert_issuer_public_key}. */
+  /** Returns the DER-encoded public key of the node certificate's issuer. */
   public byte[] issuerPublicKey() {
     X509Certificate issuer = chain().size() > 1 ? chain().get(1) : issuingRoot;
     return issuer.getPublicKey().getEncoded();

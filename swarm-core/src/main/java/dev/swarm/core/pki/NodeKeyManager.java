@@ -70,9 +70,7 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
     return alias.equals(ALIAS) ? identity.key() : null;
   }
 
-  /**
-   * Also accepts TLS 1.2 key types such as EC_EC and EC_RSA, which append the signature algorithm.
-   */
+  /** Whether the node's key has this type. TLS 1.2 may add a suffix, as in EC_RSA. */
   private boolean fits(String keyType) {
     String algorithm = identity.key().getAlgorithm();
     return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");

@@ -16,7 +16,7 @@ public record PeerCertificate(PeerIdentity holder, String serial) {
   /**
    * Reads the leaf of the chain that a TLS peer presented.
    *
-   * @throws CredentialException if cluster, role or node is missing, doubled or unknown
+   * @throws CredentialException if the subject lacks a single valid cluster, role or node
    */
   public static PeerCertificate ofChain(List<X509Certificate> chain) throws CredentialException {
     return new PeerCertificate(PeerIdentity.ofChain(chain), serial(chain.getFirst()));

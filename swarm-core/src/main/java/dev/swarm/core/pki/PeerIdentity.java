@@ -21,15 +21,13 @@ import org.bouncycastle.asn1.x500.style.IETFUtils;
  */
 @PublicApi
 public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
-  /**
-   * The OU of a manager's certificate, and the name clients verify on every call with mutual TLS.
-   */
+  /** The OU of a manager's certificate, and the TLS server name that clients verify. */
   public static final String MANAGER_NAME = "swarm-manager";
 
   /** The OU of a worker's certificate. */
   public static final String WORKER_NAME = "swarm-worker";
 
-  /** The common name of the root, and the name a joining node verifies a manager by. */
+  /** The root CA's common name, and the TLS server name that a joining node verifies. */
   public static final String CA_NAME = "swarm-ca";
 
   private static final int PART_LENGTH_MAX = 128;
@@ -43,7 +41,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
   /**
    * Reads the subject of a leaf certificate.
    *
-   * @throws CredentialException if cluster, role or node is missing, doubled or unknown
+   * @throws CredentialException if it lacks a single valid cluster, role or node
    */
   public static PeerIdentity of(X509Certificate leaf) throws CredentialException {
     X500Name subject = subject(leaf);
@@ -56,7 +54,7 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
         part(subject, BCStyle.O, "a cluster"), role, part(subject, BCStyle.CN, "a node"));
   }
 
-  /** As {@link #of}, for the chain a TLS peer presented. */
+  /** Reads the identity from the leaf of a TLS peer's chain. */
   public static PeerIdentity ofChain(List<X509Certificate> chain) throws CredentialException {
     if (chain.isEmpty()) {
       throw new CredentialException("the peer presented no certificate");

@@ -43,9 +43,7 @@ public final class PrivateKeys {
   /** The largest key file accepted, in bytes: an 8192-bit RSA key needs half of it. */
   public static final int BYTES_MAX = 16 * 1024;
 
-  /**
-   * Passphrases are 256 random bits, so more rounds add no security; PBKDF2 just requires a count.
-   */
+  /** The PBKDF2 iteration count. It can be low, as passphrases are 256 random bits. */
   private static final int PASSPHRASE_ROUNDS = 10_000;
 
   /**
@@ -94,7 +92,7 @@ public final class PrivateKeys {
     }
   }
 
-  /** Whether {@code pem} is one key that {@link #decode(byte[], String)} needs a passphrase for. */
+  /** Whether {@code pem} is a passphrase-encrypted private key. */
   public static boolean isEncrypted(byte[] pem) throws CredentialException {
     return Pem.parse(pem, BYTES_MAX, "the private key").stream()
         .anyMatch(block -> block.type().equals(Pem.ENCRYPTED_KEY));
@@ -154,7 +152,7 @@ public final class PrivateKeys {
     }
   }
 
-  /** Whether both are halves of one EC or RSA pair. */
+  /** Whether the keys form an EC or RSA key pair. */
   static boolean match(PublicKey publicKey, PrivateKey privateKey) {
     if (publicKey instanceof ECPublicKey && privateKey instanceof ECPrivateKey) {
       return signsFor(privateKey, publicKey);

@@ -69,7 +69,7 @@ public final class RootCertificate {
     return digest;
   }
 
-  /** The first root's public key, DER. */
+  /** Returns the first root CA's DER-encoded public key. */
   public byte[] publicKey() {
     return certificates.getFirst().getPublicKey().getEncoded();
   }

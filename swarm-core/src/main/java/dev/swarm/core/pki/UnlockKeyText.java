@@ -7,7 +7,6 @@ import java.util.Base64;
  * base 64.
  */
 public final class UnlockKeyText {
-  /** Length of the key itself. */
   public static final int KEY_BYTES = 32;
 
   private static final String PREFIX = "SWMKEY-1-";

@@ -7,8 +7,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts any server, for downloads that are verified by their digest afterwards. It extends the
- * extended trust manager because the JDK adds its own host name check to a plain one.
+ * A TLS trust manager that accepts any server, for downloads that are verified by digest
+ * afterwards. The JDK would add a host name check to a plain X509TrustManager.
  */
 final class UnverifiedTrustManager extends X509ExtendedTrustManager {
   @Override

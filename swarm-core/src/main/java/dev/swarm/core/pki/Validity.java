@@ -14,7 +14,7 @@ import java.time.Duration;
 public record Validity(Duration lifetime, Duration backdate) {
   private static final Duration BACKDATE = Duration.ofHours(1);
 
-  /** 90 days, as in Docker. */
+  /** The default validity: 90 days, as in Docker. */
   public static final Validity DEFAULT = of(Duration.ofDays(90));
 
   public Validity {

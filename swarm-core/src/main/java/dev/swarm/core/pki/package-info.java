@@ -1,7 +1,4 @@
-/**
- * Certificates, signing requests, join tokens and a node's identity, as values: no files, sockets
- * or clock of their own.
- */
+/** Certificates, CSRs, join tokens and node identities. Performs no I/O. */
 @NullMarked
 package dev.swarm.core.pki;
 

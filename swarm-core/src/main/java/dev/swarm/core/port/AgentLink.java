@@ -90,7 +90,7 @@ public interface AgentLink extends AutoCloseable {
   Cancellable listenSubscriptions(
       ListenSubscriptionsRequest request, StreamReceiver<SubscriptionMessage> receiver);
 
-  /** Starts one log publication. */
+  /** Opens a stream that sends task logs to the manager. */
   LogPublication publishLogs();
 
   /** Drops the connection; streams are closed, pending calls fail. */
@@ -102,7 +102,7 @@ public interface AgentLink extends AutoCloseable {
     /** Whether the transport would take a message without buffering it. */
     boolean ready();
 
-    /** Sends; after the manager ended the call this does nothing. */
+    /** Sends a log message, unless the manager has ended the call. */
     void send(PublishLogsMessage message);
 
     /** Whether the manager ended the call, for instance because the subscription is gone. */

@@ -12,7 +12,7 @@ import java.util.Arrays;
 public interface IdSource {
   String next();
 
-  /** Returns unguessable bytes. By default they are hashed from two IDs, and are only as random. */
+  /** Returns random bytes for a secret. The default implementation hashes two new IDs. */
   default byte[] secret(int bytes) {
     try {
       byte[] drawn = (next() + next()).getBytes(StandardCharsets.UTF_8);

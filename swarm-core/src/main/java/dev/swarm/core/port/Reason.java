@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Formats an exception as a message for users, without Java class names. */
 public final class Reason {
   /**
-   * Matches the class name that a wrapper prepends. Unbounded repetition would overflow the stack.
+   * Matches an exception class name in a message. The repetition limit prevents a stack overflow.
    */
   private static final Pattern CLASS =
       Pattern.compile("(?:[a-z_]\\w*\\.){1,32}[A-Z][\\w$]*(?:Exception|Error|Throwable)(?:: |$)");

@@ -55,8 +55,8 @@ public interface ReplicatedLog extends AutoCloseable {
   CompletionStage<Void> removePeer(String peerId);
 
   /**
-   * Transfers leadership, if this replica leads, to {@code peerId}, or to any suitable member if it
-   * is empty.
+   * Transfers leadership to {@code peerId}; an empty ID selects any suitable member. Applies only
+   * if this replica leads.
    */
   CompletionStage<Void> transferLeadership(String peerId);
 

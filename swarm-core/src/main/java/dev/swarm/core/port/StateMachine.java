@@ -41,16 +41,14 @@ public interface StateMachine {
   record SnapshotRule(long entries, int older) {}
 
   /**
-   * Reports a change of the known leader or of the voters. There is no leader while this replica is
-   * a candidate. Called after all entries of earlier terms are applied and before any entry of a
-   * new leader, so a deposed leader is notified before it applies its successor's entries.
+   * Reports a change of the known Raft leader or of the voters. A candidate knows no leader. Called
+   * after all entries of earlier terms are applied, and before any entry of the new leader.
    */
   void leadership(ReplicatedLog.Leadership leadership);
 
   /**
-   * Reports that all entries committed before this replica started are applied. The state may have
-   * been stale until now, and only lags from now on. Called at most once; a leader is up to date
-   * anyway.
+   * Reports that this replica has applied all entries committed before it started. Called at most
+   * once; a leader is up to date even without this call.
    */
   default void current() {}
 

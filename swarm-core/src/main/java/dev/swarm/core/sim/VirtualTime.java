@@ -18,7 +18,7 @@ public final class VirtualTime implements Clock, EventLoop {
   private static final Instant ORIGIN = Instant.parse("2026-01-01T00:00:00Z");
   private static final long NEVER = Long.MAX_VALUE / 2;
 
-  /** More events than this in one call mean that the simulation does not settle. */
+  /** The most events that one call runs before it fails as an endless loop. */
   private static final int EVENTS_MAX = 1_000_000;
 
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
@@ -70,7 +70,7 @@ public final class VirtualTime implements Clock, EventLoop {
     return nowNanos;
   }
 
-  /** Milliseconds since the beginning. */
+  /** Returns the elapsed virtual milliseconds. */
   public long millis() {
     return TimeUnit.NANOSECONDS.toMillis(nowNanos);
   }
@@ -103,7 +103,10 @@ public final class VirtualTime implements Clock, EventLoop {
     return event;
   }
 
-  /** Runs the next event if it is due by {@code untilNanos}; otherwise moves time there. */
+  /**
+   * Runs the next event if it is due by {@code untilNanos}. Otherwise advances the clock to that
+   * time and returns false.
+   */
   public boolean step(long untilNanos) {
     Event next = queue.peek();
     if (next == null || next.atNanos > untilNanos) {
@@ -128,7 +131,7 @@ public final class VirtualTime implements Clock, EventLoop {
     }
   }
 
-  /** {@link #pass} in milliseconds. */
+  /** Advances time and runs the events that become due. */
   public void passMillis(long millis) {
     pass(Duration.ofMillis(millis));
   }

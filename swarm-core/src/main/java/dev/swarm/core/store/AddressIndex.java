@@ -78,7 +78,7 @@ final class AddressIndex {
     }
   }
 
-  /** Clears the removal record of an earlier network with the same ID. */
+  /** Clears the "removed" mark if a removed network had the same ID. */
   void networkCreated(String network) {
     Addresses found = byNetwork.get(network);
     if (found != null && found.removed().isPresent()) {
@@ -96,7 +96,7 @@ final class AddressIndex {
     }
   }
 
-  /** Restores the allocation cursor from a Raft snapshot. */
+  /** Restores a network's last allocated address from a Raft snapshot. */
   void restore(String network, String last) {
     Addresses found = byNetwork.get(network);
     byNetwork.put(network, (found == null ? Addresses.NONE : found).withLast(last));

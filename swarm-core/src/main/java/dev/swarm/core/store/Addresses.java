@@ -31,7 +31,7 @@ public record Addresses(
     return slash < 0 ? address : address.substring(0, slash);
   }
 
-  /** Returns a copy with {@code address}, which has no prefix length, allocated once more. */
+  /** Returns a copy with the reference count of {@code address} (no prefix length) incremented. */
   public Addresses plus(String address) {
     return new Addresses(count(taken, address, 1), address, holders, present, removed);
   }

@@ -24,7 +24,8 @@ public record NodeTasks(
   private static final int FAILURES_MAX = 16;
 
   /**
-   * Five failures of one service version within five minutes make a node the last choice for it.
+   * The number of a service version's failures in five minutes at which the scheduler avoids a
+   * node.
    */
   private static final int FAILURES_TOLERATED_MAX = 5;
 
@@ -43,7 +44,7 @@ public record NodeTasks(
     return List.copyOf(grown.subList(from, grown.size()));
   }
 
-  /** Whether tasks of that service version keep failing here. */
+  /** Whether that service version failed on this node five times in the last five minutes. */
   public boolean isFailing(ServiceId service, long specVersion, Instant now) {
     if (failures.size() < FAILURES_TOLERATED_MAX) {
       return false;

@@ -37,7 +37,7 @@ final class NodeTasksBuilder {
     node = base.node();
   }
 
-  /** Sets the node's latest version; null if the node was removed. */
+  /** Sets the node object; null if the node was removed. */
   void put(@Nullable Node newest) {
     node = newest;
     forgetGone();

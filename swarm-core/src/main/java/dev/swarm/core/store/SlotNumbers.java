@@ -7,10 +7,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Slot numbers that a service has in use, so that free ones are found without asking every slot.
+ * Tracks the replica slot numbers that a service uses, to find free numbers quickly.
  *
- * @param last the highest number taken; 0 for none
- * @param gaps the numbers below it that are free
+ * @param last the highest number in use; 0 for none
+ * @param gaps the free numbers below {@code last}
  */
 @PublicApi
 public record SlotNumbers(int last, Table<Slot, Slot> gaps) {

@@ -15,7 +15,7 @@ import java.util.List;
  */
 @PublicApi
 public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restartVersion) {
-  /** A limit of more attempts than this per window is effectively unlimited. */
+  /** The most restart times kept per slot. A higher restart limit is never reached. */
   public static final int RESTARTS_MAX = 1000;
 
   static final SlotTasks EMPTY = new SlotTasks(List.of(), List.of(), 0);
@@ -43,7 +43,7 @@ public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restart
     return new SlotTasks(tasks, List.copyOf(kept.subList(from, kept.size())), specVersion);
   }
 
-  /** Restarts that count for a task of that spec version. */
+  /** Returns the restart times recorded under {@code specVersion}. */
   public List<Instant> restartsOf(long specVersion) {
     return specVersion == restartVersion ? restarts : List.of();
   }

@@ -89,7 +89,7 @@ public record Snapshot(
           Rotation.START,
           Instant.MIN);
 
-  /** A snapshot without replicas on Down nodes and without volume nodes. */
+  /** Creates a snapshot with empty {@code onDownNodes} and {@code volumeNodes}. */
   public Snapshot(
       long index,
       Instant at,
@@ -146,7 +146,7 @@ public record Snapshot(
     return new SnapshotEditor(this, index, at).apply(changes);
   }
 
-  /** See {@link Cluster#holdsStill}. */
+  /** Whether orchestration is paused after a restore from backup. */
   public boolean holdsStill() {
     return cluster.filter(Cluster::holdsStill).isPresent();
   }

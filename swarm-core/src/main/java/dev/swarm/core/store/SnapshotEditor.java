@@ -205,8 +205,8 @@ final class SnapshotEditor {
   }
 
   /**
-   * A task that starts running moves the record to its node. Any other change only fills a missing
-   * record, such as that of a task that started before the feature level was raised.
+   * Records which node holds the slot's local volume. Only a task that starts running overwrites an
+   * existing record.
    */
   private void recordVolumeNode(Task before, Task after) {
     int level = cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
@@ -253,7 +253,10 @@ final class SnapshotEditor {
     changedNodes.add(changed(old, made));
   }
 
-  /** Extends the stored certificate history, because the caller's copy of the node may be stale. */
+  /**
+   * Returns the node's updated certificate history. It builds on {@code old}, because {@code put}
+   * may be stale.
+   */
   private IssuedCertificates issued(@Nullable Node old, Node put) {
     IssuedCertificates before = old == null ? put.issued() : old.issued();
     boolean same =

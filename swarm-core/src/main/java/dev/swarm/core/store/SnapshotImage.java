@@ -37,7 +37,7 @@ public record SnapshotImage(
     Rotation rotation,
     List<VolumeNode> volumeNodes) {
 
-  /** An image without volume nodes. */
+  /** Creates an image with no volume locations. */
   public SnapshotImage(
       long index,
       Instant at,
@@ -76,7 +76,7 @@ public record SnapshotImage(
   /** The node that last held a slot's node-local volume. */
   public record VolumeNode(ServiceId service, Slot slot, NodeId node) {}
 
-  /** The order of a slot's tasks, and its restarts. */
+  /** The tasks of one replica slot, oldest first, and its restart times. */
   public record SlotHistory(ServiceId service, Slot slot, SlotTasks tasks) {}
 
   /** The recent task failures on one node. */

@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the tasks of a slot that were marked for shutdown and may still run. No other task of the
- * slot may start on their nodes. The scheduler enforces this for a task that would start as soon as
- * it is assigned, and the orchestrator for a task that is held in state READY.
+ * Finds the tasks of a replica slot that were marked for shutdown but may still run. The scheduler
+ * and the orchestrator use it to keep a replacement from starting on the same node.
  */
 public final class StoppingTasks {
-  /** Docker Engine reports a failed stop as the final state FAILED, with this in the error. */
+  /** The text in a FAILED task's error by which Docker Engine reports a failed stop. */
   private static final String STOP_FAILED = "cannot stop container";
 
   private StoppingTasks() {}
 
-  /** The tasks of {@code next}'s slot that may still run although they were told to stop. */
+  /** Returns the tasks in {@code next}'s slot that are marked for shutdown but may still run. */
   public static List<Task> before(Snapshot snapshot, Task next) {
     if (snapshot.slot(next.serviceId(), next.slot()).tasks().equals(List.of(next.id()))) {
       return List.of();
@@ -33,8 +32,8 @@ public final class StoppingTasks {
   }
 
   /**
-   * Whether the engine gave up stopping {@code task}. The engine never reports on such a task
-   * again, so a later update of the service counts as confirmation that the container is gone.
+   * Whether the engine failed to stop {@code task}, so its container may still run. The engine
+   * never reports again, so false once {@code next} has a spec newer than the failure.
    */
   public static boolean failedToStop(Task task, Task next) {
     return !task.isRunnable()
@@ -43,7 +42,7 @@ public final class StoppingTasks {
         && next.template().specVersion() <= task.meta().version();
   }
 
-  /** Tells users why a task waits for {@code stopping}. */
+  /** Returns the status message of a task that waits for {@code stopping}. */
   public static String explain(Snapshot snapshot, Task stopping) {
     String node = snapshot.nodeName(stopping.node());
     return stopping.state().isTerminal()

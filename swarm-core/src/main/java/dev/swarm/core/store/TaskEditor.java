@@ -35,11 +35,6 @@ final class TaskEditor {
   // Interns equal attempts within one Raft entry, to save memory.
   private final Map<Attempt, Attempt> attempts = new HashMap<>();
 
-  /**
-   * Creates an editor for one Raft entry.
-   *
-   * @param touch stamps metadata with the entry's version and time
-   */
   TaskEditor(
       Instant at,
       UnaryOperator<Meta> touch,

@@ -35,10 +35,8 @@ final class TaskIndex {
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
-   * Opens the indexes of {@code base} for editing.
-   *
-   * @param services a live view that reflects changes made during the edit
-   * @param down likewise
+   * Opens the indexes of {@code base} for editing. The {@code services} and {@code down} builders
+   * reflect changes made during the edit.
    */
   TaskIndex(
       Snapshot base,
@@ -61,7 +59,6 @@ final class TaskIndex {
     return tasks.get(id);
   }
 
-  /** Returns the task changes so far, in order. */
   List<Changed<Task>> changed() {
     return changed;
   }

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held the node-local volume of a replica slot. From feature level 6 on,
- * {@link Snapshot#volumeNodes} records it until the service is removed. For a slot without a
- * record, the task history is the source.
+ * Finds the node that last held a replica's local volume. Uses {@link Snapshot#volumeNodes}, or the
+ * slot's task history if that table has no entry.
  */
 public final class VolumeNodes {
   private VolumeNodes() {}
@@ -23,7 +22,10 @@ public final class VolumeNodes {
         .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
   }
 
-  /** The task that must stay in the slot's history because no record names the volume's node. */
+  /**
+   * Returns the last task that held the slot's volume, unless the volume's node is recorded. That
+   * task must not be pruned.
+   */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()

@@ -29,7 +29,7 @@ interface Expression {
     }
   }
 
-  /** {@code $name}; {@code $} itself has an empty name. */
+  /** A variable, {@code $name}. The name is empty for {@code $}. */
   record Variable(String name, int offset) implements Expression {
     @Override
     public Object value(TemplateEvaluator templateEvaluator, Object dot) {
@@ -45,7 +45,7 @@ interface Expression {
     }
   }
 
-  /** A function by name with its arguments; a pipe's value comes last. */
+  /** A function call. A piped value is the last argument. */
   record Call(String function, List<Expression> arguments, int offset) implements Expression {
     @Override
     public Object value(TemplateEvaluator templateEvaluator, Object dot) {
@@ -72,9 +72,7 @@ interface Expression {
     }
   }
 
-  /**
-   * @param declares true to declare a variable ({@code :=}), false to assign to one ({@code =})
-   */
+  /** A variable declaration ({@code :=}) or assignment ({@code =}). */
   record Assign(String variable, Expression value, boolean declares) implements Part {
     @Override
     public void write(TemplateEvaluator templateEvaluator, Object dot) {

@@ -12,9 +12,9 @@ final class Lexer {
     END,
     /** A word: a keyword, function or constant. */
     WORD,
-    /** {@code .Name}, or a lone dot with empty text. */
+    /** A field access such as {@code .Name}, or a lone dot. */
     FIELD,
-    /** {@code $name}, without the dollar. */
+    /** A variable such as {@code $name}; the text omits the dollar sign. */
     VARIABLE,
     STRING,
     NUMBER,
@@ -22,10 +22,7 @@ final class Lexer {
     SIGN
   }
 
-  /**
-   * @param offset the zero-based start position
-   * @param spaced whether white space precedes the token
-   */
+  /** A token with its zero-based offset; {@code spaced} means that white space precedes it. */
   record Token(Kind kind, String text, int offset, boolean spaced) {
     boolean is(Kind kind, String text) {
       return this.kind == kind && this.text.equals(text);
@@ -83,7 +80,7 @@ final class Lexer {
     return offset;
   }
 
-  /** Skips a comment and returns whether the following text must be trimmed. */
+  /** Skips a comment and returns whether it ends with a trim marker. */
   private boolean comment(int open) {
     int end = source.indexOf("*/", skipSpace(at) + 2);
     if (end < 0) {
@@ -98,7 +95,7 @@ final class Lexer {
     return trim;
   }
 
-  /** Reads an action and returns whether the following text must be trimmed. */
+  /** Tokenizes an action and returns whether it ends with a trim marker. */
   private boolean action(int open) {
     while (true) {
       int next = skipSpace(at);

@@ -10,7 +10,6 @@ import java.util.Optional;
 
 /** A recursive descent parser for Go templates. */
 final class Parser {
-  /** How deep blocks and parentheses may nest. */
   private static final int DEPTH_MAX = 100;
 
   private final String source;

@@ -22,9 +22,7 @@ public final class TaskContext {
     this.values = values;
   }
 
-  /**
-   * @param hostname of the node that runs the task
-   */
+  /** Returns the template data for a task on the node with this hostname. */
   public static TaskContext of(Task task, String hostname, Platform platform) {
     return new TaskContext(
         Map.of(
@@ -56,8 +54,8 @@ public final class TaskContext {
   }
 
   /**
-   * Returns the task's own name, or else {@code service.slot.id}, with the node ID if it has no
-   * slot.
+   * Returns the task's name, by default {@code service.slot.id}. A global task uses its node ID as
+   * the slot.
    */
   public static String nameOf(Task task) {
     String own = task.getAnnotations().getName();
@@ -66,7 +64,7 @@ public final class TaskContext {
         : own;
   }
 
-  /** The name of a service's task, from the number of its slot or the id of its node. */
+  /** Returns the task name {@code service.slot.task}. */
   public static String nameOf(String service, String slot, String task) {
     return service + "." + slot + "." + task;
   }
@@ -96,7 +94,7 @@ public final class TaskContext {
   }
 
   /**
-   * The host name that {@code template} gives the task.
+   * Renders a container hostname template.
    *
    * @throws TemplateError if it cannot be rendered
    */
@@ -104,7 +102,6 @@ public final class TaskContext {
     return expand(template, "hostname");
   }
 
-  /** Whether anything in {@code spec} is a template. */
   public static boolean isTemplated(ContainerSpec spec) {
     return spec.getHostname().contains("{{")
         || spec.getEnvList().stream().anyMatch(entry -> entry.contains("{{"))
@@ -173,7 +170,7 @@ public final class TaskContext {
     return next.build();
   }
 
-  /** In specs, unlike in output formats, the separator comes first: {@code join "-" "a" "b"}. */
+  /** Implements the template function {@code join "-" "a" "b"}, whose separator comes first. */
   private static String join(List<Object> arguments) {
     if (arguments.isEmpty() || !arguments.stream().allMatch(String.class::isInstance)) {
       throw new IllegalArgumentException("expected a separator followed by strings");
@@ -182,9 +179,7 @@ public final class TaskContext {
     return String.join(strings.getFirst(), strings.subList(1, strings.size()));
   }
 
-  /**
-   * Returns {@code functions} plus the {@code join} used in specs, for secret and config templates.
-   */
+  /** Returns {@code functions} plus {@code join}, for secret and config templates. */
   public static Map<String, Template.Function> withJoin(Map<String, Template.Function> functions) {
     Map<String, Template.Function> all = new HashMap<>(functions);
     all.putAll(JOIN);

@@ -10,7 +10,8 @@ public final class Template {
   @FunctionalInterface
   public interface Function {
     /**
-     * @param arguments values of the types listed in the package documentation
+     * Applies the function to template values.
+     *
      * @throws IllegalArgumentException if the arguments are invalid
      */
     Object call(List<Object> arguments);
@@ -20,8 +21,9 @@ public final class Template {
   @FunctionalInterface
   public interface Absent {
     /**
-     * @param inMap true if the field was looked up in a map, false if in a value without fields
-     * @return a substitute value, or null to report an error
+     * Returns a substitute for the missing field, or null to report an error.
+     *
+     * @param inMap whether the field was looked up in a map
      */
     @org.jspecify.annotations.Nullable
     Object value(String name, boolean inMap);
@@ -41,7 +43,9 @@ public final class Template {
   }
 
   /**
-   * @param more functions by name, which add to or replace the built-ins
+   * Parses a Go template.
+   *
+   * @param more functions that add to or replace the built-ins
    * @throws TemplateError with the position and cause
    */
   public static Template parse(String source, Map<String, Function> more) {
@@ -50,7 +54,7 @@ public final class Template {
   }
 
   /**
-   * Renders {@code data}, which must have a type listed in the package documentation.
+   * Renders the template with {@code data}.
    *
    * @throws TemplateError if a field is missing or a function fails
    */

@@ -15,9 +15,7 @@ public final class TemplateError extends IllegalArgumentException {
     return error;
   }
 
-  /**
-   * @param offset the zero-based character position of the error in {@code source}
-   */
+  /** Creates an error at the zero-based {@code offset} in {@code source}. */
   static TemplateError at(String source, int offset, String why) {
     int line = 1;
     int lineStart = 0;

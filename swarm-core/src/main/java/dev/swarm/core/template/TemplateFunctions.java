@@ -158,7 +158,7 @@ final class TemplateFunctions {
         : List.of(text.split(Pattern.quote(separator), -1));
   }
 
-  /** As Go's Print: a space between two values when neither is a string. */
+  /** Concatenates values like Go's Print, with a space between two non-strings. */
   private static String print(List<Object> values) {
     StringBuilder out = new StringBuilder();
     for (int i = 0; i < values.size(); i++) {

@@ -49,10 +49,6 @@ public final class Printable {
     return c < DELETE || (c > LAST_CONTROL && !isSeparatorOrBidiControl(c));
   }
 
-  /**
-   * Returns whether {@code c} is a line or paragraph separator or a bidirectional control
-   * character.
-   */
   private static boolean isSeparatorOrBidiControl(char c) {
     return c == '\u200e'
         || c == '\u200f'

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Embeds warnings in the message of a task status, as in {@code started; warning: …}. Every manager
- * stores that field, and unlike the status's error it does not make clients report a failure.
+ * Embeds warnings in a task's status message, as in {@code started; warning: …}. The error field is
+ * avoided because clients would report a failure.
  */
 public final class StatusWarnings {
   private static final String SEPARATOR = "; warning: ";
@@ -17,7 +17,10 @@ public final class StatusWarnings {
     return Stream.of(message.split(SEPARATOR, -1)).skip(1).toList();
   }
 
-  /** Returns {@code message} with the warnings of {@code previous} and {@code added}, once each. */
+  /**
+   * Returns {@code message} followed by the distinct warnings from the {@code previous} message and
+   * {@code added}.
+   */
   public static String message(String message, String previous, List<String> added) {
     StringBuilder text = new StringBuilder(message.split(SEPARATOR, 2)[0]);
     Stream.concat(in(previous).stream(), added.stream())

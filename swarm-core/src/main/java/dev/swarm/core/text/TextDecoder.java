@@ -24,8 +24,10 @@ public final class TextDecoder {
   private TextDecoder() {}
 
   /**
-   * @param name what errors call the input, such as its path
-   * @throws IOException if the bytes are not text; the message gives the line and the remedy
+   * Decodes text.
+   *
+   * @param name the input's name in error messages
+   * @throws IOException if the bytes are malformed; the message gives the line
    */
   public static String decode(byte[] bytes, String name) throws IOException {
     Charset charset = charset(bytes);
@@ -101,7 +103,7 @@ public final class TextDecoder {
     return "\n".getBytes(charset).length;
   }
 
-  /** The detection of YAML 1.2, section 5.2. Without a mark, the first character must be ASCII. */
+  /** Detects the encoding from the first bytes, as in YAML 1.2, section 5.2. */
   private static Charset charset(byte[] bytes) {
     int first = at(bytes, 0);
     int second = at(bytes, 1);

@@ -2,15 +2,13 @@ package dev.swarm.core.wire;
 
 /** Shortens long text by cutting out its middle and inserting the number of omitted bytes. */
 public final class Excerpt {
-  /** Space for the omission marker with any number. */
+  /** The bytes reserved for the marker that replaces omitted text. */
   private static final int MARK_BYTES_MAX = 40;
 
   private Excerpt() {}
 
   /**
-   * The text, in at most {@code bytesMax} bytes of UTF-8; no character is cut in two.
-   *
-   * @param bytesMax at least 64
+   * Shortens the text to {@code bytesMax} (at least 64) UTF-8 bytes without splitting a character.
    */
   public static String of(String text, int bytesMax) {
     if (text.length() <= bytesMax / 3) {

@@ -77,7 +77,6 @@ public final class FromWire {
         IssuedCertificates.NONE);
   }
 
-  /** Converts a service and builds its task template from its spec. */
   public static Service service(docker.swarmkit.v1.Service wire) {
     ServiceId id = new ServiceId(wire.getId());
     long specVersion = wire.getSpecVersion().getIndex();

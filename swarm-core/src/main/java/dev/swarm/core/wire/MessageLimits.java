@@ -5,10 +5,7 @@ public final class MessageLimits {
   /** The largest request that a manager accepts from any caller. */
   public static final int CALLED_BYTES_MAX = 4 << 20;
 
-  /**
-   * The largest response accepted from a manager. A full assignment set is large (Docker Engine
-   * accepts 2 GiB), and a forwarding manager must accept as much as the worker.
-   */
+  /** The largest response accepted from a manager. It must fit all of a node's task assignments. */
   public static final int ANSWERED_BYTES_MAX = 256 << 20;
 
   /** The total size of a call's headers. Unauthenticated clients have a lower limit. */

@@ -29,11 +29,6 @@ public final class Reported {
 
   private Reported() {}
 
-  /**
-   * Converts and sanitizes a reported status.
-   *
-   * @param now the manager's time
-   */
   public static TaskStatus status(docker.swarmkit.v1.TaskStatus wire, Instant now) {
     TaskStatus told = FromWire.status(wire);
     return new TaskStatus(
@@ -61,7 +56,7 @@ public final class Reported {
             ports(told.ports()));
   }
 
-  /** Copies field by field, to drop unknown fields. */
+  /** Copies the port status without unknown protobuf fields. */
   private static PortStatus ports(PortStatus told) {
     PortStatus.Builder kept = PortStatus.newBuilder();
     int bytes = 0;

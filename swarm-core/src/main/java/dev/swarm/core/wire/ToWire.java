@@ -163,10 +163,7 @@ public final class ToWire {
             .build();
   }
 
-  /**
-   * Expands attachments with their networks. Skips removed networks, whose users are going away
-   * too.
-   */
+  /** Converts attachments, embedding each network. Skips removed networks. */
   private static List<NetworkAttachment> attachments(
       List<Attachment> attachments,
       List<NetworkAttachmentConfig> configs,

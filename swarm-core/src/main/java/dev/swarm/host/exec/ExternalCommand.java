@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
  * messages contain no output, because either may hold secrets.
  */
 public final class ExternalCommand {
-  /** The largest standard output that a command may write. */
   public static final int OUTPUT_BYTES_MAX = 64 << 10;
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -29,7 +28,6 @@ public final class ExternalCommand {
   private final Map<String, String> environment;
   private final Duration timeout;
 
-  /** The exit code and standard output of a command. */
   public record Result(int exitCode, String output) {
     @Override
     public String toString() {
@@ -94,7 +92,10 @@ public final class ExternalCommand {
     }
   }
 
-  /** Polls, because an agent that the command starts may keep the pipe open after it exits. */
+  /**
+   * Reads standard output until the process exits. Polls, as a child process may keep the pipe
+   * open.
+   */
   private String read(Process process) throws IOException, InterruptedException {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     InputStream stdout = process.getInputStream();

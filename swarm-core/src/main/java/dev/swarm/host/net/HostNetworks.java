@@ -14,17 +14,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The IPv4 networks that this host uses: those of its interfaces and of its routes. */
+/** Lists the IPv4 networks of this host's interfaces and routes. */
 public final class HostNetworks {
-  /** The most networks that are listed. */
   public static final int COUNT_MAX = 32;
 
-  /** Shorter prefixes are default routes, such as the 0.0.0.0/1 of a VPN, or summaries. */
+  /** The shortest route prefix listed. Shorter ones are catch-alls, such as a VPN's 0.0.0.0/1. */
   private static final int ROUTE_BITS_MIN = 9;
 
   private static final Path ROUTES = Path.of("/proc/net/route");
 
-  /** Interfaces of the container engine and of Swarm, which come and go with containers. */
+  /** Matches loopback and the interfaces of the container engine and Swarm. */
   private static final Pattern IGNORED =
       Pattern.compile("lo|docker0|docker_gwbridge|br-[0-9a-f]{12}|swing0|podman\\d+");
 
@@ -33,8 +32,8 @@ public final class HostNetworks {
   private HostNetworks() {}
 
   /**
-   * Returns the networks in CIDR notation. Those of interfaces come first and keep the interface's
-   * address, as in {@code 10.0.0.7/24}. A source that cannot be read is skipped.
+   * Returns the networks in CIDR notation, skipping unreadable sources. Interface networks come
+   * first and keep the host address, as in {@code 10.0.0.7/24}.
    */
   public static List<String> current() {
     List<String> routes;
@@ -46,9 +45,7 @@ public final class HostNetworks {
     return of(interfaceAddresses(), routes);
   }
 
-  /**
-   * @param routeTable the lines of {@code /proc/net/route}
-   */
+  /** Lists the networks from interface addresses and {@code /proc/net/route} lines. */
   static List<String> of(List<String> addresses, List<String> routeTable) {
     List<Subnet> networks = new ArrayList<>();
     addresses.stream().sorted().flatMap(text -> Subnet.parse(text).stream()).forEach(networks::add);
@@ -86,7 +83,7 @@ public final class HostNetworks {
     return addresses;
   }
 
-  /** The columns are the interface, the destination, five others and the mask. */
+  /** Parses the destination subnet of a {@code /proc/net/route} line. */
   private static Stream<Subnet> destination(String route) {
     String[] columns = route.strip().split("\\s+", -1);
     if (columns.length < 8

@@ -47,7 +47,6 @@ public record Credentials(
     return json.append('"').toString();
   }
 
-  /** Omits the secrets. */
   @Override
   public String toString() {
     return "credentials for " + server;

@@ -47,7 +47,7 @@ public final class DockerConfig {
   }
 
   /**
-   * The configuration in {@code directory}, and no other.
+   * Returns the configuration in {@code directory} only.
    *
    * @param environment for credential helpers
    */
@@ -134,7 +134,7 @@ public final class DockerConfig {
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
-  /** Older clients and other tools write keys with a scheme or a path. */
+  /** Normalizes a registry key, which some clients write with a scheme or path. */
   private static String canonical(String key) {
     String host = key.replaceFirst("^https?://", "").split("/", 2)[0];
     return host.equals("docker.io") || host.equals("index.docker.io") ? HUB_KEY : host;

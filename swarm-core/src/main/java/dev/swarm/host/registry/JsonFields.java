@@ -10,8 +10,8 @@ record JsonFields(Map<?, ?> fields) {
   static final JsonFields EMPTY = new JsonFields(Map.of());
 
   /**
-   * @param source names the text in the error, which omits the parser's message: it may quote a
-   *     secret
+   * Parses a JSON object. An error names {@code source} but omits the parser's message, which may
+   * quote a secret.
    */
   static JsonFields parse(JsonParser parser, String text, String source) throws IOException {
     try {
@@ -37,7 +37,7 @@ record JsonFields(Map<?, ?> fields) {
     return find(name).isPresent();
   }
 
-  /** Ignores case, as Go's decoder does: credential helpers differ in their spelling. */
+  /** Finds a field ignoring case, because credential helpers vary in spelling. */
   private Optional<Object> find(String name) {
     return names().stream().filter(name::equalsIgnoreCase).findFirst().<Object>map(fields::get);
   }

@@ -21,10 +21,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * TLS 1.2 and later, with ALPN if the peer supports it. Docker Engine stops negotiating ALPN after
- * its first certificate renewal, so this context tells gRPC to accept a connection without it. Each
- * connection gets a fresh context from the supplier, so a new certificate or root CA applies
- * immediately.
+ * A Netty TLS context (1.2 or later) that lets gRPC connect without ALPN, which Docker Engine stops
+ * negotiating after its first certificate renewal. Each connection gets a fresh JDK context, so new
+ * certificates apply immediately.
  */
 public final class TolerantSslContext extends SslContext {
   private static final String HTTP2 = "h2";
@@ -60,9 +59,7 @@ public final class TolerantSslContext extends SslContext {
     return client(() -> identity.clientContext(name), Optional.of(name));
   }
 
-  /**
-   * @param serverName the DNS name to send in SNI, if any
-   */
+  /** Creates a client context that sends {@code serverName}, if any, in SNI. */
   public static SslContext client(Supplier<SSLContext> contexts, Optional<String> serverName) {
     return new TolerantSslContext(contexts, true, serverName);
   }
