@@ -23,7 +23,7 @@ class CauseCodecTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void everyStoredKindRoundTripsAndHasDisplayText(Kind kind) {
+  void everyCauseKindRoundTripsAndHasDisplayText(Kind kind) {
     dev.swarm.log.v1.Cause wire =
         dev.swarm.log.v1.Cause.newBuilder()
             .setKind(kind)
@@ -40,7 +40,7 @@ class CauseCodecTest {
   }
 
   @Test
-  void everyPlainCauseHasProtobufKindWithSameName() {
+  void everyParameterlessCauseHasProtobufKindWithSameName() {
     for (Cause.Plain plain : Cause.Plain.values()) {
       assertEquals(plain == Cause.Plain.NONE, CauseCodec.encode(plain).isEmpty());
       assertTrue(Arrays.stream(Kind.values()).anyMatch(kind -> kind.name().equals(plain.name())));

@@ -68,7 +68,7 @@ class HostPortTest {
   }
 
   @Test
-  void managerPortDefaultsButExactFormRequiresPort() {
+  void missingPortDefaultsForManagerButFailsExactParsing() {
     assertEquals(new HostPort("h", 2377), HostPort.manager("h"));
     assertTrue(refusal(() -> HostPort.exact("h")).contains("port"));
   }

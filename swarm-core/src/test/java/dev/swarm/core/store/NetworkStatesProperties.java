@@ -63,7 +63,8 @@ class NetworkStatesProperties {
 
   /** A node's view contains exactly the networks that list the node as a member. */
   @Property(tries = 100)
-  void nodeSeesExactlyTheNetworksItIsMemberOf(@ForAll @Size(max = 60) List<Integer> numbers) {
+  void nodeReceivesStateOfExactlyItsAttachedNetworks(
+      @ForAll @Size(max = 60) List<Integer> numbers) {
     RandomChangeGenerator randomChangeGenerator = new RandomChangeGenerator();
     for (int number : numbers) {
       randomChangeGenerator.play(randomChangeGenerator.next(number));

@@ -18,7 +18,7 @@ class MessageSizeLimitsTest {
   }
 
   @Test
-  void largeDescriptionPassesButOverlongHostnameIsRejected() {
+  void largeNodeDescriptionPassesButOverlongHostnameIsRejected() {
     SessionRequest.Builder request = SessionRequest.newBuilder();
     var description = request.getDescriptionBuilder().setHostname("h".repeat(255));
     for (int i = 0; i < 500; i++) {

@@ -39,7 +39,7 @@ class HostNetworksTest {
   }
 
   @Test
-  void aLargeRouteTableIsTruncatedAfterTheInterfaces() {
+  void largeRouteTableIsTruncatedAndInterfaceNetworksAreKept() {
     List<String> table =
         IntStream.range(0, 200)
             .mapToObj(i -> route("eth0", "10.9." + i + ".0", "255.255.255.0"))
