@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Allocates IP addresses against one snapshot, and remembers them so that none is allocated twice.
+ * Allocates free IP addresses from one snapshot of the cluster state, and never returns an address
+ * twice.
  */
 public final class AddressBook {
   private final Snapshot snapshot;

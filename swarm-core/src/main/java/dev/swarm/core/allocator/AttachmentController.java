@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * The controller that attaches nodes to overlay networks. {@link NodeAttachments} holds the logic.
  */
 public final class AttachmentController implements Controller<AttachmentsKey> {
-  /** The reconcile key for one node's network attachments. */
+  /** Identifies the node whose network attachments are reconciled. */
   public record AttachmentsKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

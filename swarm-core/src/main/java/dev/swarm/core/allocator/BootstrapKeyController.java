@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * the logic.
  */
 public final class BootstrapKeyController implements Controller<ClusterKey> {
-  /** The single reconcile key, which stands for the cluster. */
+  /** The controller's only work queue key: the whole cluster. */
   public record ClusterKey() implements Key {
     @Override
     public String describe(Snapshot snapshot) {

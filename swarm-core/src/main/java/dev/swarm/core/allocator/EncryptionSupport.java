@@ -8,12 +8,12 @@ import dev.swarm.core.store.Snapshot;
 
 /** Decides which nodes can be attached to encrypted networks. */
 public enum EncryptionSupport {
-  /** Docker Engine nodes, and native nodes whose kernel passed the IPsec probe. */
+  /** Docker Engine nodes, and Swarm daemon nodes whose kernel supports IPsec. */
   CAPABLE_NODES(
       "the task's networks are encrypted, which %d node%s cannot do: run 'swarm doctor' there"),
   /**
    * Docker Engine nodes only. An older manager could still become the leader, and would describe
-   * the network to native nodes as unencrypted.
+   * the network to Swarm daemon nodes as unencrypted.
    */
   DOCKER_ONLY(
       "the task's networks are encrypted, which %d 'swarm daemon' node%s cannot do until all"
@@ -31,7 +31,10 @@ public enum EncryptionSupport {
     return snapshot.featureLevel() >= LEVEL ? CAPABLE_NODES : DOCKER_ONLY;
   }
 
-  /** Whether {@code delta} raises the feature level so that native nodes can encrypt. */
+  /**
+   * Whether {@code delta} raises the cluster's feature level so that Swarm daemon nodes can
+   * encrypt.
+   */
   public static boolean isExtendedBy(Delta delta) {
     return delta.clusters().stream()
         .anyMatch(
@@ -45,7 +48,7 @@ public enum EncryptionSupport {
         || (this == CAPABLE_NODES && node.hasNetworkPlugin(Node.OVERLAY_ENCRYPTION));
   }
 
-  /** The pending reason, with %d for the number of excluded nodes and %s for a plural s. */
+  /** The message format for a pending task: %d is the number of excluded nodes, %s a plural s. */
   public String refusal() {
     return refusal;
   }

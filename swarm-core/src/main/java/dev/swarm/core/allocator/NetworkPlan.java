@@ -83,7 +83,6 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return new Planner(spec, snapshot).make(hostNetworks);
   }
 
-  /** Returns a network's allocated subnets. */
   static Stream<Subnet> subnets(Network network) {
     return network.object().getIpam().getConfigsList().stream()
         .flatMap(config -> Subnet.parse(config.getSubnet()).stream());

@@ -7,24 +7,22 @@ import dev.swarm.core.store.Snapshot;
 import java.util.List;
 
 /**
- * Restricts the tasks of an overlay network to nodes that can reach each other. Native nodes learn
- * endpoints from the managers, and Docker Engine nodes only from gossip. A native node that does
- * not gossip therefore never shares a network with a Docker Engine node.
+ * Restricts the tasks of an overlay network to nodes that can reach each other. Docker Engine nodes
+ * learn endpoints only from gossip, so they never share a network with a Swarm daemon node that
+ * does not gossip.
  */
 public enum NetworkReach {
-  /** No current node restricts the networks, so any node with overlay support may come first. */
+  /** Any node with overlay support: no attached node restricts the networks yet. */
   OPEN("the task's networks are not available on %d node%s"),
-  /** Native nodes only, because a native node without gossip is on the networks. */
+  /** Swarm daemon nodes only, because an attached node does not gossip. */
   AS_TOLD(
       "the task's networks are in use on 'swarm daemon' nodes that run without network gossip,"
           + " which %d Docker Engine node%s cannot reach"),
-  /** Docker Engine nodes, and native nodes that gossip. */
+  /** Docker Engine nodes, and Swarm daemon nodes that gossip. */
   BY_GOSSIP(
       "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
           + " without network gossip cannot reach"),
-  /**
-   * No node, because the networks have both Docker Engine nodes and native nodes without gossip.
-   */
+  /** No node: both Docker Engine nodes and nodes without gossip are attached. */
   TORN(
       "the task's networks are in use on Docker Engine nodes and on 'swarm daemon' nodes without"
           + " network gossip, and %d node%s cannot reach both");
@@ -36,8 +34,8 @@ public enum NetworkReach {
   }
 
   /**
-   * Returns the current restriction. A Down or drained node with only standalone containers on a
-   * network does not restrict it, because service tasks take priority.
+   * Returns which nodes may use the networks. Ignores Down or drained nodes that have only
+   * standalone containers on a network.
    */
   static NetworkReach of(Snapshot snapshot, List<Network> networks) {
     boolean told = false;
@@ -58,12 +56,12 @@ public enum NetworkReach {
     return gossip ? BY_GOSSIP : OPEN;
   }
 
-  /** Whether the node is a native node with overlay support but without gossip. */
+  /** Whether the node runs the Swarm daemon with overlay support but without gossip. */
   public static boolean isAlone(Node node) {
     return node.carriesOverlaysAsTold() && !node.tellsStock();
   }
 
-  /** Whether a node restricts its networks in the same way before and after a change. */
+  /** Whether a node update has no effect on which other nodes may share its networks. */
   public static boolean bindAlike(Node before, Node after) {
     return isVacated(before) == isVacated(after)
         && isAlone(before) == isAlone(after)
@@ -95,7 +93,7 @@ public enum NetworkReach {
     };
   }
 
-  /** The pending reason, with %d for the number of excluded nodes and %s for a plural s. */
+  /** The message format for a pending task: %d is the number of excluded nodes, %s a plural s. */
   public String sentence() {
     return sentence;
   }

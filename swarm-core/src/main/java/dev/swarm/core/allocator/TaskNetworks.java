@@ -22,7 +22,6 @@ import java.util.function.BiPredicate;
  * attachments.
  */
 public final class TaskNetworks {
-  /** The instance for tasks without networks. */
   public static final TaskNetworks NONE =
       new TaskNetworks(
           List.of(),
@@ -135,9 +134,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Whether {@code node} still has a removed network that conflicts with one of these. A name
-   * conflict counts only on Docker Engine, which would attach tasks to the old network; native
-   * nodes use another local name.
+   * Whether {@code node} still uses a removed network with a conflicting subnet, VXLAN ID or name.
+   * The name matters only on Docker Engine, which would attach tasks to the old network.
    */
   public boolean isHeldBack(Node node) {
     return (!heldBack.isEmpty() && heldBack.contains(node.id()))
@@ -146,9 +144,7 @@ public final class TaskNetworks {
             && !node.carriesOverlaysAsTold());
   }
 
-  /**
-   * Resolves the targets in order, skipping duplicates, unknown networks and the ingress network.
-   */
+  /** Looks up the networks in order, skipping duplicates, unknown ones and the ingress network. */
   static List<Network> named(Snapshot snapshot, List<NetworkAttachmentConfig> wanted) {
     List<Network> found = new ArrayList<>();
     for (NetworkAttachmentConfig config : wanted) {
@@ -167,7 +163,6 @@ public final class TaskNetworks {
         .or(() -> snapshot.networks().stream().filter(n -> n.isNamedBy(target)).findAny());
   }
 
-  /** Returns the ingress network, if there is one. */
   public static Optional<Network> ingress(Snapshot snapshot) {
     return snapshot.networks().stream().filter(Network::isIngress).findAny();
   }
@@ -194,7 +189,7 @@ public final class TaskNetworks {
     return reach;
   }
 
-  /** The nodes that can run its tasks; empty if none of the networks is encrypted. */
+  /** The nodes that may run the tasks; empty if no network is encrypted. */
   public Optional<EncryptionSupport> encryption() {
     return encryption;
   }
@@ -204,7 +199,7 @@ public final class TaskNetworks {
     return encryption.isEmpty() || encryption.get().includes(node);
   }
 
-  /** Whether a task on {@code node} reaches the others on its networks. */
+  /** Whether a task on {@code node} could reach the networks' other tasks. */
   public boolean reaches(Node node) {
     return reach.isEmpty() || reach.get().includes(node);
   }
@@ -215,9 +210,7 @@ public final class TaskNetworks {
         .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
   }
 
-  /**
-   * Whether the networks are still unrestricted, so that placing one task can restrict the next.
-   */
+  /** Whether no attached node limits yet which kinds of node may use the overlay networks. */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));
   }

@@ -23,9 +23,7 @@ public final class ClockChecks {
     };
   }
 
-  /**
-   * @param ahead how far the host's clock is ahead of a manager's
-   */
+  /** Checks how far the host's clock is {@code ahead} of a manager's. */
   public static Finding offset(String host, Duration ahead) {
     String message =
         "the clock of %s is %d s %s"

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the container engine. */
+/**
+ * Checks that the container engine responds, has a supported version, runs as root and is not in a
+ * Docker swarm.
+ */
 public final class EngineChecks {
   public static final String CHECK = "engine";
   private static final Version OLDEST = new Version(20, 10, 0);
@@ -14,10 +17,10 @@ public final class EngineChecks {
   private EngineChecks() {}
 
   /**
-   * What an engine reports about itself.
+   * A container engine's version and configuration.
    *
    * @param docker whether it is Docker Engine; other engines have their own version numbers
-   * @param swarmState its own swarm mode's {@code LocalNodeState}
+   * @param swarmState the {@code LocalNodeState} of the engine's built-in swarm mode
    */
   public record Engine(boolean docker, String version, boolean rootless, String swarmState) {}
 

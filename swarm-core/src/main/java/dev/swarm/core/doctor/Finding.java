@@ -7,7 +7,7 @@ package dev.swarm.core.doctor;
  * @param remedy what the operator must do; empty unless this is a warning or a failure
  */
 public record Finding(String check, Status status, String message, String remedy) {
-  /** From the least to the most severe. */
+  /** The outcome of a check, from the least to the most severe. */
   public enum Status {
     SKIPPED,
     OK,

@@ -103,7 +103,7 @@ public final class FirewallChecks {
                     .formatted(zone, joined(closed, port -> "--add-port=" + port, " "))));
   }
 
-  /** The zone of the default route's interface. */
+  /** Returns the firewalld zone of the default route's interface. */
   private static String uplinkZone(Host host) {
     return Pattern.compile(" dev (\\S+)")
         .matcher(host.output("ip", "route", "show", "default").orElse(""))

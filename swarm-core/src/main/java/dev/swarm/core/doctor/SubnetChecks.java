@@ -11,7 +11,8 @@ public final class SubnetChecks {
   private SubnetChecks() {}
 
   /**
-   * @param member whether the host is a node already; a host may still join despite an overlap
+   * Reports each overlap: as a failure if the host is already a swarm {@code member}, otherwise as
+   * a warning.
    */
   public static List<Finding> of(List<Subnet> hostNetworks, List<Subnet> overlays, boolean member) {
     if (overlays.isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.List;
 public record SwarmPort(int number, String protocol, Use use) {
   private static final int GOSSIP_PORT = 7946;
 
-  /** What the port is for. */
+  /** The kind of traffic on a port. */
   public enum Use {
     MANAGEMENT,
     DATA_PATH,

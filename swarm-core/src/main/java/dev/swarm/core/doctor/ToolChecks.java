@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the commands that overlay networks need. */
+/**
+ * Checks that {@code ip}, {@code nft} and the other networking tools are installed and recent
+ * enough.
+ */
 public final class ToolChecks {
   private static final String CHECK = "tools";
   private static final Version ANY = new Version(0, 0, 0);

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One member of Docker Engine's gossip, as a deterministic state machine: it takes received
- * messages and the current time, and returns the messages to send. Not thread-safe.
+ * A participant in Docker Engine's gossip protocol, as a deterministic state machine: it takes
+ * received messages and the current time, and returns the messages to send. Not thread-safe.
  */
 public final class GossipMember {
   /** The interval at which {@link #tick} must be called. */
@@ -74,7 +74,9 @@ public final class GossipMember {
     return name;
   }
 
-  /** Sets the peers to contact, with exponential backoff, until they are members. */
+  /**
+   * Sets the peers to contact. Each is retried with exponential backoff until it is a live member.
+   */
   public void seek(Set<MemberAddress> partners) {
     sought.keySet().retainAll(partners);
     partners.forEach(partner -> sought.putIfAbsent(partner, JoinRetry.from(now)));

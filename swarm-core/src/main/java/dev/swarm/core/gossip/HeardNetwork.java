@@ -20,20 +20,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The gossiped state of one network, for merging with the state from native managers. While a
- * manager is connected, only the manager decides which endpoints exist. Gossip adds what Docker
- * Engine does not report to managers: data path addresses and further container names. Without a
- * manager, gossip also adds and disables endpoints. The node's own endpoints never change.
- * Immutable.
+ * Merges one network's gossiped endpoints into the state that the managers sent. Immutable.
+ *
+ * <p>While a manager is connected, gossip adds only the data path addresses and container names
+ * that Docker Engine does not report. Otherwise gossip also adds and disables remote endpoints.
  */
 public final class HeardNetwork {
   private final NodeId self;
   private final List<TableRow> rows;
   private final NetworkState heard;
 
-  /**
-   * An address has several endpoints if a native node publishes services on the ingress network.
-   */
+  /** On the ingress network, a Swarm daemon node gossips all its services under one address. */
   private final Map<Ipv4, List<NetworkEndpoint>> byAddress;
 
   /** Builds the state from the other members' NetworkDB entries, given oldest first. */
@@ -51,7 +48,7 @@ public final class HeardNetwork {
             .collect(Collectors.groupingBy(NetworkEndpoint::address));
   }
 
-  /** Whether this was built from the same list instance. */
+  /** Whether this object was built from exactly this list instance. */
   public boolean isOf(List<TableRow> others) {
     return rows == others;
   }
@@ -77,8 +74,8 @@ public final class HeardNetwork {
   }
 
   /**
-   * Returns {@code told} with the data path addresses that Docker Engine nodes had {@code before}.
-   * Used until the first gossip sync, such as after a restart.
+   * Copies the data path addresses of Docker Engine nodes from {@code before} into {@code told}.
+   * Used until the first gossip sync.
    */
   public static NetworkState unheard(NetworkState told, NetworkState before) {
     Table<NodeId, NetworkNode> nodes =
@@ -99,8 +96,7 @@ public final class HeardNetwork {
    * Returns the network's state while no manager is connected.
    *
    * @param told the last state from the managers
-   * @param known the entries that existed at that time; if the managers omitted one, it is dead and
-   *     is not re-added
+   * @param known the gossip entries at that time; only newer entries add endpoints
    */
   public NetworkState instead(NetworkState told, Set<TableRow> known) {
     List<TaskId> gone =

@@ -93,7 +93,7 @@ public record Keyring(List<ByteString> keys) {
     }
   }
 
-  /** Decrypts a datagram with the first key that fits. */
+  /** Decrypts a datagram, trying each key. */
   public byte[] open(byte[] sealed) throws MalformedException {
     return open(sealed, new byte[0]);
   }

@@ -32,7 +32,6 @@ public sealed interface Message {
       String from)
       implements Message {}
 
-  /** The answer to a ping. */
   record Ack(long sequence) implements Message {}
 
   /** A report that the target of an indirect ping did not reply. */

@@ -203,7 +203,6 @@ public final class MessageCodec {
     return new Exchange(header.flag("Join"), peers, state);
   }
 
-  /** Encodes one message for a UDP datagram. */
   static byte[] write(Message message) {
     return switch (message) {
       case Ping ping ->
@@ -300,7 +299,6 @@ public final class MessageCodec {
     return out.toByteArray();
   }
 
-  /** Encodes a message for a TCP stream. */
   public static byte[] writeStream(Message message) {
     return message instanceof User user
         ? joined(

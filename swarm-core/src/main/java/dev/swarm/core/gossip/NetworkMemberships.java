@@ -62,7 +62,7 @@ final class NetworkMemberships {
     put(self, network, clock.next(), !on, now);
   }
 
-  /** Broadcasts that this member leaves the gossip, so that others drop its memberships. */
+  /** Broadcasts that this member leaves the cluster, so that peers drop its memberships. */
   void leave() {
     broadcast(self, NodeEvent.Type.LEAVE, clock.next());
   }

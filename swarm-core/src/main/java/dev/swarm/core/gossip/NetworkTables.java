@@ -42,8 +42,8 @@ final class NetworkTables implements NetworkMemberships.Watcher {
   private static final int DELETED_FOR = 1_800_000;
 
   /**
-   * The minimum remaining lifetime for storing the tombstone of an unknown entry. The tombstone
-   * blocks older updates, but one that is about to expire would circulate forever.
+   * A deletion marker for an unknown entry is stored only if it has this many milliseconds left.
+   * Otherwise markers that are about to expire would circulate forever.
    */
   private static final int DELETED_LEARNT_FOR = DELETED_FOR / 6;
 
@@ -75,8 +75,8 @@ final class NetworkTables implements NetworkMemberships.Watcher {
   private final Map<String, BroadcastQueue> broadcasts = new HashMap<>();
 
   /**
-   * This member's tombstones on networks that it left. Peers may not notice the leave before it
-   * rejoins.
+   * This member's deletion markers on networks that it left, kept in case it rejoins before peers
+   * notice.
    */
   private final Map<String, Map<RowKey, Row>> left = new HashMap<>();
 
@@ -86,7 +86,7 @@ final class NetworkTables implements NetworkMemberships.Watcher {
   /** The networks that have been bulk-synced, or that have no other member. */
   private final Set<String> syncedNetworks = new HashSet<>();
 
-  /** The last result of {@link #news}. The next field lists the networks that changed since. */
+  /** The last result of {@link #news}. */
   private final SortedMap<String, List<TableRow>> lastReported = new TreeMap<>();
 
   private final Set<String> changed = new HashSet<>();
@@ -313,7 +313,6 @@ final class NetworkTables implements NetworkMemberships.Watcher {
 
   // Full-state sync.
 
-  /** Serializes all memberships; see {@link NetworkMemberships#state}. */
   ByteString state(boolean joins) {
     return networkMemberships.state(joins);
   }

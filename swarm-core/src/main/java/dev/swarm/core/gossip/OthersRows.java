@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Builds a network's state by adding the gossiped endpoints of other nodes to this node's own. Used
- * if the managers send no remote endpoints. Local state overrides gossip. All other nodes appear as
- * Docker Engine nodes, because native nodes gossip the same entries.
+ * Adds the gossiped endpoints of other nodes to a network's local state, if the managers send no
+ * remote endpoints. Local state overrides gossip. Gossip does not identify the kind of node, so all
+ * peers are treated as Docker Engine nodes.
  */
 public final class OthersRows {
   // IDs become nftables names, and gossiped values are untrusted.

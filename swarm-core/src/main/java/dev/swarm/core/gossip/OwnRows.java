@@ -25,10 +25,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Builds the NetworkDB entries that this node publishes by gossip: the locations of its own and its
- * containers' addresses, and their DNS names. Docker Engine mishandles updates to an entry, so a
- * key is never reused for another endpoint, or after a restart. A task's names and address never
- * change.
+ * Builds the NetworkDB entries that this node gossips: its overlay addresses and its containers'
+ * addresses and DNS names. Docker Engine mishandles updated entries, so a key is never reused for
+ * another endpoint or after a restart.
  */
 public final class OwnRows {
   private static final String NO_ADDRESS = "<nil>";
@@ -146,7 +145,10 @@ public final class OwnRows {
             });
   }
 
-  /** Gossip cannot carry a host address: Docker Engine would open the port on every address. */
+  /**
+   * Whether the port has no host address. Gossip cannot carry one, so Docker Engine would open a
+   * restricted port on every address.
+   */
   private static boolean isOnAllAddresses(PublishedPort port) {
     return port.hostAddress().isEmpty();
   }

@@ -7,13 +7,12 @@ import java.util.List;
 public sealed interface Sending {
   MemberAddress to();
 
-  /** A UDP datagram. */
   record Datagram(MemberAddress to, byte[] plain) implements Sending {}
 
   /** A TCP message without a reply. */
   record Telling(MemberAddress to, Message message) implements Sending {}
 
-  /** A TCP request, whose reply must be passed to the member. */
+  /** A TCP request, whose reply must be passed to {@link GossipMember#answered}. */
   record Asking(MemberAddress to, Message message) implements Sending {}
 
   /** The queue of outgoing messages. */

@@ -4,13 +4,11 @@ import dev.swarm.core.orchestrator.NodeWaits.Wait;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Describes tasks that wait for their Down node instead of being replaced. */
+/** Formats the health message for tasks that are not rescheduled although their node is Down. */
 final class DownNodeWaitRules {
   private DownNodeWaitRules() {}
 
-  /**
-   * @param node the name or id that identifies the node uniquely in commands
-   */
+  /** Returns the message; {@code node} is the name or ID to use in suggested commands. */
   static String describe(Wait wait, String node, Instant now) {
     String drain =
         "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"

@@ -43,7 +43,7 @@ public record HealthFacts(
     waits = List.copyOf(waits);
   }
 
-  /** Facts about a cluster without services. */
+  /** Creates the facts of a cluster without services. */
   public HealthFacts(
       Instant at,
       List<ManagerHealth> managers,

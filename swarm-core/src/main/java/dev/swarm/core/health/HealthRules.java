@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** Derives a cluster's health status and its problems, each with a remedy, from the facts. */
+/** Builds a cluster's health report: the overall status, and each problem with its remedy. */
 public final class HealthRules {
   private HealthRules() {}
 

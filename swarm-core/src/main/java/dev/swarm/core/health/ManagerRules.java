@@ -6,7 +6,10 @@ import dev.swarm.core.health.ManagerHealth.Trial;
 import java.time.Duration;
 import java.util.List;
 
-/** Health rules for a manager. */
+/**
+ * Reports a manager that is unresponsive, cannot reach the leader, commits slowly or is low on disk
+ * space.
+ */
 final class ManagerRules {
   /** A commit waits for the disks of a majority. A delay this long can cause an election. */
   private static final Duration SLOW = Duration.ofSeconds(1);
@@ -15,9 +18,7 @@ final class ManagerRules {
 
   private ManagerRules() {}
 
-  /**
-   * @param quorum whether the swarm accepts changes; a lost quorum is reported separately
-   */
+  /** Adds the manager's problems. Without a {@code quorum}, checks only its disk space. */
   static void judge(
       ManagerHealth manager, HealthFacts facts, boolean quorum, List<String> problems) {
     String who = "manager " + manager.name();
@@ -59,7 +60,7 @@ final class ManagerRules {
     }
   }
 
-  /** A snapshot needs about as much space as the Raft log, before the log is compacted. */
+  /** Whether the disk is nearly full. A snapshot needs about as much space as the Raft log. */
   private static boolean isShort(Disk disk) {
     return disk.sizeBytes() > 0
         && disk.freeBytes() < Math.max(DISK_FREE_BYTES_MIN, 2 * disk.logBytes());

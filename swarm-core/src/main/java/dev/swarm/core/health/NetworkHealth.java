@@ -79,7 +79,7 @@ public record NetworkHealth(
         overlap);
   }
 
-  /** Lists each network once, however many nodes use it. */
+  /** Returns the distinct host networks of all nodes. */
   private static Collection<HostNetwork> hostNetworks(Snapshot state) {
     Map<String, HostNetwork> hosts = new LinkedHashMap<>();
     for (Node node : state.nodes().stream().sorted(Comparator.comparing(Node::name)).toList()) {

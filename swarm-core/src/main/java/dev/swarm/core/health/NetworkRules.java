@@ -2,7 +2,7 @@ package dev.swarm.core.health;
 
 import java.util.List;
 
-/** Health rules for a network. */
+/** Reports an overlay network that is nearly out of addresses or overlaps a host's network. */
 final class NetworkRules {
   /** A twentieth should be free: an update allocates new addresses before it releases old ones. */
   private static final int FREE_FRACTION = 20;

@@ -6,18 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Health rules for a node. */
+/** Reports a node's problems, such as downtime, an expiring certificate or clock skew. */
 final class NodeRules {
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
-  /** Certificates are renewed when at most four fifths of their life are over. */
+  /** Renewal is overdue if less than a seventh of a certificate's lifetime remains. */
   private static final int LATE_FRACTION = 7;
 
   private NodeRules() {}
 
-  /**
-   * @param called the name or id that identifies this node uniquely in commands
-   */
+  /** Adds the node's problems; {@code called} is the name or ID to use in suggested commands. */
   static void judge(NodeHealth node, String called, Instant now, List<String> problems) {
     String who = "node " + node.name();
     boolean down = node.state() == Node.State.DOWN;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Health rules for pending tasks. */
+/** Reports tasks that the scheduler has not placed, with the reason and a remedy. */
 final class PendingTaskRules {
   /** The scheduler normally places a task, or gives a reason, within this time. */
   private static final Duration PLACED_WITHIN = Duration.ofSeconds(10);

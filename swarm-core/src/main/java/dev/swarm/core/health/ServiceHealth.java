@@ -68,7 +68,7 @@ public record ServiceHealth(
         || status.getState() == UpdateState.ROLLBACK_PAUSED;
   }
 
-  /** Whether the service stays below its replicas. */
+  /** Whether a slot is overdue, so that fewer replicas run than desired. */
   public boolean isBelowReplicas() {
     return overdue > 0;
   }

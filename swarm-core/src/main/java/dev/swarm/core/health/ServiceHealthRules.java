@@ -2,12 +2,12 @@ package dev.swarm.core.health;
 
 import java.util.List;
 
-/** Health rules for a service. */
+/** Reports a service that is crash-looping, lacks replicas or has a paused update. */
 final class ServiceHealthRules {
   private ServiceHealthRules() {}
 
   /**
-   * @param explained how many of the service's tasks other problems already account for
+   * Adds the service's problems; {@code explained} counts missing tasks that are already reported.
    */
   static void judge(ServiceHealth service, long explained, List<String> problems) {
     String name = service.name();

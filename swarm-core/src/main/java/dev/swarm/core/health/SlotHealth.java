@@ -107,7 +107,6 @@ final class SlotHealth {
     return state.nodes().find(task.node()).filter(Node::isDown).map(node -> node.status().since());
   }
 
-  /** Whether tasks in this slot keep ending and being restarted. */
   boolean isCrashLooping() {
     if (current.isEmpty() || current.get().state() == TaskState.COMPLETE) {
       return false;

@@ -15,9 +15,9 @@ public record Batch(Tool tool, String namespace, List<String> lines, boolean row
   public enum Tool {
     /** {@code ip -batch}: reports a failed line and continues. */
     IP,
-    /** {@code bridge -batch}: likewise. */
+    /** {@code bridge -batch}: continues after a failed line. */
     BRIDGE,
-    /** {@code sysctl -p}: likewise. */
+    /** {@code sysctl -p}: continues after a failed line. */
     SYSCTL,
     /** {@code nft -f}: applies all lines atomically. */
     NFT,

@@ -69,10 +69,7 @@ public final class Batches {
     };
   }
 
-  /**
-   * Returns a command's tool and namespace. Devices are created from the host, where most have one
-   * end.
-   */
+  /** Returns the tool and the namespace that run a command. Devices are created from the host. */
   private static BatchTarget place(KernelCommand command) {
     return switch (command) {
       case KernelCommand.AddNamespace _, KernelCommand.DeleteNamespace _, KernelCommand.AddLink _ ->

@@ -13,17 +13,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Two network views reduced to the objects that changed, and those that share a service, address or
- * port with them. The reduced views yield the same kernel commands as the full ones, so one task
- * change among thousands is cheap.
+ * A node's network state before and after a change, reduced to the objects that the change can
+ * affect. The reduced pair yields the same kernel commands as the full pair, so one task change
+ * among thousands is cheap.
  */
 public record ChangedParts(NetworkView before, NetworkView after) {
 
   /**
-   * Reduces both views, or keeps them whole if the node's own configuration changed.
+   * Reduces both states, unless the node's own configuration changed.
    *
-   * @param had the node's facts at the time of {@code before}
-   * @param has the node's facts at the time of {@code after}
+   * @param had the node's configuration at the time of {@code before}
+   * @param has the node's configuration at the time of {@code after}
    */
   public static ChangedParts of(
       NetworkView before, NodeFacts had, NetworkView after, NodeFacts has) {

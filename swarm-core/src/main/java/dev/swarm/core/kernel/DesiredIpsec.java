@@ -42,7 +42,6 @@ public record DesiredIpsec(
   private static final int FNV_PRIME = 0x01000193;
   private static final int IPV6_BYTES = 16;
 
-  /** The configuration for the encrypted networks in {@code view}. */
   public static DesiredIpsec of(NetworkView view, NodeFacts facts, Optional<IpsecKeys> keys) {
     SortedSet<Integer> vxlanIds = new TreeSet<>();
     SortedSet<String> namespaces = new TreeSet<>();
@@ -131,7 +130,7 @@ public record DesiredIpsec(
     return missing.size();
   }
 
-  /** Docker's SPI: the FNV-1a hash of the sender's address, the key's tag and the receiver's. */
+  /** Computes the SPI as Docker does: the FNV-1a hash of sender, key tag and receiver. */
   static int spi(IpAddress sender, int tag, IpAddress receiver) {
     ByteBuffer input = ByteBuffer.allocate(2 * IPV6_BYTES + Integer.BYTES);
     input.put(asIpv6(sender)).putInt(tag).put(asIpv6(receiver));

@@ -28,7 +28,6 @@ public final class DesiredKernel {
 
   private Map<String, CachedNamespace> remembered = new HashMap<>();
 
-  /** Returns the desired kernel state for this view and node. */
   public KernelState of(NetworkView view, NodeFacts facts) {
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
     Map<String, CachedNamespace> made = new HashMap<>();
@@ -63,12 +62,11 @@ public final class DesiredKernel {
     return commands;
   }
 
-  /** Returns the ingress network, if the node is attached to it. */
   static Optional<NetworkState> ingress(NetworkView view) {
     return view.networks().values().stream().filter(state -> state.shape().ingress()).findFirst();
   }
 
-  /** Returns the sorted data path addresses of all nodes in the view. */
+  /** Returns the data path addresses of all nodes on the networks. */
   static SortedSet<IpAddress> dataPaths(NetworkView view) {
     TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress::compare);
     view.networks()

@@ -10,16 +10,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Computes the conntrack deletions for backends that are gone. Without them, a UDP flow to a VIP
- * keeps its dead backend. So does an unanswered TCP connection, and for two minutes every later one
- * from the same port. Established TCP connections are deleted only when the task becomes a
- * tombstone, so that they survive a short partition. Their next packet then reaches another backend
- * or the node itself, which resets the connection.
+ * Computes the conntrack deletions for removed or unhealthy load balancer backends. Otherwise UDP
+ * flows and unanswered TCP connections would stay bound to a dead backend, as would later
+ * connections from the same port for two minutes.
+ *
+ * <p>Established TCP connections must survive a short partition, so they are deleted only once the
+ * task has ended. Their next packet then gets a reset.
  */
 public final class GoneBackends {
   private GoneBackends() {}
 
-  /** Returns the conntrack commands for backends that were lost between the two views. */
+  /** Returns the conntrack deletions for the backends lost since {@code before}. */
   public static List<KernelCommand> between(
       NetworkView before, NetworkView after, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();

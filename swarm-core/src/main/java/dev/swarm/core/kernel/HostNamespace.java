@@ -18,7 +18,8 @@ import java.util.TreeMap;
  */
 final class HostNamespace {
   /**
-   * Matches for packets from this node's containers. A set cannot hold the wildcard in nft 1.0.2.
+   * The nftables matches for packets from local containers. Separate, because nft 1.0.2 allows no
+   * wildcard in a set.
    */
   static final List<String> FROM_CONTAINERS =
       List.of(
@@ -70,8 +71,8 @@ final class HostNamespace {
   }
 
   /**
-   * The ports that this node opens. The ingress namespace has one destination for each port number,
-   * and prefers a local container, so the addresses of any other claimant must stay closed.
+   * Returns the published ports to forward into the ingress namespace. Each port number has one
+   * destination, and a local container's port wins over a service's.
    */
   private static List<PublishedPort> openPorts(NetworkState ingress, NodeFacts facts) {
     SortedMap<String, LocalPort> owners = LocalPort.byKey(facts.localPorts());

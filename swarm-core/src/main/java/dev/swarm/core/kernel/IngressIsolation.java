@@ -10,14 +10,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keeps the tasks on the ingress network apart. Unrelated services share that network, so it must
- * carry only connections to published ports and the tasks' outbound traffic. Both the sender's and
- * the receiver's node filter, because either one may be of an earlier release or a Docker Engine.
+ * Adds nftables rules that isolate tasks on the shared ingress network, allowing only connections
+ * to published ports and outbound traffic. Both ends filter, because the other node may run Docker
+ * Engine or an earlier release.
  */
 final class IngressIsolation {
   /**
-   * The packet mark of frames from local containers. The IP rules see only the bridge as the input
-   * interface, and a container can forge its addresses. Routing marks have 16 bits.
+   * Marks frames from local containers, which IP rules cannot otherwise identify. Lies above the 16
+   * bits of the routing marks.
    */
   private static final String CONTAINER_MARK = "0x10000";
 
@@ -61,7 +61,7 @@ final class IngressIsolation {
   /**
    * Filters the frames that pass from one bridge port to another.
    *
-   * @param nodes the ingress addresses of the other native nodes
+   * @param nodes the ingress addresses of the other Swarm daemon nodes
    */
   static void addBridged(SortedMap<String, String> nodes, Namespace.Builder into) {
     NftTableBuilder table = new NftTableBuilder();

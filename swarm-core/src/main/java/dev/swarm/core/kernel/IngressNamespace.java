@@ -21,9 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Adds the routing mesh to the desired state of the ingress namespace. A packet keeps its client's
- * address and is routed to the task's node. That node marks the flow with the entry node, which
- * received the packet, so replies return there to have their NAT reversed.
+ * Adds the routing mesh to the desired state of the ingress namespace. The entry node, which a
+ * client contacts, routes packets to the task's node with the client's address unchanged. A
+ * conntrack mark routes replies back through the entry node, which reverses the NAT.
  */
 final class IngressNamespace {
   private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
@@ -62,8 +62,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Sends packets for a remote task to its node's bridge. Docker Engine nodes cannot route them, so
-   * their tasks are addressed directly, with source NAT.
+   * Adds ARP entries that send a remote task's packets to its node's bridge. Docker Engine nodes
+   * cannot route such packets, so their tasks are addressed directly.
    */
   private void addTaskNeighbours() {
     if (members.own().isEmpty()) {
@@ -108,7 +108,7 @@ final class IngressNamespace {
     }
   }
 
-  /** Returns the other native nodes, which forward packets with the client's address unchanged. */
+  /** Returns the other nodes that run the Swarm daemon. */
   private List<NetworkNode> entryNodes() {
     return members.others().stream().filter(node -> !node.stock()).toList();
   }
@@ -157,8 +157,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Docker Engine nodes send routing mesh traffic to this node's own address. Local tasks and
-   * native nodes use that address for DNS, which a published port 53 must not capture.
+   * Returns the rules that dispatch packets for published ports, from the host or from Docker
+   * Engine nodes. DNS queries from tasks and Swarm daemon nodes must not match a published port 53.
    */
   private List<String> arriving() {
     List<String> rules = new ArrayList<>();
@@ -177,7 +177,7 @@ final class IngressNamespace {
     return rules;
   }
 
-  /** The ingress addresses of the other native nodes. */
+  /** The ingress addresses of the other Swarm daemon nodes. */
   private SortedMap<String, String> nativeNodes() {
     SortedMap<String, String> addresses = new TreeMap<>();
     entryNodes().stream()
@@ -239,9 +239,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Adds the load balancing chains of the published ports. Traffic forwarded by another node
-   * prefers a local task; otherwise two native nodes under Docker Engine managers could forward it
-   * in a loop.
+   * Adds the load balancing chains of the published ports. Traffic from another node prefers a
+   * local task, which prevents forwarding loops under Docker Engine managers.
    */
   private void ports(NftTableBuilder table) {
     SortedMap<String, String> ports = new TreeMap<>();

@@ -34,8 +34,8 @@ public final class Ipsec {
   }
 
   /**
-   * A node can use encrypted networks if all of these succeed. The client calls this method, so it
-   * must not load protobuf classes.
+   * Returns the commands that must all succeed on a node that encrypts. Must not load protobuf
+   * classes, because the CLI calls it.
    */
   public static List<Probe> probes() {
     return List.of(

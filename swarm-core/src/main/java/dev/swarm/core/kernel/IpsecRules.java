@@ -16,10 +16,8 @@ import java.util.stream.Collectors;
  * tagged frames. The tag is the packet's priority, which survives decapsulation, unlike the mark.
  */
 public final class IpsecRules {
-  /** The name of the tables. */
   public static final String TABLE = "swarm-ipsec";
 
-  /** The family of the host's table. */
   public static final String HOST_FAMILY = "inet";
 
   private static final String DECRYPTED = "5357:4d";
@@ -27,7 +25,7 @@ public final class IpsecRules {
   private IpsecRules() {}
 
   /**
-   * A table.
+   * An nftables table's definition.
    *
    * @param script input for {@code nft -f} that creates the table or replaces its rules atomically
    */

@@ -13,7 +13,6 @@ import dev.swarm.core.network.MacAddress;
 
 /** A single change to the kernel's network configuration. */
 public sealed interface KernelCommand {
-  /** The namespace that it changes. */
   String namespace();
 
   record AddNamespace(String namespace) implements KernelCommand {}

@@ -17,16 +17,16 @@ public final class KernelNames {
   /** The host's end of the veth pair to the ingress namespace. */
   public static final String HOST_UPLINK = "swing0";
 
-  /** The ingress namespace's end of that veth pair. */
+  /** The ingress namespace's end of the veth pair to the host. */
   public static final String INNER_UPLINK = "up0";
 
   /** The nftables table in every namespace. */
   public static final String TABLE = "swarm";
 
-  /** The key of the table of family ip6. Only the key of family ip omits the family. */
+  /** The ip6 table, as a key of {@link Namespace#tables}. */
   public static final String IPV6_TABLE = "ip6 " + TABLE;
 
-  /** The key of the table of family bridge, in a network's namespace. */
+  /** The bridge table, as a key of {@link Namespace#tables}. */
   public static final String BRIDGE_TABLE = "bridge " + TABLE;
 
   /** The priority of rules that choose routes by a mark: before the main table. */

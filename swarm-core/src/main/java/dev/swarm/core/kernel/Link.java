@@ -17,7 +17,6 @@ public record Link(
   /** A device's type, with the attributes that cannot change after creation. */
   public sealed interface Kind {}
 
-  /** A Linux bridge. */
   public record Bridge() implements Kind {}
 
   /**

@@ -13,7 +13,10 @@ import java.util.TreeMap;
  * @param address the container's address on the ingress network
  */
 public record LocalPort(PublishedPort port, Ipv4 address) {
-  /** One port for each protocol and number. Earlier releases stored unassigned ports as 0. */
+  /**
+   * Picks one port for each protocol and number. Skips port 0, which earlier releases stored for
+   * unassigned ports.
+   */
   static SortedMap<String, LocalPort> byKey(Collection<LocalPort> ports) {
     SortedMap<String, LocalPort> byKey = new TreeMap<>();
     ports.stream()

@@ -58,7 +58,6 @@ public record Namespace(
    * @param table the routing table's number
    */
   public record RouteKey(int table, Ipv4Prefix destination) implements Comparable<RouteKey> {
-    /** The main routing table. */
     public static final int MAIN = 254;
 
     @Override
@@ -107,7 +106,6 @@ public record Namespace(
     }
   }
 
-  /** Returns a builder with a copy of this state. */
   public Builder edit() {
     Builder copy = new Builder();
     copy.settings.putAll(settings);

@@ -43,12 +43,11 @@ record NetworkMembers(
     return endpoint.node().equals(self);
   }
 
-  /** Returns an endpoint's node, if it is known. */
   Optional<NetworkNode> nodeOf(NetworkEndpoint endpoint) {
     return state.nodes().find(endpoint.node());
   }
 
-  /** Returns each service's serving endpoints, sorted by address. */
+  /** Returns each service's healthy, non-draining endpoints, sorted by address. */
   Map<ServiceId, List<NetworkEndpoint>> serving() {
     Map<ServiceId, List<NetworkEndpoint>> serving = new HashMap<>();
     for (NetworkEndpoint endpoint : endpoints) {

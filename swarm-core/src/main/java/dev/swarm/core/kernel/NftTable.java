@@ -56,7 +56,6 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
       texts = List.copyOf(texts);
     }
 
-    /** A chain of these rules. */
     public static NftChain of(Optional<Hook> hook, List<String> texts) {
       return new NftChain(hook, texts.stream().map(RuleFingerprint::of).toList(), texts);
     }

@@ -51,7 +51,7 @@ public record NodeFacts(
     heldPorts = Set.copyOf(heldPorts);
   }
 
-  /** The facts of a node that is not behind NAT. */
+  /** Describes a node that is not behind NAT. */
   public NodeFacts(
       NodeId node,
       IpAddress dataPath,
@@ -75,7 +75,7 @@ public record NodeFacts(
         tellsStock);
   }
 
-  /** Creates the facts of a node that gossips and has no local or blocked ports. */
+  /** Describes a node that gossips and has no {@code localPorts} or {@code heldPorts}. */
   public NodeFacts(
       NodeId node,
       IpAddress dataPath,
@@ -91,7 +91,6 @@ public record NodeFacts(
     return namespacePrefixOf(node);
   }
 
-  /** The {@link #namespacePrefix} of any node. */
   public static String namespacePrefixOf(NodeId node) {
     return "swarm-" + start(node.value(), PREFIX_NODE_MAX) + "-";
   }
@@ -129,7 +128,7 @@ public record NodeFacts(
     return settings.contains(Settings.FILTER_BRIDGES);
   }
 
-  /** Whether the facts are equal apart from containers and ports. */
+  /** Whether {@code later} differs at most in its containers and published ports. */
   boolean isOfSameNode(NodeFacts later) {
     return node.equals(later.node)
         && dataPath.equals(later.dataPath)
@@ -154,7 +153,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the numbers of all local and blocked ports in both facts if any differ, otherwise none.
+   * Returns the port numbers in {@code localPorts} and {@code heldPorts}, old and new, if either
+   * set changed.
    */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();

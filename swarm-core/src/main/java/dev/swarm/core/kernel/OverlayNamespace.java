@@ -48,7 +48,10 @@ final class OverlayNamespace {
     return facts.mtuOf(shape);
   }
 
-  /** A port must accept the packets of a container that an earlier release started. */
+  /**
+   * Returns a bridge port's MTU, which also fits the larger packets of containers from earlier
+   * releases.
+   */
   private int portMtu(NetworkShape shape) {
     return shape.mtu().orElse(mtu(shape));
   }

@@ -16,7 +16,8 @@ final class OversizedPackets {
   private OversizedPackets() {}
 
   /**
-   * @param mtu the network's MTU
+   * Returns the nftables table with the rules.
+   *
    * @param oldMtu the MTU of containers that an earlier release started
    * @param router the MAC address of the bridge
    */

@@ -20,14 +20,17 @@ import java.util.regex.Pattern;
  * flushed ruleset.
  */
 public final class UntranslatedFlows {
-  /** Each filter scans the conntrack table, so one filter for all UDP flows replaces more. */
+  /**
+   * Above this many ports, all UDP flows are deleted, because each filter scans the whole conntrack
+   * table.
+   */
   static final int PORT_FILTERS_MAX = 64;
 
   private static final Pattern UDP_PORT = Pattern.compile("\\budp \\. (\\d+)\\b");
 
   private UntranslatedFlows() {}
 
-  /** Returns the commands to run after {@code changes}, which lead to {@code view}. */
+  /** Returns the conntrack deletions to run after {@code changes}. */
   public static List<KernelCommand> after(
       List<KernelCommand> changes, NetworkView view, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();
@@ -65,7 +68,7 @@ public final class UntranslatedFlows {
         && add.rule().contains("dnat");
   }
 
-  /** A removed port counts too: its flows must reach the program that binds the port next. */
+  /** Deletes the host's UDP flows to ports that were published or unpublished. */
   private static void onHost(List<KernelCommand> changes, List<KernelCommand> into) {
     SortedSet<String> ports = new TreeSet<>();
     for (KernelCommand change : changes) {

@@ -71,7 +71,8 @@ final class VirtualIpTable {
   }
 
   /**
-   * TCP segments for an ended task go to a closed port, so that the kernel answers with a reset.
+   * Returns the DNAT rules for VIPs, and one that redirects TCP for ended tasks to a closed port to
+   * cause a reset.
    */
   private static List<String> destinations(NetworkMembers members) {
     List<String> rules = new ArrayList<>(List.of("ip daddr vmap @vips"));

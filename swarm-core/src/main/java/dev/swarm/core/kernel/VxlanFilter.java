@@ -8,9 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Host rules that keep forged frames out of overlay networks. A node accepts VXLAN datagrams only
- * from the addresses of other nodes, so each node must also ensure that only its kernel can send
- * such datagrams from its address.
+ * Adds nftables rules to the host that block forged VXLAN packets. A node accepts VXLAN only from
+ * other nodes' addresses, and stops its own processes and containers from sending VXLAN.
  */
 final class VxlanFilter {
   private static final Hook INPUT = new Hook("filter", "input", -10);

@@ -68,13 +68,13 @@ public final class XfrmCommands {
     return KEY.matcher(message).replaceAll("<key>");
   }
 
-  /** Commands that add an association and a policy between documentation addresses. */
+  /** Returns commands that add a dummy association and policy, to test kernel support. */
   static String sample() {
     Association association = new Association(Ipv4.of("192.0.2.1"), Ipv4.of("192.0.2.2"), 256);
     return add(association, new byte[16]) + "\n" + update(new Policy(association, 1)) + "\n";
   }
 
-  /** In a stable order. */
+  /** Returns the set difference, in a stable order. */
   private static <T> List<T> without(Set<T> all, Set<T> excluded) {
     return all.stream()
         .filter(element -> !excluded.contains(element))
@@ -82,7 +82,10 @@ public final class XfrmCommands {
         .toList();
   }
 
-  /** The SPI is also GCM's salt. Without a replay window, a peer can restart its sequence. */
+  /**
+   * Returns the command that adds an association. The SPI is also the GCM salt. There is no replay
+   * window, so a peer can restart its sequence numbers.
+   */
   private static String add(Association association, byte[] key) {
     return "xfrm state add "
         + template(association)

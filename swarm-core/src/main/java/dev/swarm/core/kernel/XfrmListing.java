@@ -10,7 +10,10 @@ import java.util.Set;
 
 /** Parses the kernel's IPsec databases from {@code ip xfrm}, which has no JSON output. */
 public final class XfrmListing {
-  /** List one object per line, without keys. They cannot share a batch: a listing ends it. */
+  /**
+   * The commands that list states and policies. They run separately, because a listing ends an
+   * {@code ip} batch.
+   */
   public static final List<List<String>> COMMANDS =
       List.of(
           List.of("ip", "-oneline", "xfrm", "state", "list", "nokeys"),
@@ -20,7 +23,7 @@ public final class XfrmListing {
 
   private XfrmListing() {}
 
-  /** Ignores the objects of other programs, such as a VPN. */
+  /** Parses the output of {@link #COMMANDS}, ignoring other programs such as a VPN. */
   public static XfrmState parse(String listing) {
     Set<Association> associations = new HashSet<>();
     Set<Association> unusable = new HashSet<>();

@@ -21,7 +21,7 @@ public sealed interface Answer {
   /** A PTR record: the name of an address. */
   record Pointer(String name) implements Answer {}
 
-  /** An empty answer: the name exists, but has no records of this type or no serving task. */
+  /** An empty answer: the name exists, but has no records of this type or no healthy task. */
   record NoRecords() implements Answer {}
 
   /** A refusal: the client is not a container of this node. */

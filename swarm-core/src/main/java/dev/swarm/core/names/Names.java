@@ -14,11 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Resolves DNS queries from the containers of one node. A container is identified by its source
- * address. It can resolve the names on all its networks, whichever network carries the query, and
- * on no others.
- *
- * <p>The ingress network has no names: it carries only routing mesh traffic.
+ * Resolves DNS queries from the containers of one node. A container, identified by its source
+ * address, can resolve the names on all its networks and on no others. The ingress network has no
+ * names.
  */
 public final class Names {
   /** Docker Engine's search order: non-internal networks first, then by name. */
@@ -35,17 +33,15 @@ public final class Names {
     this.networks = networks;
   }
 
-  /** Returns a resolver without any names. */
   public static Names none(NodeId self) {
     return new Names(self, Map.of());
   }
 
-  /** Whether this resolver is for the given node. */
   public boolean isOf(NodeId node) {
     return self.equals(node);
   }
 
-  /** Returns the resolver for a newer view, reusing the records of unchanged services. */
+  /** Returns a resolver for the updated networks, reusing the records of unchanged services. */
   public Names after(NetworkView view) {
     Map<String, NetworkDnsZone> next = new HashMap<>();
     view.networks().forEach((id, state) -> next.put(id, names(id, state)));
@@ -89,7 +85,7 @@ public final class Names {
                 network, asking, its.stream().map(NetworkDnsZone::shape).toList()));
   }
 
-  /** Absent if no container or service on the networks has the address. */
+  /** Answers a reverse lookup; empty if the address is unknown. */
   private static Optional<Answer> pointer(List<NetworkDnsZone> networks, Ipv4 address) {
     return networks.stream()
         .flatMap(names -> names.nameOf(address).stream())
@@ -97,7 +93,7 @@ public final class Names {
         .map(Answer.Pointer::new);
   }
 
-  /** Absent if no network knows the name. */
+  /** Answers a lookup by name; empty if the name is unknown. */
   private static Optional<Answer> named(
       List<NetworkDnsZone> networks, Question question, int turn) {
     boolean known = false;

@@ -20,10 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The DNS records of one network, and the local containers that may query them. A known name has no
- * address if its service has no serving task.
- */
+/** The DNS records of one network, and the local containers that may query them. */
 final class NetworkDnsZone {
   private final NetworkState state;
   // By name, then by the ID of the service or container that owns the records.

@@ -3,7 +3,7 @@ package dev.swarm.core.network;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The name of a container's interface on a network. */
+/** Validates the name that a user requests for a container's network interface. */
 public final class InterfaceName {
   /** The attachment's driver option that names the interface. */
   public static final String OPTION = "com.docker.network.endpoint.ifname";
@@ -13,7 +13,7 @@ public final class InterfaceName {
 
   public static final String DEFAULT_PREFIX = "eth";
 
-  /** The valid names on an overlay network, for messages. */
+  /** The naming rule, as shown in error messages. */
   public static final String RULE = "use up to 15 letters, digits or any of '_.-'";
 
   private static final Pattern VALID = Pattern.compile("\\w[\\w.-]{0,14}");
@@ -25,8 +25,8 @@ public final class InterfaceName {
   }
 
   /**
-   * The prefix from which Docker Engine makes {@code name}, if there is one. The engine appends an
-   * index that starts at 0.
+   * Returns {@code name} without its final 0, which Docker Engine appends as an index; empty if
+   * that is impossible.
    */
   public static Optional<String> prefix(String name) {
     return isValid(name) && name.length() > 1 && name.endsWith("0")

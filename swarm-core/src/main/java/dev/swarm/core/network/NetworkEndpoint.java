@@ -33,9 +33,7 @@ public record NetworkEndpoint(
     aliases = List.copyOf(aliases);
   }
 
-  /**
-   * Creates an endpoint whose MAC address is derived from its IP address, as with native managers.
-   */
+  /** Creates an endpoint whose MAC address is derived from its IP address. */
   public NetworkEndpoint(
       TaskId task,
       Ipv4 address,
@@ -64,7 +62,7 @@ public record NetworkEndpoint(
         task, address, given, NodeId.NONE, ServiceId.NONE, List.of(), List.of(), false, false);
   }
 
-  /** Whether this is a {@link #tombstone}. Only a worker creates these, for its own kernel. */
+  /** Whether this only marks the address of an ended task. Workers create such markers locally. */
   public boolean isTombstone() {
     return node.isNone();
   }

@@ -22,12 +22,12 @@ public record NetworkNode(
     this(id, (IpAddress) dataPath, address, stock);
   }
 
-  /** A native node. */
+  /** Creates a node that runs the Swarm daemon. */
   public NetworkNode(NodeId id, IpAddress tunnelEndpoint, Optional<Ipv4> address) {
     this(id, tunnelEndpoint, address, false);
   }
 
-  /** A native node with an IPv4 data path. */
+  /** Creates a Swarm daemon node with an IPv4 data path. */
   public NetworkNode(NodeId id, Ipv4 dataPath, Optional<Ipv4> address) {
     this(id, dataPath, address, false);
   }

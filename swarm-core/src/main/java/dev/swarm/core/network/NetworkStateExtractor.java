@@ -80,7 +80,7 @@ final class NetworkStateExtractor {
     return !node.isDown();
   }
 
-  /** Whether a change to a node leaves the endpoints of its tasks unchanged. */
+  /** Whether a node update leaves the endpoints of its tasks unchanged. */
   static boolean isAlike(Node before, Node after) {
     return isThere(before) == isThere(after)
         && before.hostname().equals(after.hostname())

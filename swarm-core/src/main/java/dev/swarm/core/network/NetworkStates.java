@@ -156,7 +156,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return changes;
   }
 
-  /** Returns a node's view: the networks among {@code parts} to which it is attached. */
+  /** Returns the states of those networks in {@code parts} to which the node is attached. */
   public NetworkView view(NodeId node, Collection<String> parts) {
     SortedMap<String, NetworkState> seen = new TreeMap<>();
     for (String id : parts) {

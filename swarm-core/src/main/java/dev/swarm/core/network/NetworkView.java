@@ -20,7 +20,10 @@ public record NetworkView(long index, SortedMap<String, NetworkState> networks) 
     networks = Collections.unmodifiableSortedMap(networks);
   }
 
-  /** Returns the view after {@code change}. Ignores an incremental change to an unknown network. */
+  /**
+   * Returns a copy with {@code change} applied. Ignores an incremental change to an unknown
+   * network.
+   */
   public NetworkView apply(ViewChange change) {
     SortedMap<String, NetworkState> next = new TreeMap<>(networks);
     change

@@ -23,19 +23,19 @@ import java.util.TreeMap;
  * until its address is used again. Not thread-safe.
  */
 public final class Tombstones {
-  /** The most tombstones of one network; the oldest are dropped. */
+  /** The limit for each network; the oldest tombstones are dropped. */
   static final int PER_NETWORK_MAX = 256;
 
   private final Map<String, History> networks = new HashMap<>();
 
   /**
-   * @param saved the last result of {@link #addTo} before a restart, or an empty view
+   * Restores the tombstones from {@code saved}, the last result of {@link #addTo} before a restart.
    */
   public Tombstones(NetworkView saved) {
     saved.networks().forEach((id, state) -> networks.put(id, new History(state)));
   }
 
-  /** Returns the view without tombstones. */
+  /** Returns the networks without the endpoints of ended tasks. */
   public static NetworkView removedFrom(NetworkView view) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll((_, state) -> removedFrom(state));
@@ -54,7 +54,8 @@ public final class Tombstones {
   }
 
   /**
-   * Records the next view and returns it with tombstones. Unchanged networks keep their identity.
+   * Records the networks' latest state and adds a marker endpoint for each ended task. Unchanged
+   * networks keep their identity.
    */
   public NetworkView addTo(NetworkView view) {
     networks.keySet().retainAll(view.networks().keySet());
@@ -65,9 +66,8 @@ public final class Tombstones {
   }
 
   /**
-   * Advances time by one period.
-   *
-   * @return whether {@link #addTo} now adds further tombstones
+   * Marks as ended the tasks that have been missing since the previous call. Returns whether there
+   * were any.
    */
   public boolean age() {
     boolean changed = false;
@@ -78,7 +78,7 @@ public final class Tombstones {
   }
 
   private record Slot(ServiceId service, String name) {
-    /** A task's first name has the form {@code service.slot.id}. */
+    /** Parses the slot from the task's name, {@code service.slot.id}. */
     static Optional<Slot> of(NetworkEndpoint endpoint) {
       String name = endpoint.names().isEmpty() ? "" : endpoint.names().getFirst();
       int dot = name.lastIndexOf('.');
@@ -165,7 +165,10 @@ public final class Tombstones {
       ended.put(endpoint.task(), endpoint.tombstone());
     }
 
-    /** Drops only tombstones that were returned before, so each resets its connections once. */
+    /**
+     * Rebuilds the output. Evicts only tombstones that were already returned, so that none misses
+     * its reset.
+     */
     private NetworkState rebuild() {
       while (ended.size() > PER_NETWORK_MAX && wasReturned(ended.firstEntry().getValue())) {
         ended.pollFirstEntry();

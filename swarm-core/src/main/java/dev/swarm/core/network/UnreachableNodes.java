@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides from data path probes which backends to leave out of DNS and load balancing while no
- * manager reports failed nodes. Not thread-safe.
+ * Detects unreachable nodes from probe results, and excludes their tasks from DNS and load
+ * balancing. Used while no manager reports failed nodes. Not thread-safe.
  */
 @PublicApi
 public final class UnreachableNodes {
@@ -70,7 +70,7 @@ public final class UnreachableNodes {
   }
 
   /**
-   * Records a round of probes. All other nodes count as reachable again.
+   * Records a round of probes. A node that is not in {@code unanswered} counts as reachable again.
    *
    * @return whether the set of unreachable nodes changed
    */
@@ -89,8 +89,8 @@ public final class UnreachableNodes {
   }
 
   /**
-   * Returns the view in which backends on unreachable nodes do not serve. A service that has no
-   * reachable backend keeps all its backends.
+   * Marks the backends on unreachable nodes as unhealthy, unless their service has no reachable
+   * backend.
    */
   public NetworkView exclude(NetworkView view) {
     Set<NodeId> unreachable = nodes();

@@ -29,7 +29,7 @@ public final class UpdateWriter {
 
   private UpdateWriter() {}
 
-  /** At least one message; the last one has the end mark. */
+  /** Splits a change into one or more messages, and flags the last one. */
   public static List<NetworkUpdate> write(ViewChange change) {
     UpdateWriter writer = new UpdateWriter();
     change.networks().forEach(writer::network);
