@@ -132,7 +132,7 @@ class AllocatorTest {
   }
 
   @Test
-  void dockerEngineNodeGetsTasksOnceTheNativeNodeGossips() {
+  void dockerEngineNodeGetsTasksOnceTheSwarmDaemonNodeGossips() {
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     ServiceId web = clusterFixture.service(on(network("back", ""), 1));
     clusterFixture.run();
@@ -153,7 +153,7 @@ class AllocatorTest {
   }
 
   @Test
-  void onlyGossipingNativeNodesShareNetworksWithDockerEngine() {
+  void onlyGossipingSwarmDaemonNodesShareNetworksWithDockerEngine() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours =
         clusterFixture.withNetworkPlugin(
@@ -172,7 +172,7 @@ class AllocatorTest {
   }
 
   @Test
-  void withoutGossipNetworkPrefersNativeNodesAndNeverMixes() {
+  void withoutGossipTasksPreferSwarmDaemonNodesAndNeverMixNodeKinds() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     Network net = network("back", "");
@@ -253,7 +253,7 @@ class AllocatorTest {
   }
 
   @Test
-  void nativeNodesEncryptOnlyAfterAllManagersAreUpgraded() {
+  void swarmDaemonNodesEncryptOnlyAfterAllManagersAreUpgraded() {
     clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
     NodeId capable = encrypting("capable");
     NodeId idle = encrypting("idle");
@@ -454,7 +454,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aManagedNetworkPluginMatchesWithoutItsDefaultTagOnly() {
+  void untaggedDriverNameMatchesOnlyThePluginTaggedLatest() {
     clusterFixture.withNetworkPlugin(clusterFixture.node("other-tag"), "weave:stable");
     NodeId latest = clusterFixture.withNetworkPlugin(clusterFixture.node("latest"), "weave:latest");
     NetworkSpec.Builder spec = named("near", "").toBuilder();
@@ -576,7 +576,7 @@ class AllocatorTest {
   }
 
   @Test
-  void nativeNodeGetsTaskOnRecreatedNetworkImmediately() {
+  void swarmDaemonNodeGetsTaskOnRecreatedNetworkImmediately() {
     clusterFixture.makeNativeNode(clusterFixture.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = clusterFixture.service(on(first, 1));

@@ -84,7 +84,7 @@ class HostChecksTest {
   }
 
   @Test
-  void aMissingToolFailsOnceAndNamesItsPackage() {
+  void missingToolFailsOnlyTheToolCheckAndNamesItsPackage() {
     commands.remove("conntrack --version");
     commands.put("unshare --net conntrack -L", new Host.Output(127, ""));
 
@@ -99,7 +99,7 @@ class HostChecksTest {
   }
 
   @Test
-  void kernelProblemsAreNamed() {
+  void missingKernelFeatureOrOldKernelIsReportedWithARemedy() {
     commands.put("nft list tables", new Host.Output(139, ""));
     assertOnly(Status.FAILED, "upgrade nftables", KernelChecks.of(host));
 
@@ -144,7 +144,7 @@ class HostChecksTest {
   }
 
   @Test
-  void onlyListenersOccupyAPort() {
+  void portIsReportedInUseOnlyIfASocketListensOnIt() {
     files.put("/proc/net/tcp", " 0: 0100007F:0949 0100007F:D431 06 00000000:00000000");
     assertOnly(Status.OK, "2377/tcp", PortChecks.of(host, PORTS));
 

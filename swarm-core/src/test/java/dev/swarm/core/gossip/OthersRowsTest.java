@@ -96,7 +96,7 @@ class OthersRowsTest {
   }
 
   @Property
-  void gossipFromNativeNodesMatchesTheManagersState(@ForAll long seed) {
+  void gossipFromSwarmDaemonNodesMatchesTheManagersState(@ForAll long seed) {
     NetworkState whole = new RandomViews(seed).network(1);
     if (whole.nodes().find(SELF).isEmpty()) {
       return;

@@ -58,7 +58,7 @@ class NodeConditionsTest {
   }
 
   @Test
-  void unknownKindIsSkipped() {
+  void nodeConditionOfAnUnknownKindIsIgnored() {
     report(PluginDescription.newBuilder().setType("Condition/future").setName("x").build());
     assertEquals(List.of(), health().conditions());
   }

@@ -154,7 +154,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void pendingTasksAreReportedOnceButCountAsMissing() {
+  void pendingTaskYieldsOneProblemAndLeavesServiceBelowReplicas() {
     start(ServiceSpecFixtures.constraint(WEB, "node.labels.disk==ssd"));
     clusterFixture.advanceTime(Duration.ofMinutes(5));
     assertOnlyProblem("1 task is pending");

@@ -32,7 +32,7 @@ import net.jqwik.api.constraints.IntRange;
 class ChangedPartsProperties {
 
   @Property(tries = 1000)
-  void reducedViewsYieldTheSameCommandsAsFullViews(
+  void diffOfChangedObjectsYieldsTheSameCommandsAsAFullDiff(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 4) int news) {
     Random random = new Random(seed);
     RandomViews views = new RandomViews(seed);

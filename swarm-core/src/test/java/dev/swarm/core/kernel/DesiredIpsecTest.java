@@ -115,7 +115,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void ofOtherProgramsObjectsOnlyDockersAssociationsWithANeededSpiAreReplaced() {
+  void foreignAssociationIsDeletedOnlyIfDockerLeftItOnANeededSpi() {
     String state =
         "src 10.74.0.1 dst 10.74.0.2\\\tproto esp spi 0x%s reqid %d mode transport\\\treplay-window"
             + " 0 \\\taead rfc4106(gcm(aes)) <<Keys hidden>> 64\\\tsel src 0.0.0.0/0 dst"
@@ -138,7 +138,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void keysDoNotAppearInDescriptions() {
+  void toStringRevealsNoKeyMaterial() {
     DesiredIpsec desired = desired(SELF, keys(OLDEST));
     String text = desired + " " + desired.from(XfrmState.EMPTY);
     assertFalse(text.contains("0101") || text.contains("ByteString"), text);

@@ -53,7 +53,7 @@ class StaleFlowsTest {
   }
 
   @Test
-  void aFirstBackendDeletesTheUntranslatedFlowsOfTheIngressNamespace() {
+  void firstBackendOfAUdpPortDeletesIngressFlowsThatBypassedNat() {
     assertEquals(
         List.of(UNTRANSLATED), cleanup(publishing(1), publishing(1, endpoint(0, HERE, 0, 5))));
   }
@@ -68,19 +68,19 @@ class StaleFlowsTest {
   }
 
   @Test
-  void aLargePortRangeTakesOneFilter() {
+  void publishingManyUdpPortsDeletesAllUdpFlowsWithOneCommand() {
     assertEquals(
         List.of(new DeleteFlows(KernelState.HOST, "-p udp")),
         cleanup(publishing(0), publishing(UntranslatedFlows.PORT_FILTERS_MAX + 1)));
   }
 
   @Test
-  void tcpPortsDeleteNothing() {
+  void publishingATcpPortDeletesNoConntrackEntries() {
     assertEquals(List.of(), cleanup(NetworkView.EMPTY, view(network(0, endpoint(0, HERE, 0, 5)))));
   }
 
   @Test
-  void establishedConnectionsAreDeletedForATombstoneButNotForAMissingTask() {
+  void tcpFlowsAreDeletedForAnEndedTaskButNotForAMissingOne() {
     NetworkEndpoint remote = endpoint(1, THERE, 1, 6);
     NetworkView running = view(network(1, remote));
     NetworkView missing = view(network(1));

@@ -107,7 +107,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void aNodeNeedsAnAddressAndForAnEncryptedNetworkIpsecSupport() {
+  void networkIsOmittedIfTheNodeLacksAnAddressOrRequiredIpsec() {
     assertEquals(Map.of(), assigned());
     assertEquals(
         Map.of(), assigned(NetworkAttachment.newBuilder().setNetwork(network("back")).build()));

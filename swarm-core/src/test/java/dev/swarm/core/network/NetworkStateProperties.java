@@ -18,7 +18,7 @@ class NetworkStateProperties {
   }
 
   @Property
-  void applyingTheDifferenceYieldsTheLaterView(@ForAll long seed) {
+  void applyingTheDiffOfTwoStatesYieldsTheLaterState(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);

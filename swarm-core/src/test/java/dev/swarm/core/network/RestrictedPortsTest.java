@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how managers encode a published port that is restricted to one host address. */
 class RestrictedPortsTest {
   @Test
-  void aPortWithAHostAddressIsHiddenFromNodesThatDoNotKnowAddresses() {
+  void portWithAHostAddressRoundTripsOutsideTheRegularPortsField() {
     PublishedPort port =
         new PublishedPort(PublishedPort.Transport.TCP, 5432, 5432, Ipv4.parse("127.0.0.1"));
     NetworkService service =
