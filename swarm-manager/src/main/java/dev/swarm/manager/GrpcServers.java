@@ -155,7 +155,6 @@ final class GrpcServers implements AutoCloseable {
     };
   }
 
-  /** Returns all methods that are served on the TCP port. */
   List<MethodDescriptor<?, ?>> portMethods() {
     return servers.stream()
         .filter(server -> server.getPort() > 0)
@@ -165,7 +164,6 @@ final class GrpcServers implements AutoCloseable {
         .toList();
   }
 
-  /** Returns the TCP port, if the manager listens on one. */
   Optional<Integer> port() {
     return servers.stream().map(Server::getPort).filter(port -> port > 0).findFirst();
   }

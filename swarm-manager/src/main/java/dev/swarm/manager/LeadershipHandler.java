@@ -36,7 +36,7 @@ final class LeadershipHandler implements CommitListener {
   private final Consumer<Throwable> fault;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-  /** Whether force-new-cluster is pending. It applies only once, so later managers stay. */
+  /** Cleared once force-new-cluster is applied, so that managers added later are not demoted. */
   private volatile boolean forceNewClusterPending;
 
   private volatile boolean serves;

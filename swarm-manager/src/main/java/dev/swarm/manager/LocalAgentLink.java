@@ -46,9 +46,6 @@ final class LocalAgentLink implements AgentLink {
   private final Set<TrackedStream<?>> open = ConcurrentHashMap.newKeySet();
   private volatile String closeReason = "";
 
-  /**
-   * @param onClose notified when the link is closed
-   */
   LocalAgentLink(
       NodeId node,
       String addr,

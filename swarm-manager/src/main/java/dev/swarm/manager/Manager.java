@@ -442,7 +442,6 @@ public final class Manager implements AutoCloseable {
     return open == null ? Optional.empty() : open.port();
   }
 
-  /** Returns all gRPC methods that are served over the network. */
   List<MethodDescriptor<?, ?>> portMethods() {
     GrpcServers open = grpcServers;
     return open == null ? List.of() : open.portMethods();
@@ -492,7 +491,10 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  /** Fetches {@link Dispatcher#silences} from the leader. Older versions do not provide them. */
+  /**
+   * Fetches each node's time since its last heartbeat from the leader. Older leaders do not report
+   * it.
+   */
   private CompletionStage<Map<NodeId, Duration>> fetchHeartbeatAges() {
     if (leader.leader().isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -609,8 +611,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Replaces gRPC's shared pool, which a TLS server never releases, so that its threads would
-   * outlive the manager. A callback that arrives after the shutdown runs on the caller's thread.
+   * Creates the pool for incoming calls. A TLS server never releases gRPC's shared pool, so its
+   * threads would outlive the manager. After shutdown, tasks run on the caller's thread.
    */
   private static ExecutorService portCallPool() {
     return new ThreadPoolExecutor(

@@ -113,7 +113,6 @@ final class ManagerLog implements AutoCloseable {
     return new DiskLog(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
   }
 
-  /** Returns the Raft log's directory inside a manager's directory. */
   static Path entries(Path directory) {
     return directory.resolve("raft");
   }

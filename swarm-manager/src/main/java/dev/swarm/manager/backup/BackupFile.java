@@ -126,7 +126,10 @@ public final class BackupFile {
     }
   }
 
-  /** Reads to the end, which throws if the checksum is wrong. Damage explains any other error. */
+  /**
+   * Reads to the end to verify the checksum, so that corruption is reported instead of the errors
+   * it causes.
+   */
   private static void drain(InputStream summed) throws IOException {
     summed.transferTo(OutputStream.nullOutputStream());
   }

@@ -63,7 +63,6 @@ public final class CertificateIssuer {
   private final Executor blocking;
   private volatile @Nullable CachedAuthority cachedAuthority;
 
-  /** Caches the parsed CA together with the root CA object that it was loaded from. */
   private record CachedAuthority(RootCA root, CertificateAuthority authority) {}
 
   /**

@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Extends heartbeat timeouts while there is evidence that they cause false failures, after the
- * local health multiplier of Lifeguard (Dadgar, Phillips and Currey, 2018).
+ * Extends heartbeat timeouts while nodes or this manager are slow, so that live nodes are not
+ * marked Down. Based on the local health multiplier of Lifeguard (Dadgar, Phillips and Currey,
+ * 2018).
  *
- * <p>The manager and each node have a score that rises with every sign of trouble and falls with
- * time. The first point is free, so an isolated delay changes nothing. Each further point adds one
- * {@link #STEP}. A node's timeout is extended by the higher of its own score and the manager's.
- * Confined to the dispatcher's event loop.
+ * <p>The manager and each node have a score that rises with delays or flapping and decays over
+ * time. Each point after the first adds one {@link #STEP}. A node's timeout uses the higher of its
+ * own score and the manager's. Confined to the dispatcher's event loop.
  */
 final class AdaptiveTimeouts {
   static final Duration STEP = Duration.ofMillis(2500);
@@ -39,7 +39,7 @@ final class AdaptiveTimeouts {
   private final Score manager = new Score(MANAGER_RECOVERY);
   private Duration now = Duration.ZERO;
 
-  /** Loses one point for each recovery interval without new points. */
+  /** A penalty score that loses one point per recovery interval without new points. */
   private final class Score {
     private final Duration recovery;
     private int points;
@@ -66,7 +66,7 @@ final class AdaptiveTimeouts {
     }
   }
 
-  /** Accounts for one liveness check of this manager. */
+  /** Advances time, and raises the manager's score if its periodic timeout check ran late. */
   void checked(PauseDetector.ElapsedTime elapsedTime) {
     now = now.plus(elapsedTime.counted());
     if (elapsedTime.delayed()) {
@@ -78,8 +78,8 @@ final class AdaptiveTimeouts {
   }
 
   /**
-   * Records that a node's heartbeat arrived late. If that happens to several nodes and to more than
-   * a third of all {@code sessions}, the manager is the likelier cause.
+   * Records a late heartbeat. If several nodes and over a third of all {@code sessions} are late,
+   * also raises the manager's score.
    */
   void late(NodeId node, int sessions) {
     scoreOf(node).raise(1, DELAY_SCORE_MAX);
@@ -94,7 +94,7 @@ final class AdaptiveTimeouts {
     downAt.put(node, now);
   }
 
-  /** Records that a node has a new session, and returns whether the node has flapped. */
+  /** Records a registration; returns whether the node was marked Down shortly before (flapping). */
   boolean registered(NodeId node) {
     boolean flapped = downAt.remove(node) != null;
     if (flapped) {
@@ -112,7 +112,6 @@ final class AdaptiveTimeouts {
     return manager.extension();
   }
 
-  /** The time added to the timeout of {@code node}. */
   Duration extension(NodeId node) {
     Score own = nodes.get(node);
     return (own != null && own.value() > manager.value() ? own : manager).extension();

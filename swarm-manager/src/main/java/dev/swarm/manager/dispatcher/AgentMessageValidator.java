@@ -24,7 +24,6 @@ final class AgentMessageValidator {
 
   private AgentMessageValidator() {}
 
-  /** Returns why the task is invalid, or empty if it is valid. */
   static Optional<String> problem(Task task) {
     if (task.getId().isEmpty() || task.getNodeId().isEmpty()) {
       return Optional.of("the task has no ID or no node ID");
@@ -87,7 +86,6 @@ final class AgentMessageValidator {
                 + " Engine requires");
   }
 
-  /** Returns why the session message is invalid, or empty if it is valid. */
   static Optional<String> problem(SessionMessage message) {
     if (message.getSessionId().isEmpty()) {
       return Optional.of("the session message has no session ID");

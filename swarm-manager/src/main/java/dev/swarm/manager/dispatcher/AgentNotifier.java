@@ -27,9 +27,6 @@ final class AgentNotifier {
   private final AgentSessions sessions;
   private final Supplier<List<WeightedPeer>> managers;
 
-  /**
-   * @param managers the addresses agents may connect to
-   */
   AgentNotifier(
       ControlLoop control, AgentSessions sessions, Supplier<List<WeightedPeer>> managers) {
     this.control = control;

@@ -28,8 +28,8 @@ final class AgentSession {
   final NodeId relay;
 
   /**
-   * Whether this is a native agent. Native agents hedge their heartbeats, so their timeout is
-   * shorter.
+   * Whether the node runs the Swarm daemon, which resends slow heartbeats and so has a shorter
+   * timeout.
    */
   final boolean isNative;
 
@@ -44,7 +44,7 @@ final class AgentSession {
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
   SessionMessage lastSent = SessionMessage.getDefaultInstance();
 
-  /** The tasks that the node reported after a restore, if it was asked. Any thread. */
+  /** The tasks that the node reported after a restore from backup. Thread-safe. */
   volatile Optional<Returned> reportedTasks = Optional.empty();
 
   /** Whether session messages list other workers as gossip peers. */
@@ -77,7 +77,7 @@ final class AgentSession {
     this.messages = messages;
   }
 
-  /** Records a heartbeat that is answered with the period of {@code given}. From any thread. */
+  /** Records a heartbeat and the timing settings sent in its reply. Thread-safe. */
   void recordHeartbeat(HeartbeatPlan given) {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
@@ -86,12 +86,14 @@ final class AgentSession {
     relayLost = false;
   }
 
-  /** The plan whose period the agent was last given; before that, the one at registration. */
+  /**
+   * Returns the heartbeat period and timeouts as of the last heartbeat reply or the registration.
+   */
   HeartbeatPlan plan() {
     return plan;
   }
 
-  /** Returns the number of heartbeats received. Any thread. */
+  /** Returns the number of heartbeats received. Thread-safe. */
   long beats() {
     return beats;
   }
@@ -107,16 +109,13 @@ final class AgentSession {
   }
 
   /**
-   * Adds {@code counted} to the time since the last heartbeat, or resets it if one arrived, and
-   * returns it.
+   * Returns the updated time since the last heartbeat: zero if one arrived, otherwise increased by
+   * {@code counted}.
    */
   Duration advanceHeartbeatAge(Duration counted) {
     return setHeartbeatAge(beats == beatsSeen ? heartbeatAge.plus(counted) : Duration.ZERO);
   }
 
-  /**
-   * Sets the time since the last heartbeat to {@code now}, regardless of the heartbeats received.
-   */
   Duration setHeartbeatAge(Duration now) {
     overdueAfter = plan.period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
     beatsSeen = beats;

@@ -71,7 +71,8 @@ final class DisconnectedNodes {
   }
 
   /**
-   * Advances time, starts due probes, and removes and returns the nodes that are no longer awaited.
+   * Advances time by {@code counted} and starts due probes. Removes and returns the nodes that
+   * timed out or are unreachable.
    */
   List<NodeId> takeExpired(Duration counted) {
     List<NodeId> over = new ArrayList<>();

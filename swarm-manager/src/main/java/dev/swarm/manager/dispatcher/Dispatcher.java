@@ -146,7 +146,7 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Closes all sessions, as the changes are unknown. Agents register again and get the full state.
+   * Closes all sessions after the state was replaced. Agents register again and get the full state.
    */
   @Override
   public void restored(Snapshot snapshot) {
@@ -176,7 +176,7 @@ public final class Dispatcher implements CommitListener {
     events.execute(() -> lead(false));
   }
 
-  /** Sends the current manager addresses to every agent. Any thread. */
+  /** Sends the current manager addresses to every agent. Thread-safe. */
   public void managersChanged() {
     events.execute(
         () -> {
@@ -198,7 +198,7 @@ public final class Dispatcher implements CommitListener {
 
   // ---- agent requests ----
 
-  /** Registers a node and opens its session; see {@code Dispatcher.Session}. Any thread. */
+  /** Registers a node and opens its session (the {@code Dispatcher.Session} RPC). Thread-safe. */
   public Cancellable session(
       NodeId node, String addr, SessionRequest request, StreamReceiver<SessionMessage> receiver) {
     return session(node, addr, NodeId.NONE, request, receiver);
@@ -292,7 +292,7 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** Records a heartbeat. Any thread; uses neither the event loop nor the control loop. */
+  /** Records a heartbeat, bypassing the event loop and the control loop. Thread-safe. */
   public CompletionStage<HeartbeatResponse> heartbeat(NodeId node, HeartbeatRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null || !session.isOpen()) {
@@ -309,7 +309,7 @@ public final class Dispatcher implements CommitListener {
     return CompletableFuture.failedFuture(new RejectedException(new Rejection(kind, message)));
   }
 
-  /** Opens the node's stream of task assignments. Any thread. */
+  /** Opens the node's stream of task assignments. Thread-safe. */
   public Cancellable assignments(
       NodeId node, AssignmentsRequest request, StreamReceiver<AssignmentsMessage> receiver) {
     events.execute(
@@ -337,14 +337,15 @@ public final class Dispatcher implements CommitListener {
             });
   }
 
-  /** A handle to a native node's update stream, for flow control and cancellation. */
+  /** A handle to a Swarm daemon's update stream, for flow control and cancellation. */
   public interface Following extends Cancellable {
     /** Resumes sending because the stream is writable again. */
     void resume();
   }
 
   /**
-   * Opens a native node's single ordered stream of task assignments and network state. Any thread.
+   * Opens the ordered stream of task assignments and network state for a Swarm daemon node.
+   * Thread-safe.
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
@@ -384,7 +385,7 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** Records the network update index that a node has applied to its kernel. Any thread. */
+  /** Records the network update index that a node has applied to its kernel. Thread-safe. */
   public CompletionStage<AppliedResponse> applied(NodeId node, AppliedRequest request) {
     CompletableFuture<AppliedResponse> answer = new CompletableFuture<>();
     events.execute(
@@ -405,7 +406,7 @@ public final class Dispatcher implements CommitListener {
     return answer;
   }
 
-  /** Stores the tasks that a node reports after the cluster was restored. Any thread. */
+  /** Stores the tasks that a node reports after a restore from backup. Thread-safe. */
   public CompletionStage<TellTasksResponse> tellTasks(NodeId node, TellTasksRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null) {
@@ -416,8 +417,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns the tasks that connected nodes reported after a restore. Waits for native nodes that
-   * have not reported yet; Docker Engine nodes never report. Any thread.
+   * Returns the tasks that connected nodes reported after a restore. Waits for Swarm daemon nodes
+   * to report; Docker Engine nodes never do. Thread-safe.
    */
   public CompletionStage<List<Returned>> returned() {
     CompletableFuture<List<Returned>> all = new CompletableFuture<>();
@@ -451,7 +452,7 @@ public final class Dispatcher implements CommitListener {
 
   /**
    * Marks a node Disconnected because its daemon is stopping gracefully. Completes after the
-   * commit, so that the state survives a leader change. Any thread.
+   * commit, so that the state survives a leader change. Thread-safe.
    */
   public CompletionStage<TakeBreakResponse> takeBreak(NodeId node, TakeBreakRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
@@ -470,14 +471,17 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns each native agent's time since its last heartbeat, for the next leader. Empty if this
-   * manager is not the leader. Any thread.
+   * Returns each Swarm daemon node's time since its last heartbeat, for the next leader. Empty on a
+   * follower. Thread-safe.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
     return CompletableFuture.supplyAsync(failureDetector::silences, events::execute);
   }
 
-  /** Stores the current leader's result of {@link #silences}. Any thread. */
+  /**
+   * Stores the leader's report of each node's time since its last heartbeat, for use if this
+   * manager is elected. Thread-safe.
+   */
   public void leaderSaid(Map<NodeId, Duration> silences) {
     events.execute(() -> failureDetector.storeLeaderReport(silences));
   }
@@ -497,7 +501,7 @@ public final class Dispatcher implements CommitListener {
                 .withErr("the manager cannot send this invalid task to its node: " + why)));
   }
 
-  /** Records the task statuses that an agent reports. Completes after the commit. Any thread. */
+  /** Records the task statuses that an agent reports. Completes after the commit. Thread-safe. */
   public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
       NodeId node, UpdateTaskStatusRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());

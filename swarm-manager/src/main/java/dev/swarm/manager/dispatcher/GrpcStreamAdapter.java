@@ -20,7 +20,6 @@ final class GrpcStreamAdapter<T> implements StreamReceiver<T> {
     this.call = call;
   }
 
-  /** Opens a dispatcher stream and connects it to the gRPC call. */
   static <T, S extends Cancellable> void stream(
       StreamObserver<T> out, Function<StreamReceiver<T>, S> open) {
     stream(out, open, _ -> {});

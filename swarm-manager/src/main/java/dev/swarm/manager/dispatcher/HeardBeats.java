@@ -19,21 +19,21 @@ import java.util.concurrent.ConcurrentHashMap;
  * for display and metrics only, not for failure detection. Thread-safe.
  */
 public final class HeardBeats implements CommitListener {
-  /** The lag of a node that does not send its time. */
+  /** Marks a node whose heartbeats carry no send time. */
   private static final long UNKNOWN_LAG = Long.MAX_VALUE;
 
-  /** The number of heartbeats per window. The lowest lag estimates the clock offset. */
+  /** Heartbeats per window for estimating a node's clock offset. */
   private static final int WINDOW = 16;
 
-  /** The minimum number of heartbeats for an estimate. */
+  /** Heartbeats needed to estimate a node's clock offset. */
   private static final int SAMPLES_MIN = 3;
 
   private final Clock clock;
   private final Map<NodeId, HeartbeatStats> heard = new ConcurrentHashMap<>();
 
   /**
-   * A node's last heartbeat and minimum lag. The minimum is used because network delay only ever
-   * makes a clock look slow.
+   * A node's last heartbeat and minimum lag (receive time minus send time). Network delay only adds
+   * lag, so the minimum estimates the clock offset.
    *
    * @param beats the number of heartbeats in this window
    * @param lagMillis the minimum lag in this window

@@ -3,14 +3,11 @@ package dev.swarm.manager.dispatcher;
 import java.time.Duration;
 
 /**
- * The heartbeat period, and the timeouts after which native and Docker Engine nodes are marked
- * Down. The period grows with the cluster to cap the total heartbeat rate.
+ * The agents' heartbeat period, and the timeouts after which Swarm daemon and Docker Engine nodes
+ * are marked Down. The period grows with the cluster to cap the total heartbeat rate.
  *
- * <p>The timeouts are measured: a 2 s network partition delays a heartbeat by 2.3 s for a native
- * agent, which retries on a new connection, and by 3.4 s for Docker Engine, which waits on the old
- * one. Shorter partitions must not mark a node Down.
- *
- * @param period the period sent to agents
+ * <p>A network partition under 2 s must not mark a node Down. As measured, 2 s delays a heartbeat
+ * by 2.3 s for the Swarm daemon, which reconnects, and by 3.4 s for Docker Engine, which does not.
  */
 record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTimeout) {
   /** The maximum heartbeat rate of all agents together. */
@@ -25,8 +22,8 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTim
   static final int REACHABLE_HOST_FACTOR = 2;
 
   /**
-   * How long a new leader waits for agents to register. An agent may notice that the former leader
-   * is gone only at its next heartbeat, so a long period is added.
+   * Returns how long a new leader waits for agents to register. Includes the heartbeat period if
+   * over 1 s, as an agent may notice the leader change only at its next heartbeat.
    */
   Duration registerWithin() {
     Duration reconnect = HeartbeatTimeouts.REGISTER_WITHIN.plus(ifLong(period));

@@ -12,10 +12,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the agents whose heartbeats have timed out. Timeouts exclude time in which this manager was
- * paused: a delayed check counts as at most two intervals, and a pause resets every timeout. After
- * a pause that agents may have noticed, they get the time to register again, as does an agent whose
- * forwarding manager is unreachable.
+ * Finds the agents whose heartbeats have timed out.
+ *
+ * <p>A delayed check counts as at most two check intervals, and a pause of this manager resets
+ * every timeout. Agents get extra time to register again after a long pause, or if the manager that
+ * forwards their calls is unreachable.
  */
 final class HeartbeatTimeouts {
   static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
@@ -64,10 +65,9 @@ final class HeartbeatTimeouts {
   }
 
   /**
-   * Returns the heartbeat ages from which the next leader may continue counting. Omits agents that
-   * lost their forwarding manager, so they get the full registration time. The next leader knows
-   * neither an agent's period nor its extension, so agents on a longer period are omitted and
-   * extensions are deducted.
+   * Returns each Swarm daemon node's time since its last heartbeat, minus its timeout extension,
+   * for the next leader. Omits nodes that lost their forwarding manager or still use a longer
+   * period; they get the full registration time.
    */
   static Map<NodeId, Duration> agesForNextLeader(
       Collection<AgentSession> sessions, HeartbeatPlan plan, Function<NodeId, Duration> extension) {
@@ -107,14 +107,14 @@ final class HeartbeatTimeouts {
     return session.isRelayLost() ? timeout.plus(REGISTER_WITHIN) : timeout;
   }
 
-  /** The difference of two durations, or zero if it would be negative. */
+  /** Subtracts {@code part} from {@code whole}, but not below zero. */
   static Duration less(Duration whole, Duration part) {
     return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }
 
   /**
-   * Returns whether the forwarding manager is unreachable. Excludes that manager's own agent, which
-   * fails with it.
+   * Returns whether the agent's calls are forwarded by a manager on another node that is
+   * unreachable.
    */
   private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> hears) {
     return !session.relay.equals(NodeId.NONE)

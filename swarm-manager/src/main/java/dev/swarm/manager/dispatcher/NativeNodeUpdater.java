@@ -9,8 +9,8 @@ import dev.swarm.v1.NodeUpdate;
 import java.util.List;
 
 /**
- * Sends the updates that only native nodes receive: the state of their networks, and which of their
- * tasks may stop. Confined to the dispatcher's event loop.
+ * Sends Swarm daemon nodes the updates that Docker Engine nodes do not get: network state, and
+ * which tasks may stop. Confined to the dispatcher's event loop.
  */
 final class NativeNodeUpdater {
   private final NetworkStatePublisher feeds = new NetworkStatePublisher();
@@ -20,7 +20,6 @@ final class NativeNodeUpdater {
     taskDrainTracker = new TaskDrainTracker(events, feeds);
   }
 
-  /** Processes the commits that led to {@code snapshot}. */
   void committed(Snapshot snapshot, List<Delta> deltas) {
     feeds.committed(snapshot, deltas);
     taskDrainTracker.committed(snapshot, deltas);
@@ -40,7 +39,6 @@ final class NativeNodeUpdater {
     return feed;
   }
 
-  /** Resumes sending on a stream that is writable again. */
   void resume(NodeUpdateStream feed) {
     if (feed.isOpen()) {
       feeds.resume(feed);

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams network state to native nodes. While any stream is open, the state is updated with each
- * commit and a diff goes to every node on a changed network. A stream that is not writable later
- * gets one combined diff. Confined to the dispatcher's event loop.
+ * Streams network state to nodes that run the Swarm daemon. After each commit, a diff goes to every
+ * node on a changed network. A blocked stream later gets one combined diff. Confined to the
+ * dispatcher's event loop.
  */
 final class NetworkStatePublisher {
   private final Map<NodeId, NodeUpdateStream> open = new HashMap<>();
@@ -107,7 +107,6 @@ final class NetworkStatePublisher {
     }
   }
 
-  /** Resumes sending on a stream that is writable again. */
   void resume(NodeUpdateStream feed) {
     if (feed.drain()) {
       upToDate(feed);

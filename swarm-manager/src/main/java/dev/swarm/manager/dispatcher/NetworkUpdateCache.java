@@ -22,10 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class NetworkUpdateCache {
   private final Map<String, List<TransitionMessages>> remembered = new HashMap<>();
 
-  /**
-   * The messages for one transition between two states of a network. The last one is stored
-   * separately.
-   */
+  /** The messages that update a node from one state of a network to another. */
   private static final class TransitionMessages {
     private final @Nullable NetworkState from;
     private final @Nullable NetworkState to;

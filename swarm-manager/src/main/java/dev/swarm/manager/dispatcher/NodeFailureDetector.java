@@ -59,7 +59,7 @@ final class NodeFailureDetector {
   private final DisconnectedNodes disconnected;
   private AdaptiveTimeouts timeouts = new AdaptiveTimeouts();
 
-  /** How long nodes could still be on a former heartbeat period when this manager began to lead. */
+  /** How long after this leader's election nodes may still use an earlier heartbeat period. */
   private Duration formerPeriod = Duration.ZERO;
 
   private boolean overloaded;
@@ -195,8 +195,8 @@ final class NodeFailureDetector {
   }
 
   /**
-   * Like {@link #confirmTimeouts}, for nodes without a session, whose registration may be in the
-   * backlog.
+   * Marks the nodes Down if they still have not registered after all received messages are
+   * processed.
    */
   private void confirmMissing(List<NodeId> silent, String why) {
     if (!silent.isEmpty()) {
@@ -246,14 +246,14 @@ final class NodeFailureDetector {
     disconnected.begin(node, Duration.between(node.status().since(), clock.now()));
   }
 
-  /** Stores the heartbeat ages of native agents that the current leader reported. */
+  /** Stores the leader's report of each Swarm daemon node's time since its last heartbeat. */
   void storeLeaderReport(Map<NodeId, Duration> silences) {
     pendingRegistrations.storeLeaderReport(silences, clock.nanoTime());
   }
 
   /**
-   * Returns each native agent's time since its last heartbeat, for the next leader. Empty if the
-   * timeout is so long that the normal registration deadline comes first.
+   * Returns each Swarm daemon node's time since its last heartbeat, for the next leader. Empty if
+   * the next leader's registration deadline would expire before the heartbeat timeout.
    */
   Map<NodeId, Duration> silences() {
     Duration patience = plan.get().timeout().plus(PendingRegistrations.RECONNECT_WITHIN);
@@ -351,7 +351,7 @@ final class NodeFailureDetector {
     return !node.description().getHostname().isEmpty();
   }
 
-  /** The time added for nodes that have not yet registered with this leader. */
+  /** The timeout extension for nodes not yet registered with this leader. */
   private Duration awaitedExtension() {
     return timeouts.extension().plus(formerPeriod);
   }

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One native node's stream of assignments and network updates, with backpressure. Messages queue
- * here while the transport is not writable. Further network changes only mark the network outdated,
- * and are coalesced later. Confined to the dispatcher's event loop.
+ * Streams assignments and network updates to one Swarm daemon node, with backpressure. While the
+ * transport is not writable, messages are queued and further network changes are coalesced.
+ * Confined to the dispatcher's event loop.
  */
 final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   final NodeId node;
@@ -99,7 +99,10 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return Collections.unmodifiableSortedSet(stale);
   }
 
-  /** Sends an update and records {@code now} as the node's state of the outdated networks. */
+  /**
+   * Sends the messages {@code news}, and records {@code now} as the network states sent to the
+   * node.
+   */
   void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
     sentNetworks.keySet().removeAll(stale);
     sentNetworks.putAll(now);

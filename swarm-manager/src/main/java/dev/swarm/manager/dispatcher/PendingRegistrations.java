@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. Nodes
- * have {@link HeartbeatTimeouts#REGISTER_WITHIN} by default. Native agents reconnect faster, so if
- * the previous leader reported an agent's heartbeat age (time since its last heartbeat), the count
- * continues from that value.
+ * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. The
+ * default is {@link HeartbeatTimeouts#REGISTER_WITHIN}. Swarm daemon nodes reconnect faster, so
+ * their timeouts continue from the last heartbeat that the previous leader reported, if any.
  */
 final class PendingRegistrations {
-  /** Native agents find the new leader within this time. */
+  /** Swarm daemon nodes find a new leader within this time. */
   static final Duration RECONNECT_WITHIN = Duration.ofSeconds(2);
 
   /** Older reports of the previous leader are ignored: agents may have backed off since. */
@@ -26,8 +25,8 @@ final class PendingRegistrations {
   private boolean over = true;
 
   /**
-   * Stores the heartbeat ages of native agents that the current leader reported. Time without a
-   * leader is not added, as no manager could receive heartbeats.
+   * Stores the leader's report of each node's time since its last heartbeat. Time without a leader
+   * is not added, as no manager could receive heartbeats.
    */
   void storeLeaderReport(Map<NodeId, Duration> silences, long nowNanos) {
     leaderReport = silences;
@@ -64,7 +63,7 @@ final class PendingRegistrations {
     heartbeatAges.remove(node);
   }
 
-  /** Returns the native agents that have timed out. Each is returned only once. */
+  /** Returns the Swarm daemon nodes that have newly timed out. */
   List<NodeId> takeTimedOut(Duration timeout) {
     if (over) {
       return List.of();
@@ -90,14 +89,17 @@ final class PendingRegistrations {
     return true;
   }
 
-  /** The time left for {@code node} to register; see {@link #takeTimedOut} and {@link #ends}. */
+  /** Returns the time left for {@code node} to register. */
   Duration left(NodeId node, Duration timeout, Duration registerWithin) {
     Duration before = heartbeatAges.get(node);
     return HeartbeatTimeouts.less(
         before == null ? registerWithin : timeout.plus(RECONNECT_WITHIN).minus(before), time);
   }
 
-  /** How long the awaited agents have been unresponsive, not counting {@code extension}. */
+  /**
+   * Returns each unregistered node's time since its last heartbeat, if known, minus {@code
+   * extension}.
+   */
   Map<NodeId, Duration> silences(Duration extension) {
     Map<NodeId, Duration> silences = new HashMap<>(heartbeatAges);
     silences.replaceAll((node, before) -> HeartbeatTimeouts.less(before.plus(time), extension));

@@ -3,7 +3,7 @@ package dev.swarm.manager.dispatcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Messages that have arrived at this manager and were not handled yet. */
+/** Lets a caller wait until this manager has handled all messages received so far. */
 @FunctionalInterface
 public interface ReceiveBacklog {
   /** Completes when all messages that arrived before this call have been processed. Never fails. */

@@ -38,7 +38,6 @@ final class SentAssignments {
   private final Map<String, Integer> configs = new HashMap<>();
   private long sequence;
 
-  /** A task as last sent. */
   private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {}
 
   /**

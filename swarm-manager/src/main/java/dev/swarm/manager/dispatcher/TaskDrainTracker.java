@@ -66,7 +66,8 @@ final class TaskDrainTracker {
   }
 
   /**
-   * Tracks a node's stopping tasks again after it opened a new stream, which lacks earlier notices.
+   * Tracks a node's stopping tasks again after it reconnects, so that it is notified again when
+   * they may stop.
    */
   void opened(Snapshot snapshot, NodeId node) {
     List<DrainingTask> all = new ArrayList<>();

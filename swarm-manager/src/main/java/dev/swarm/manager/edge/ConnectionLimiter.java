@@ -39,7 +39,6 @@ final class ConnectionLimiter {
   private final ConnectionCounter members = new ConnectionCounter();
   private volatile CachedNodeAddresses cachedNodeAddresses;
 
-  /** The cached addresses of the cluster's nodes, with the time of the lookup. */
   private record CachedNodeAddresses(Set<String> addresses, long lookedNanos) {}
 
   /** Counts open connections, in total and per key. */
@@ -101,9 +100,6 @@ final class ConnectionLimiter {
      */
     record Admitted(ConnectionPermit permit, long waitNanos) implements Admission {}
 
-    /**
-     * @param why the reason, for the log
-     */
     record Refused(String why) implements Admission {}
   }
 

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  */
 public final class Edge {
   /**
-   * Applies in both directions. It is high because a follower forwards the stream resets of
+   * HTTP/2 stream resets per window, in both directions. High because a follower forwards those of
    * thousands of agents.
    */
   private static final int RESETS_MAX = 100_000;
@@ -26,7 +26,7 @@ public final class Edge {
   private static final int RESETS_SECONDS = 60;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
 
-  /** Applies to connections without calls; agent and log streams stay open indefinitely. */
+  /** Closes only connections without calls; agent and log streams stay open. */
   private static final int IDLE_MINUTES_MAX = 10;
 
   /** Keepalive pings detect peers that vanished without closing the connection. */

@@ -32,7 +32,7 @@ public final class LineBudget {
 
   private final Cache<String, AtomicLong> counts;
 
-  /** The totals, in a separate cache so that many sources cannot evict them. */
+  /** Line counts across all sources, kept apart so that many sources cannot evict them. */
   private final Cache<String, AtomicLong> inAll;
 
   private final Summary summary;

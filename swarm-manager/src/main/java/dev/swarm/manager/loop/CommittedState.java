@@ -56,7 +56,6 @@ final class CommittedState implements StateMachine {
       this.inEffect = inEffect;
     }
 
-    /** Returns whether the entry was committed and applied. */
     boolean isApplied() {
       return applied;
     }

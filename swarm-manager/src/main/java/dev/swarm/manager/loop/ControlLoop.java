@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class ControlLoop implements Requests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-  /** Entry sizes at which no more requests, or reconcile keys, are added. */
+  /**
+   * Raft entry sizes at which the loop stops adding API requests and controller changes,
+   * respectively.
+   */
   private static final int REQUESTS_UNTIL_BYTES = 512 << 10;
 
   private static final int KEYS_UNTIL_BYTES = 768 << 10;
@@ -215,8 +218,8 @@ public final class ControlLoop implements Requests {
   }
 
   /**
-   * Queues the reconcile keys affected by an entry that was committed after this leader gave up on
-   * it.
+   * Schedules reconciliation of the objects changed by an entry that was committed after its
+   * proposal had failed.
    */
   private void onUnexpectedCommit(Snapshot snapshot, List<Delta> deltas) {
     if (leading) {

@@ -4,9 +4,9 @@ import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
 /**
- * Monotonic timestamps for decisions and Raft entries, based on the system clock. The clock can be
- * behind the log if it was set back or a previous leader's was ahead. Time then advances at half
- * speed until the clock catches up, so a delay at most doubles, however large the skew.
+ * Supplies timestamps for Raft entries that follow the system clock but never go backward. If the
+ * system clock is behind the latest entry, time advances at half speed until the clock catches up.
+ * A delay therefore at most doubles, however large the skew.
  */
 final class EntryTimestampClock {
   private final Clock clock;

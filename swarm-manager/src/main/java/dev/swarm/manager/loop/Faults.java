@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Classifies and logs a manager's internal errors. An error affects only the request, reconcile key
- * or session that caused it. The manager stops only if {@link #endsTheManager} is true or a
+ * Classifies and logs a manager's internal errors. An error affects only the request,
+ * reconciliation or session that caused it. The manager stops only on a fatal JVM error or if a
  * committed entry cannot be applied.
  */
 public final class Faults {
@@ -33,8 +33,8 @@ public final class Faults {
   }
 
   /**
-   * Rethrows a fatal error and logs any other: the first of its kind with a stack trace, repeats in
-   * one line and at doubling counts. Thread-safe.
+   * Rethrows a fatal error and logs any other. The first of a kind gets a stack trace; the 2nd,
+   * 4th, 8th and so on get one line. Thread-safe.
    *
    * @param where describes the failed operation
    */

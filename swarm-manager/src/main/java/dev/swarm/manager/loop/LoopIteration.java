@@ -34,15 +34,14 @@ final class LoopIteration {
   }
 
   /**
-   * Registers a rejection to send after the commit. Until then the conflicting change may still
-   * fail, and readers see the previous state.
+   * Defers a rejection until the commit, because the change that it conflicts with may still fail
+   * and is not yet visible.
    */
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
     replies.add(() -> reply.completeExceptionally(why));
   }
 
-  /** Returns whether any request waits for a reply. */
   boolean hasRequests() {
     return !asked.isEmpty();
   }

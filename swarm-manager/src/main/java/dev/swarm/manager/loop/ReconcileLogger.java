@@ -9,7 +9,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the controllers' plans, and the objects that enter or leave quarantine. */
+/**
+ * Logs the changes that controllers plan, and the objects quarantined because their controller
+ * throws.
+ */
 final class ReconcileLogger implements KeyEvents {
   private static final Logger LOG = LoggerFactory.getLogger(ReconcileLogger.class);
 

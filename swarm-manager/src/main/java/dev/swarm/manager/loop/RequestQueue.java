@@ -22,8 +22,8 @@ final class RequestQueue {
   static final int COUNT_MAX = 20_000;
 
   /**
-   * Maximum size of one request's changes. It allows the largest config with the most labels, or a
-   * large service with its previous spec, and still fits into a partly filled entry.
+   * Maximum size of one request's changes. Large enough for the biggest config or service update,
+   * and small enough for a partly filled Raft entry.
    */
   private static final int BYTES_MAX = ReplicatedLog.ENTRY_BYTES_MAX / 8 * 5;
 

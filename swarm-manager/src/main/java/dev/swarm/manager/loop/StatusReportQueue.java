@@ -37,7 +37,6 @@ final class StatusReportQueue {
       this.reply = reply;
     }
 
-    /** Marks one of the call's reports as processed. */
     void done() {
       if (--left <= 0) {
         reply.complete(true);

@@ -77,7 +77,9 @@ final class ApplyLoop implements AutoCloseable {
     }
   }
 
-  /** Runs the queued tasks, then stops. Waits for that unless called from the loop itself. */
+  /**
+   * Runs the queued tasks and stops the thread. Blocks until then, unless called on that thread.
+   */
   @Override
   public void close() {
     queue.add(() -> stopping = true);

@@ -153,7 +153,6 @@ final class FastFailover {
         .toList();
   }
 
-  /** Builds a pre-vote request. */
   private RequestVoteRequestProto preVoteRequest(RaftPeerId peer, TermIndex last) {
     return RequestVoteRequestProto.newBuilder()
         .setServerRequest(from(server.getId(), peer))

@@ -38,7 +38,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
   private static final long FILLING_MILLIS = 1000;
 
-  /** How long a commit notification waits for new entries that would carry it for free. */
+  /** How long to wait for new entries to piggyback the commit index on. */
   private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
 
   private final RaftTransport transport;
@@ -84,7 +84,7 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   /**
-   * Replaces Ratis's signal, which is lost until the next heartbeat if it just precedes the wait.
+   * Wakes the replication thread. Ratis's own signal is lost if sent just before the thread waits.
    */
   @Override
   public void notifyLogAppender() {
@@ -99,7 +99,10 @@ final class FollowerReplicator extends LogAppenderBase {
     return Math.max(1, wantsEntries && pause > 0 ? Math.min(pause, heartbeat) : heartbeat);
   }
 
-  /** Returns the time until the next heartbeat, shortened if the follower lacks only a commit. */
+  /**
+   * Returns the time until the next heartbeat, shortened if the follower has all entries but not
+   * the commit index.
+   */
   private long heartbeatDueMillis() {
     long usual = getHeartbeatWaitTimeMs();
     if (hasAppendEntries() || getRaftLog().getLastCommittedIndex() <= lastCommitSent) {
@@ -251,7 +254,7 @@ final class FollowerReplicator extends LogAppenderBase {
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
   }
 
-  /** Backs off between polls of a follower's snapshot download, starting short for small ones. */
+  /** Waits between polls of a follower's snapshot download, with exponential backoff. */
   private void pauseForSnapshot() {
     pause(snapshotPauseMillis);
     snapshotPauseMillis =

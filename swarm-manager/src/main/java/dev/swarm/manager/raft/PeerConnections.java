@@ -40,7 +40,9 @@ final class PeerConnections implements AutoCloseable {
     }
   }
 
-  /** Returns the peer's connection for {@code lane}, resetting its backoff if it is down. */
+  /**
+   * Returns the peer's connection for {@code trafficClass}, resetting its backoff if it is down.
+   */
   synchronized ManagedChannel to(String peerId, TrafficClass trafficClass) throws IOException {
     if (closed) {
       throw new IOException("the Raft log is closed");

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Locks and validates a Raft replica's directory, and prepares it for the start mode. */
+/**
+ * Locks and validates a Raft replica's directory, and prepares it for a new cluster, join, restart
+ * or restore.
+ */
 final class RaftLogDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogDirectory.class);
   private static final Set<StandardOpenOption> LOCK_FILE =

@@ -41,7 +41,6 @@ final class RaftLogFiles {
     this.current = storage.resolve(group.toString()).resolve("current");
   }
 
-  /** Derives the Ratis group ID from a cluster ID. */
   static UUID group(String clusterId) {
     return UUID.nameUUIDFromBytes(("swarm " + clusterId).getBytes(StandardCharsets.UTF_8));
   }
@@ -242,7 +241,6 @@ final class RaftLogFiles {
    */
   private record Segment(Path file, long start, long end, boolean open) {}
 
-  /** Returns the segments in log order. */
   private List<Segment> segments() throws IOException {
     if (!Files.isDirectory(current)) {
       return List.of();

@@ -126,7 +126,10 @@ final class RaftPeers {
     return ratisRequestTracker.administer(() -> server.setConfigurationAsync(request), timeout);
   }
 
-  /** Transfers leadership to {@code peerId}. If it is empty, tries the most up-to-date first. */
+  /**
+   * Transfers leadership to {@code peerId}, or if that is empty, to any follower, most up-to-date
+   * first.
+   */
   CompletableFuture<Void> transfer(String peerId) {
     if (!division.getInfo().isLeader()) {
       RaftPeerId leader = division.getInfo().getLeaderId();

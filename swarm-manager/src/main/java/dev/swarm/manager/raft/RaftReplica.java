@@ -28,9 +28,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A running Raft replica: the Ratis server and the objects that live from its start to its close.
- */
+/** Starts, monitors and closes the Ratis server of this manager's Raft replica. */
 final class RaftReplica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
@@ -252,7 +250,10 @@ final class RaftReplica implements AutoCloseable {
     machine.leaderless();
   }
 
-  /** Returns the announced leadership on the leader, otherwise Ratis's current view. */
+  /**
+   * Returns the current leader and term. This replica counts as leader only after the state machine
+   * was notified.
+   */
   Leadership leadership() {
     Leadership announced = state.announced();
     if (announced.self() || state.failure().isDone() || state.end().isDone()) {

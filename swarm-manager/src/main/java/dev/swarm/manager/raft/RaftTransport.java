@@ -52,7 +52,10 @@ final class RaftTransport implements RaftServerRpc {
 
   private static final Duration VOTE_AGAIN_AFTER = Duration.ofMillis(50);
 
-  /** Deadlines for control and bulk calls, so that no call outlives the use of its reply. */
+  /**
+   * gRPC deadlines for votes and heartbeats ({@code control}) and for data transfers ({@code
+   * bulk}).
+   */
   record Deadlines(Duration control, Duration bulk) {}
 
   private final RaftPeerId self;
@@ -163,9 +166,8 @@ final class RaftTransport implements RaftServerRpc {
   }
 
   /**
-   * Returns whether to retry a rejected pre-vote. A peer whose last heartbeat came slightly later
-   * rejects it now but grants it shortly. Ratis would instead wait for the failed leader's vote,
-   * and retry only after a full election timeout.
+   * Returns whether to retry a rejected pre-vote. A peer that heard from the leader slightly later
+   * will grant it shortly, whereas Ratis would retry only after a full election timeout.
    */
   private boolean shouldRetryPreVote(
       RequestVoteRequestProto request, RequestVoteReplyProto reply, Timestamp asked) {

@@ -19,7 +19,7 @@ final class RatisSettings {
   private static final Duration FIRST_ELECTION_ALONE_MIN = Duration.ofMillis(20);
   private static final Duration FIRST_ELECTION_ALONE_MAX = Duration.ofMillis(40);
 
-  /** One largest entry, plus ample room for Ratis's framing (term, index and client). */
+  /** The maximum entry size, plus room for Ratis's framing. */
   private static final int BATCH_BYTES = ReplicatedLog.ENTRY_BYTES_MAX + (64 << 10);
 
   private static final int SEGMENT_BYTES = 2 << 20;
@@ -63,10 +63,10 @@ final class RatisSettings {
   }
 
   /**
-   * Sets the step-down wait time; call after the server is built and before its log is created.
-   * Ratis reads this setting twice. Its JVM pause monitor reads it first and must see "forever": a
-   * sole leader has no successor, and a deposed leader learns so from the first reply. The log
-   * reads it later, as the time before a leader that lost its majority runs for election again.
+   * Sets how long a leader that lost its majority waits before running for election again. Call
+   * after the server is built and before its log is created. Ratis's JVM pause monitor reads the
+   * same setting earlier and must see "forever", so that a pause never deposes a leader, which may
+   * be the only voter.
    */
   static void forLog(RaftProperties properties, RaftOptions options) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(

@@ -190,7 +190,6 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
         .build();
   }
 
-  /** Called when the entry is appended to the log. */
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
     if (transaction.getStateMachineContext() instanceof Proposal proposal) {
@@ -320,7 +319,6 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     listener.failed(cause);
   }
 
-  /** Called when writing an entry or a segment to disk fails. */
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     listener.failed(cause);

@@ -94,9 +94,7 @@ final class ClientLogSubscription {
         .flatMap(id -> snapshot.tasks().find(id).stream());
   }
 
-  /**
-   * Returns a selected task's node, or records the task as unscheduled if it is waiting for one.
-   */
+  /** Returns the task's node. If a runnable task has none yet, records the task as unscheduled. */
   Optional<NodeId> place(Task task) {
     if (!task.node().isNone()) {
       unscheduled.remove(task.id());

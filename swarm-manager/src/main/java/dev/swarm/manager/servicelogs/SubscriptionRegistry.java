@@ -29,7 +29,7 @@ final class SubscriptionRegistry {
   private final Map<String, NodeLogRequest> asked = new HashMap<>();
   private final Map<NodeId, StreamReceiver<SubscriptionMessage>> listeners = new HashMap<>();
 
-  /** The number of open subscriptions. Any thread. */
+  /** The number of open subscriptions. */
   final AtomicInteger subscribed = new AtomicInteger();
 
   SubscriptionRegistry(IdSource ids, Supplier<Snapshot> snapshots) {

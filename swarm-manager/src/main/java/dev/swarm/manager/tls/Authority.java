@@ -168,8 +168,8 @@ public final class Authority {
   }
 
   /**
-   * Requires both the certificate and the stored role: demotion applies before renewal, promotion
-   * after it.
+   * Requires the manager role in both the certificate and the cluster state, so a demotion applies
+   * before certificate renewal.
    */
   private boolean isManager(PeerCertificate peer, StateFreshness stateFreshness) {
     return peer.holder().clusterId().equals(clusterId)

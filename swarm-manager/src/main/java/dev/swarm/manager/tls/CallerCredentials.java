@@ -5,8 +5,8 @@ import io.grpc.Context;
 import java.util.Optional;
 
 /**
- * The certificates behind a gRPC call. They are read once and authorized again when the cluster
- * state changes.
+ * The certificates of a gRPC call's client and forwarding manager, kept to authorize the call again
+ * when the cluster state changes.
  */
 sealed interface CallerCredentials {
   /** Absent for calls within this JVM. */

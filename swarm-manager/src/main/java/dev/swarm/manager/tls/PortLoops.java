@@ -49,8 +49,8 @@ public final class PortLoops implements AutoCloseable {
   }
 
   /**
-   * Queues a task twice: the first may run before the next socket poll, and only that poll reads
-   * all data.
+   * Completes after the loop's next socket poll. Queues twice because the first task may run before
+   * that poll.
    */
   private static CompletableFuture<Void> hop(EventExecutor loop) {
     CompletableFuture<Void> done = new CompletableFuture<>();
