@@ -295,7 +295,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void limitedManagerTokenRejectsDockerEngineNode() throws Exception {
+  void singleUseManagerTokenRejectsDockerEngineNodeAndStaysValid() throws Exception {
     var spec = NodeSpec.newBuilder().setDesiredRole(NodeRole.MANAGER);
     String token = invite(spec, 1, 0).getToken();
     join(asking(csr, token)).refusal(Status.Code.FAILED_PRECONDITION);
@@ -314,7 +314,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void nativeNodeWithManagerTokenBecomesManager() throws Exception {
+  void swarmDaemonNodeWithManagerTokenBecomesManager() throws Exception {
     var request = asking(csr, tokens(OURS).getManager()).setRole(NodeRole.WORKER).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());
@@ -342,7 +342,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void nativeNodeWithWorkerTokenBecomesWorker() throws Exception {
+  void swarmDaemonNodeWithWorkerTokenBecomesWorker() throws Exception {
     var request = asking(csr, tokens(OURS).getWorker()).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());

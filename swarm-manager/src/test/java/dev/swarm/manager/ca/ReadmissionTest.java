@@ -157,7 +157,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void tokenExpiresAfterTwoPeriods() {
+  void readmissionTokenExpiresAfterTwoValidityPeriods() {
     NodeId id = away();
     String token = token(id);
     requests.now = requests.now.plus(Readmission.PERIOD);

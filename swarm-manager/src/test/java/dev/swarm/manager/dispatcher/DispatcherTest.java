@@ -476,7 +476,7 @@ class DispatcherTest {
   }
 
   @Test
-  void massFailureDelaysReschedulingUntilNextNodeIsDown() {
+  void reschedulingWaitsUntilOtherUnresponsiveNodeIsMarkedDown() {
     createCluster();
     registerNative(NODE);
     String other = registerNative(OTHER);
@@ -536,7 +536,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aShorterPeriodAppliesToANodeOnlyAfterItsNextHeartbeat() {
+  void shortenedHeartbeatPeriodAppliesOnlyAfterNodesNextHeartbeat() {
     setPeriod(LONG_PERIOD);
     String session = registerNative(NODE);
     assertEquals(LONG_PERIOD, periodGiven(NODE, session));
@@ -549,14 +549,14 @@ class DispatcherTest {
   }
 
   @Test
-  void aLongerPeriodDoesNotApplyToANodeThatFailedBeforeReceivingIt() {
+  void longerHeartbeatPeriodDoesNotApplyToAlreadyFailedNode() {
     result(beat(NODE, registerNative(NODE)));
     setPeriod(LONG_PERIOD);
     assertDownAfter(NODE, NATIVE_TIMEOUT);
   }
 
   @Test
-  void aNewLeaderWaitsForNodesThatMayBeOnAFormerPeriod() {
+  void newLeaderWaitsForNodesStillUsingOldHeartbeatPeriod() {
     setPeriod(LONG_PERIOD);
     result(beat(NODE, registerNative(NODE)));
     setPeriod(Duration.ofSeconds(2));
@@ -566,7 +566,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aFormerPeriodThatHasPassedDoesNotDelayANewLeader() {
+  void expiredOldHeartbeatPeriodDoesNotDelayNewLeadersFailureDetection() {
     setPeriod(LONG_PERIOD);
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);
@@ -575,7 +575,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNewLeaderAddsALongPeriodToTheTimeToRegister() {
+  void longHeartbeatPeriodExtendsNewLeadersRegistrationDeadline() {
     setPeriod(Duration.ofSeconds(4));
     registerNative(NODE);
     succeed(Map.of(), SOON);

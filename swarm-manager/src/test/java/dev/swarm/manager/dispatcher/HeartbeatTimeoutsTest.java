@@ -132,7 +132,7 @@ class HeartbeatTimeoutsTest {
   }
 
   @Example
-  void anExtensionIsAddedToTheTimeoutAndDeductedForTheNextLeader() {
+  void timeoutExtensionAppliesAndIsDeductedFromReportedHeartbeatAge() {
     extension = Duration.ofSeconds(5);
     assertEquals(TIMEOUT_MILLIS + 5000 + LOOK_MILLIS, lives(ours));
     assertEquals(
@@ -260,7 +260,7 @@ class HeartbeatTimeoutsTest {
   }
 
   @Example
-  void reachableHostDoesNotExtendNativeAgentTimeout() {
+  void reachableHostDoesNotExtendSwarmDaemonTimeout() {
     ours.hostAnswered();
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }

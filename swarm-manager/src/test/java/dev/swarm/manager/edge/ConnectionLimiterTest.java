@@ -120,7 +120,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void memberAddressHasLargerQuotaThatAuthenticationFrees() {
+  void authenticatingFreesASlotInTheMemberAddressQuota() {
     nodes = Set.of("10.0.0.9");
     var all = arrive("10.0.0.9", 1000);
     assertEquals(LIMITS.returningOfSource(), all.size());

@@ -22,7 +22,7 @@ class CommittedStateTest {
   private final CommittedState replica = new CommittedState(new Faults(), (snapshot, deltas) -> {});
 
   @Test
-  void snapshotRuleComesFromTheClusterSpec() {
+  void snapshotIntervalAndRetentionComeFromTheClusterSpec() {
     assertEquals(Optional.empty(), replica.snapshotRule());
     commit(0, 3);
     assertEquals(Optional.empty(), replica.snapshotRule(), "no interval, no rule");

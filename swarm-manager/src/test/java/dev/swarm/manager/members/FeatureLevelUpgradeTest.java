@@ -77,7 +77,7 @@ class FeatureLevelUpgradeTest {
   }
 
   @Test
-  void olderManagerJoiningDuringThePollBlocksTheRaise() {
+  void olderManagerJoiningDuringVersionCheckBlocksFeatureLevelUpgrade() {
     known.put("c", 6);
     CompletableFuture<Integer> slow = new CompletableFuture<>();
     LevelKeeper patient =

@@ -42,7 +42,7 @@ class LogVotersTest {
   }
 
   @Test
-  void onlyManagersAndNativeNodesCanBecomeVoters() {
+  void onlyManagersAndSwarmDaemonNodesCanBecomeVoters() {
     Node worker = FakeCluster.node("w", NodeRole.WORKER, NodeRole.WORKER);
     NodeDescription.Builder stock = NodeDescription.newBuilder();
     stock.getEngineBuilder().addPluginsBuilder().setType("Volume").setName("local");
