@@ -143,8 +143,8 @@ final class WatchStream {
   }
 
   /**
-   * Returns the next commit to send. If there is none, stops sending and closes the stream if an
-   * error is pending.
+   * Returns the next commit if the client is ready. Otherwise stops sending, and closes the stream
+   * if an error is pending.
    */
   private synchronized Optional<Commit> next() {
     if (!over && observer.isReady() && !waiting.isEmpty()) {

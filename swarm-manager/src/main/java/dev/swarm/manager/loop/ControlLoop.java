@@ -217,10 +217,7 @@ public final class ControlLoop implements Requests {
     }
   }
 
-  /**
-   * Schedules reconciliation of the objects changed by an entry that was committed after its
-   * proposal had failed.
-   */
+  /** Schedules reconciliation for an entry that was committed after its proposal had failed. */
   private void onUnexpectedCommit(Snapshot snapshot, List<Delta> deltas) {
     if (leading) {
       try {
