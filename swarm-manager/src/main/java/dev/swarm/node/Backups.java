@@ -25,10 +25,7 @@ final class Backups {
     this.random = random;
   }
 
-  /**
-   * @param keyText empty for a new key
-   * @throws InvalidRequestException if the key is malformed
-   */
+  /** Encrypts the state with the given key, or with a new key if {@code keyText} is empty. */
   Backup create(Snapshot state, String keyText) {
     BackupKey key = keyText.isEmpty() ? BackupKey.create(random) : key(keyText);
     Instant now = clock.now();
@@ -36,9 +33,7 @@ final class Backups {
         key.text(), out -> BackupFile.write(state, key, now, SwarmVersion.CURRENT, random, out));
   }
 
-  /**
-   * @throws InvalidRequestException if the key is wrong or the backup is damaged
-   */
+  /** Decrypts a backup. A wrong key or a damaged file causes an {@link InvalidRequestException}. */
   RestoredCluster open(InputStream backup, String keyText) {
     BackupKey key = key(keyText);
     try {

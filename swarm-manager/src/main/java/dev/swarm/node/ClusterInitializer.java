@@ -19,7 +19,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Makes a node the only manager of a cluster: a new one, a restored one, or its current one. */
+/** Makes a node the only manager of a cluster, for init, restore and force-new-cluster. */
 final class ClusterInitializer {
   private final NodeLifecycle lifecycle;
   private final LocalManager.Settings managers;

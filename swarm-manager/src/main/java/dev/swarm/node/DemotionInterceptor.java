@@ -13,8 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * Detects that the leader no longer accepts this node as a manager, possibly before the node has
- * learned of its demotion. The caller then gets the same error as on a worker.
+ * A gRPC interceptor that detects a demotion from the leader's rejection of a call. The caller then
+ * gets the error that a worker would return.
  */
 final class DemotionInterceptor implements ClientInterceptor {
   private final Runnable noticed;

@@ -85,7 +85,10 @@ final class ForcedClusterUpdate {
     }
   }
 
-  /** Sets the availability unless it is "active": that client default must not undo a drain. */
+  /**
+   * Sets the node's availability, except "active": clients send that by default, which would undo a
+   * drain.
+   */
   private static void availability(
       Manager manager, NodeSpec.Availability availability, String nodeId) {
     if (availability != NodeSpec.Availability.ACTIVE) {

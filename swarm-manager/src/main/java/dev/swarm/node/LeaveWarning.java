@@ -3,7 +3,7 @@ package dev.swarm.node;
 import java.util.Optional;
 
 /**
- * The error for a manager that leaves without force, in the wording that Docker's clients match.
+ * Builds the error message for a manager that leaves without {@code --force}, in Docker's wording.
  */
 final class LeaveWarning {
   private static final String ATTEMPT =
@@ -14,9 +14,7 @@ final class LeaveWarning {
 
   private LeaveWarning() {}
 
-  /**
-   * @param count empty if there is no leader
-   */
+  /** Returns the message. {@code count} is empty if there is no leader. */
   static String of(Optional<ManagerCount> count) {
     if (count.isEmpty()) {
       return ATTEMPT + "Doing so may lose the consensus of your cluster. " + RESTORED_ONLY;

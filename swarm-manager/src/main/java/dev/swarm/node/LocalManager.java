@@ -44,7 +44,7 @@ final class LocalManager implements ManagerRole {
   /** The options that apply to every manager of one node. */
   record Settings(Measures measures, Optional<Validity> certificateValidity) {
     /**
-     * @param firstStart adjusts the options of the membership's first manager
+     * Returns a factory. {@code firstStart} adjusts the manager's options for its first start only.
      */
     ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart) {
       return context -> new LocalManager(context, this, firstStart);
@@ -65,7 +65,6 @@ final class LocalManager implements ManagerRole {
     demotion = new DemotionInterceptor(node.renewCertificate());
   }
 
-  /** Returns the local manager of a membership that a {@link SwarmNode} started. */
   static LocalManager of(Membership membership) {
     return (LocalManager) membership.manager();
   }
@@ -97,9 +96,8 @@ final class LocalManager implements ManagerRole {
   }
 
   /**
-   * Starts the manager after a restart. A failure is retried in the background, so that the agent
-   * can start. Waits for the election only if there is no other manager: others may start later, or
-   * may have demoted this one.
+   * Starts the manager after a node restart, and retries a failure in the background. Waits for an
+   * election only if this is the sole manager, because other managers may still be down.
    */
   private void resume() {
     try {
@@ -185,7 +183,7 @@ final class LocalManager implements ManagerRole {
     return running().filter(Manager::leads).map(own -> own.link(nodeId()));
   }
 
-  /** Returns false during a demotion, because the leader will soon reject forwarded calls. */
+  /** Whether another manager leads and will accept calls from this one. False during a demotion. */
   @Override
   public boolean forwardsToLeader() {
     return running()

@@ -36,8 +36,8 @@ final class Supervisor<T> implements AutoCloseable {
     T start(boolean again) throws IOException;
 
     /**
-     * Completes when the instance has ended, exceptionally after a failure. A normal end is a
-     * dismissal: the next instance starts only after {@link Supervisor#reconcile}.
+     * Completes when the instance has ended, exceptionally after a failure. After a normal end, no
+     * new instance starts until {@link Supervisor#reconcile} is called.
      */
     CompletionStage<Void> ended(T running);
 
@@ -96,17 +96,17 @@ final class Supervisor<T> implements AutoCloseable {
     return problem;
   }
 
-  /** Whether an instance was dismissed and {@link #reconcile} has not been called since. */
+  /** Whether an instance ended normally and {@link #reconcile} has not been called since. */
   boolean awaitsDecision() {
     return dismissed;
   }
 
-  /** Supervises an instance that the owner started. */
+  /** Supervises an instance that is already running. */
   void adopt(T started) {
     markRunning(started);
   }
 
-  /** Applies the desired state, which the owner has just confirmed. Does not block. */
+  /** Starts or stops the component to match its desired state. Does not block. */
   void reconcile() {
     dismissed = false;
     check();
@@ -246,7 +246,9 @@ final class Supervisor<T> implements AutoCloseable {
     retry = RETRIES.after(retry);
   }
 
-  /** Ends a step, and starts the next one immediately if a notification arrived meanwhile. */
+  /**
+   * Ends a start or stop action, and rechecks the desired state if that was requested meanwhile.
+   */
   private synchronized void finishStep(Optional<Exception> failure) {
     boolean interrupted = Thread.interrupted() || stepCancelled;
     thread = Optional.empty();

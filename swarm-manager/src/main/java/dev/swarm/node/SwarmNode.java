@@ -81,16 +81,18 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * @param dataDir holds the node's certificate, task records and Raft log; created if it is
-   *     missing. The layout is that of the daemon's {@code --data-dir}.
+   * Returns a builder for a node.
+   *
+   * @param dataDir holds the node's certificate, task records and Raft log, like the daemon's
+   *     {@code --data-dir}; created if missing
    */
   public static Builder builder(Path dataDir) {
     return new Builder(dataDir);
   }
 
   /**
-   * Resumes the membership in the directory of a node from {@link Builder#open}. If the membership
-   * cannot be resumed, {@link #status} reports the reason.
+   * Reconnects a node from {@link Builder#open} to the swarm recorded in its data directory. If
+   * that fails, {@link #status} reports the reason.
    */
   public void resume() throws IOException {
     lifecycle.resume();
@@ -267,8 +269,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Waits until this manager has stored its keys with the autolock settings of the given version of
-   * the cluster object, or of a later version. Returns immediately on a worker.
+   * Waits until this manager's key files reflect the autolock setting as of {@code clusterVersion}
+   * of the cluster object, or later. Returns immediately on a worker.
    */
   public void awaitKeysStored(long clusterVersion) {
     Optional<LocalManager> local = localManager();
@@ -382,7 +384,10 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** Adds an engine that the node opens and closes for each membership. */
+    /**
+     * Adds an engine that the node opens when it enters a swarm, and closes when it leaves or
+     * stops.
+     */
     public Builder engineFactory(EngineFactory factory) {
       config.addEngineFactory(factory);
       return this;
@@ -394,7 +399,7 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** The address that other nodes use if a request sets none. By default the node chooses one. */
+    /** Sets the default advertise address. Without one, the node chooses an address. */
     public Builder advertise(String address) {
       config.setAdvertise(address);
       return this;

@@ -12,8 +12,10 @@ final class ConditionPoller {
   private ConditionPoller() {}
 
   /**
+   * Polls until {@code obstacle} returns empty.
+   *
    * @param goal completes the message "timed out waiting for ..."
-   * @param obstacle returns why the goal has not been reached, or empty once it has
+   * @param obstacle returns why the goal has not been reached
    */
   static void until(
       Connection connection,

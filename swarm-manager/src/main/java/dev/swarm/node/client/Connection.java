@@ -19,11 +19,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Sends requests to a manager, retries transient failures and translates the other failures. */
+/**
+ * Sends requests to a manager. Retries transient failures, and converts other gRPC errors to client
+ * exceptions.
+ */
 final class Connection {
   static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
-  /** Ends an attempt that was forwarded to an unreachable leader. Doubles each time it expires. */
+  /**
+   * The first attempt's timeout, in case the leader is unreachable. Doubles each time it expires.
+   */
   private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
   private final Supplier<? extends Channel> manager;
@@ -42,7 +47,6 @@ final class Connection {
     return manager.get();
   }
 
-  /** Returns the deadline of a request that starts now. */
   Deadline deadline() {
     return after(timeout);
   }

@@ -22,14 +22,16 @@ import java.util.Map;
  */
 final class LogSource
     implements ResumingFeed.Source<SubscribeLogsRequest, SubscribeLogsMessage, LogLine> {
-  /** Docker's text for logs that ended without the lines of some nodes. */
+  /** Docker's error text for logs that some nodes did not deliver. */
   private static final String INCOMPLETE = "warning: incomplete log stream";
 
   private static final long TAIL_NONE = -1;
 
   private record Origin(String taskId, boolean stderr) {}
 
-  /** The newest timestamp of a task's stream, and the number of delivered lines that have it. */
+  /**
+   * The newest delivered timestamp of a task's stdout or stderr, and the number of lines with it.
+   */
   private record Position(Instant time, int lines) {}
 
   private final LogSelector selector;
@@ -39,9 +41,7 @@ final class LogSource
   private final Map<Origin, Position> toSkip = new HashMap<>();
   private boolean requested;
 
-  /**
-   * In a stream that has delivered nothing, lines before this time are outside the requested tail.
-   */
+  /** After a reconnection, older lines are skipped for tasks that have delivered no line yet. */
   private Instant tailStart = Instant.MIN;
 
   LogSource(LogSelector selector, LogQuery query, Instant openedAt) {

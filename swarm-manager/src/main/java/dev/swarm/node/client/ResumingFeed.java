@@ -35,7 +35,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
     boolean resumesAfter(Status status);
   }
 
-  /** A call that lasted this long was connected, even if it delivered nothing. */
+  /** A call that lasts this long counts as connected, even if it delivers nothing. */
   private static final Duration ESTABLISHED_AFTER = Duration.ofSeconds(10);
 
   private static final Duration FOREVER = Duration.ofDays(365L * 100);
@@ -123,7 +123,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
     return !closed;
   }
 
-  /** Handles one signal or reconnects. Returns false if the deadline expires first. */
+  /** Handles one gRPC callback, or reconnects. Returns false if the deadline expires first. */
   private boolean advance(Deadline deadline) {
     try {
       Deadline wakeAt = call == null ? deadline.minimum(reconnectAt) : deadline;

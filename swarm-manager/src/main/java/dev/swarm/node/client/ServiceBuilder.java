@@ -281,9 +281,7 @@ public final class ServiceBuilder {
     return put(env, name + "=" + value, other -> other.split("=", 2)[0].equals(name));
   }
 
-  /**
-   * Replaces matching elements or appends. Keeps the order, as a change would restart the tasks.
-   */
+  /** Replaces matching elements in place, or else appends. Reordering would restart the tasks. */
   private static <T> List<T> put(List<T> list, T element, Predicate<T> replaced) {
     return list.stream().anyMatch(replaced)
         ? list.stream().map(other -> replaced.test(other) ? element : other).toList()

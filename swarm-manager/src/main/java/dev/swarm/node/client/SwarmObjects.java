@@ -111,8 +111,8 @@ public abstract sealed class SwarmObjects<T extends Message>
   }
 
   /**
-   * Creates an object exactly once. If the name was free at first and is taken after an attempt
-   * whose response was lost, an object that matches the request is the result of that attempt.
+   * Creates an object exactly once. If a retry after a lost response finds the name taken, returns
+   * the existing object, provided that it matches the request.
    */
   final T createOnce(
       String name, Function<ControlBlockingStub, T> request, Predicate<T> matchesRequest) {

@@ -45,9 +45,6 @@ final class CertificateEnrollment {
   private final Pause pause;
   private final Duration patience;
 
-  /**
-   * @param patience the total time to wait for the certificate
-   */
   CertificateEnrollment(Clock clock, SecureRandom random, Pause pause, Duration patience) {
     this.clock = clock;
     this.random = random;
@@ -56,8 +53,9 @@ final class CertificateEnrollment {
   }
 
   /**
+   * Requests a certificate and waits until it is issued.
+   *
    * @param order the token and availability; this method adds the signing request
-   * @throws JoinException of any kind but ADDRESS and FINGERPRINT
    */
   NodeIdentity enroll(Channel channel, RootCertificate root, IssueNodeCertificateRequest order)
       throws JoinException, InterruptedException {
@@ -155,7 +153,6 @@ final class CertificateEnrollment {
         .withMaxInboundMessageSize(REPLY_BYTES_MAX);
   }
 
-  /** Converts a gRPC failure to a {@link JoinException}. */
   static JoinException refusal(StatusRuntimeException e) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException("interrupted while waiting for the manager");

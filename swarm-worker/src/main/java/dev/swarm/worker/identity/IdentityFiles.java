@@ -63,7 +63,10 @@ public final class IdentityFiles {
     }
   }
 
-  /** Detects a crash during a promotion: only the pending key matches the new certificate. */
+  /**
+   * Whether a crash during a promotion left the matching private key only in the encrypted
+   * temporary file.
+   */
   private boolean needsEncryptedPendingKey(byte[] key) throws IOException, CredentialException {
     Optional<byte[]> pending = read(KEY + NEXT);
     if (pending.isEmpty() || !PrivateKeys.isEncrypted(pending.get())) {
@@ -79,7 +82,9 @@ public final class IdentityFiles {
     }
   }
 
-  /** False only if there is no certificate, or it names another node. Needs no passphrase. */
+  /**
+   * Returns false only if the certificate is missing or names another node. Needs no passphrase.
+   */
   public boolean mayBelongTo(String nodeId) {
     try {
       Optional<byte[]> chain = read(CHAIN);
@@ -136,7 +141,6 @@ public final class IdentityFiles {
     publish(KEY);
   }
 
-  /** Deletes the identity, for example when the node leaves its swarm. */
   public void delete() throws IOException {
     passphrase = Optional.empty();
     for (String name : new String[] {KEY, CHAIN, ROOT}) {
@@ -148,7 +152,10 @@ public final class IdentityFiles {
     }
   }
 
-  /** Completes a store that crashed between its last two renames, if the pending key matches. */
+  /**
+   * Finishes an interrupted {@link #store} by installing the temporary key, if it matches the
+   * certificate.
+   */
   private Optional<NodeIdentity> finish(RootCertificate root, byte[] chain, byte[] pendingKey)
       throws IOException {
     NodeIdentity identity;

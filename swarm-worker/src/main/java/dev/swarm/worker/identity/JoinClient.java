@@ -34,8 +34,7 @@ public final class JoinClient {
   /**
    * Joins through one manager. Blocks for at most about 30 s, and is safe to interrupt.
    *
-   * @param token if empty, the join always fails, normally with the manager's error message
-   * @throws JoinException with a kind and a message for the user
+   * @param token if empty, the join fails, normally with the manager's error message
    */
   public NodeIdentity join(
       HostPort manager, Optional<JoinToken> token, NodeSpec.Availability availability)

@@ -4,7 +4,6 @@ package dev.swarm.worker.identity;
 public final class JoinException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The category of a join failure. */
   public enum Kind {
     /** The manager address is invalid. */
     ADDRESS,

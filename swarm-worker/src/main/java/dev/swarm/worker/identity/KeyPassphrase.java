@@ -2,7 +2,7 @@ package dev.swarm.worker.identity;
 
 import dev.swarm.core.pki.UnlockKeyText;
 
-/** The cluster's unlock key, in its use as the passphrase of a manager's private key. Secret. */
+/** The cluster's autolock unlock key, which encrypts a manager's private key on disk. Secret. */
 public final class KeyPassphrase {
   private final byte[] key;
 

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * Writes the identity and the state of one running membership. After {@link #close} nothing is
- * written, so late background work cannot change the files of the next membership. Thread-safe.
+ * Writes a node's certificate and addresses while it is in a swarm. Ignores writes after {@link
+ * #close}, so late background work cannot change the files of a later join. Thread-safe.
  */
 public final class MembershipFiles implements AutoCloseable {
   private final NodeDirectory directory;
@@ -61,7 +61,10 @@ public final class MembershipFiles implements AutoCloseable {
     }
   }
 
-  /** An encrypted Raft log keeps its key: only the manager can change both files together. */
+  /**
+   * Whether to fetch the unlock key for a manager certificate. An already encrypted Raft log keeps
+   * its key, which only the running manager may change.
+   */
   private synchronized boolean needsClusterKey(NodeIdentity renewed) {
     return renewed.role() == NodeRole.MANAGER
         && (unlock.isEmpty() || !Files.exists(directory.manager()));
@@ -92,7 +95,7 @@ public final class MembershipFiles implements AutoCloseable {
     }
   }
 
-  /** Waits for a write in progress. */
+  /** Waits for a write in progress, and disables further writes. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -37,10 +37,9 @@ public final class NodeDirectory {
   /**
    * The node's addresses and its known managers.
    *
-   * @param listen host:port of the manager's port
+   * @param listen host:port on which a manager listens
    * @param advertise host:port that other nodes connect to
    * @param dataPath the address for overlay traffic
-   * @param managers the known managers
    */
   public record State(
       String listen, String advertise, String dataPath, List<LocalNodeStatus.Peer> managers) {
@@ -48,12 +47,10 @@ public final class NodeDirectory {
       return new State(listen, advertise, dataPath, List.copyOf(peers));
     }
 
-    /** The addresses of the known managers. */
     public List<String> managerAddresses() {
       return managers.stream().map(LocalNodeStatus.Peer::addr).toList();
     }
 
-    /** The same state, with this node as the only manager. */
     public State withOnlyManager(String nodeId) {
       return withManagers(List.of(new LocalNodeStatus.Peer(nodeId, advertise)));
     }

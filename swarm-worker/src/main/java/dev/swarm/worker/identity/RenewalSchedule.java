@@ -102,8 +102,8 @@ public final class RenewalSchedule implements AutoCloseable {
   }
 
   /**
-   * Renews the certificate if it does not have {@code role}. A running attempt that yields the role
-   * is sufficient.
+   * Renews the certificate if it does not have {@code role}, unless a running renewal yields that
+   * role.
    */
   public void renewFor(NodeRole role) {
     loop.execute(
@@ -182,8 +182,8 @@ public final class RenewalSchedule implements AutoCloseable {
   }
 
   /**
-   * Returns the next renewal time. If backdating puts it in the past, waits half the remaining
-   * life.
+   * Returns the next renewal time. If the usual time has passed, uses half of the remaining
+   * lifetime.
    */
   private Instant nextTime(NodeIdentity next) {
     Instant now = clock.now();

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The exclusive use of a data directory. Two nodes in one directory would destroy its state. */
+/** An exclusive file lock that keeps a second node out of a data directory. */
 final class DirectoryLock implements AutoCloseable {
   private static final Set<StandardOpenOption> OPEN_OPTIONS =
       Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -8,11 +8,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 
-/** Converts the failure of a lifecycle operation's gRPC call to an exception of the node API. */
+/** Converts gRPC errors to the matching subclass of {@link SwarmException}. */
 public final class GrpcFailures {
   private GrpcFailures() {}
 
-  /** The result has {@code failure} as its direct cause, for callers that need the status code. */
+  /** Returns the matching exception, with {@code failure} as its direct cause. */
   public static SwarmException translate(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String message = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());

@@ -53,7 +53,6 @@ final class JoinAttempt {
     this.pause = pause;
   }
 
-  /** Starts the attempt on a thread of {@code blocking}. */
   void start(Executor blocking) {
     blocking.execute(this::run);
   }

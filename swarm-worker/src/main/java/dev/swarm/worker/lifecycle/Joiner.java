@@ -55,7 +55,10 @@ final class Joiner {
     this.blocking = blocking;
   }
 
-  /** Saves the request, starts the attempt, and waits without the lock so that leave can cancel. */
+  /**
+   * Saves the request and joins. Waits without the operation lock, so that a leave can cancel the
+   * join.
+   */
   void join(JoinRequest request) {
     long startNanos = clock.nanoTime();
     JoinAttempt attempt = machine.call(() -> begin(request));

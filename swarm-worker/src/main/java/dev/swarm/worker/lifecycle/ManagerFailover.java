@@ -12,7 +12,8 @@ final class ManagerFailover {
   private ManagerFailover() {}
 
   /**
-   * @param call receives an address; must be idempotent
+   * Applies the idempotent {@code call} to each address until a manager answers.
+   *
    * @throws UnavailableException if none answers
    */
   static <T> T ask(List<String> addresses, Function<String, T> call) {

@@ -14,11 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The part of a membership that runs a manager while the node's certificate has the manager role.
- * The manager module implements it, so that the lifecycle does not depend on that module.
+ * Runs a manager on a node while its certificate has the manager role. An interface, so that the
+ * worker module does not depend on the manager module.
  */
 public interface ManagerRole extends AutoCloseable {
-  /** Creates the manager role of one membership. */
   @FunctionalInterface
   interface Factory {
     ManagerRole create(Context context);
@@ -46,7 +45,7 @@ public interface ManagerRole extends AutoCloseable {
     }
   }
 
-  /** Starts the manager of a membership that begins with a manager certificate. Blocks. */
+  /** Starts the manager of a node that already has a manager certificate. Blocks. */
   void start(Startup.Kind kind) throws IOException;
 
   /** Starts or stops the manager to match the current certificate. Does not block. */
@@ -61,13 +60,15 @@ public interface ManagerRole extends AutoCloseable {
   /** The reason why the manager does not run although it should; empty if there is none. */
   String problem();
 
-  /** A link for the node's agent without the network, if the manager is the leader. */
+  /** An in-process connection from the node's agent to its manager, if that is the leader. */
   Optional<AgentLink> linkIfLeader();
 
   /** Whether the manager can forward the agent's calls to the leader. */
   boolean forwardsToLeader();
 
-  /** Completes when a running manager is ready and lists its node as ready; else immediately. */
+  /**
+   * Completes when the local manager and this node are both ready; immediately if no manager runs.
+   */
   CompletionStage<?> settled();
 
   /** Waits until the Raft group has recorded the manager's address. Requires the manager role. */

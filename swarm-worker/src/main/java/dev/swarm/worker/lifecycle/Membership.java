@@ -40,7 +40,10 @@ import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node while it is in a swarm: assembles and runs its agent, engines and manager role. */
+/**
+ * Assembles and runs a node's agent, task engines and manager for as long as the node is in a
+ * swarm.
+ */
 public final class Membership implements AutoCloseable {
   static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(20);
 
@@ -50,7 +53,7 @@ public final class Membership implements AutoCloseable {
   private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The parts of a node that outlive its memberships. */
+  /** The node's resources that remain after it leaves a swarm. */
   record Host(NodeDirectory directory, NodeRuntime runtime, String hostname) {}
 
   private final SystemClock clock = new SystemClock();
@@ -278,7 +281,10 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Connects the agent to the managers at {@code addresses}, or else to the previous managers. */
+  /**
+   * Connects the agent to the managers at {@code addresses}. On failure, reverts to the previous
+   * managers.
+   */
   void reconnect(List<String> addresses) throws IOException {
     List<String> before = state.managerAddresses();
     try {

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and ends memberships, and keeps the data directory and the state machine in step. The
- * caller must hold the operation lock.
+ * Starts and ends a node's {@link Membership} in a swarm, and keeps its files consistent with its
+ * lifecycle state. The caller must hold the {@link NodeStateMachine}'s operation lock.
  */
 final class MembershipController {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipController.class);

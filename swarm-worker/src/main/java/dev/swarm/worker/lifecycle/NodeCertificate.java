@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a member's certificate and root CA current, in memory and on disk. */
+/** Renews a node's certificate and updates its root CA, in memory and on disk. */
 final class NodeCertificate {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCertificate.class);
 

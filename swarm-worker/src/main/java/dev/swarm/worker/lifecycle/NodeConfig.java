@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The options that the builders of both node types collect. Not thread-safe. */
+/**
+ * The options collected by the {@code WorkerNode} and {@code SwarmNode} builders. Not thread-safe.
+ */
 public final class NodeConfig {
   final Path dataDir;
   final List<EngineFactory> engines = new ArrayList<>();
@@ -22,7 +24,7 @@ public final class NodeConfig {
     this.dataDir = dataDir.toAbsolutePath();
   }
 
-  /** Adds an engine that outlives each membership, and that the node therefore never closes. */
+  /** Adds an engine that the caller owns. The node never closes it. */
   public void addEngine(Engine engine) {
     engines.add(
         (_, _) ->

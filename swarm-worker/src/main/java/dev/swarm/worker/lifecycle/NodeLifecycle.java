@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lifecycle of one node: the only implementation, behind {@code WorkerNode}, {@code SwarmNode}
- * and the daemon. {@link NodePhase} lists the states. An operation that fails leaves the node
- * unchanged: files are written after the cluster has accepted the node, and are deleted if the
- * following start fails. Thread-safe.
+ * Moves a node between the {@link NodePhase} states on init, join, leave and restart, for {@code
+ * WorkerNode}, {@code SwarmNode} and the daemon. A failed operation leaves the node unchanged:
+ * files are written only after the cluster accepts the node, and are deleted if the start then
+ * fails. Thread-safe.
  */
 public final class NodeLifecycle implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
@@ -185,8 +185,8 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   /**
-   * Restarts a manager as the only manager of its cluster, or as before if that fails. Must run
-   * {@link #exclusively}.
+   * Restarts a manager as the only manager of its cluster. On failure, restarts it unchanged. Must
+   * run {@link #exclusively}.
    */
   public Membership forceNewCluster(NodeDirectory.State addresses, ManagerRole.Factory manager) {
     Membership old = requireMembership();
@@ -217,9 +217,7 @@ public final class NodeLifecycle implements AutoCloseable {
     joiner.join(request);
   }
 
-  /**
-   * @param token a readmission token, or empty to keep the current certificate
-   */
+  /** Reconnects to this node's swarm. A non-empty readmission token also gets a new certificate. */
   public void rejoin(List<String> addresses, String token) {
     machine.run(
         token.isEmpty()
@@ -227,9 +225,7 @@ public final class NodeLifecycle implements AutoCloseable {
             : () -> joiner.readmit(addresses, token));
   }
 
-  /**
-   * @param listen empty to keep the listen address
-   */
+  /** Restarts the node at a new address. An empty {@code listen} keeps the listen address. */
   public void changeAddress(String advertise, String listen) {
     machine.run(
         () -> {
@@ -360,7 +356,7 @@ public final class NodeLifecycle implements AutoCloseable {
     }
   }
 
-  /** A running operation may still write to the directory, which another node could lock next. */
+  /** Waits for a running join, leave or init, which may still write to the data directory. */
   private void awaitOperationEnd() {
     Lock operation = machine.operationLock();
     try {

@@ -21,9 +21,7 @@ sealed interface NodeState {
 
   record Locked() implements NodeState {}
 
-  /**
-   * @param unlock decrypts a manager's keys on disk
-   */
+  /** The node's certificate has expired. {@code unlock} decrypts a manager's keys on disk. */
   record Expired(
       NodeIdentity identity,
       NodeDirectory.State addresses,

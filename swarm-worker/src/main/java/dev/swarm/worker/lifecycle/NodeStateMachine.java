@@ -49,7 +49,7 @@ final class NodeStateMachine {
     return before;
   }
 
-  /** The lock that operations hold. For work that must wait its turn instead of failing. */
+  /** The lock that lifecycle operations hold, for callers that must block instead of failing. */
   Lock operationLock() {
     return operation;
   }
@@ -79,7 +79,6 @@ final class NodeStateMachine {
     }
   }
 
-  /** Like {@link #call}, for an operation without a result. */
   void run(Runnable action) {
     var _ =
         call(

@@ -4,7 +4,7 @@ import dev.swarm.worker.identity.KeyPassphrase;
 import java.util.Optional;
 
 /**
- * Describes how a membership starts.
+ * The parameters with which a node starts as a member of a swarm.
  *
  * @param unlock the key that encrypts a manager's keys on disk; empty if autolock is off
  * @param manager creates the part of the node that acts as a manager

@@ -148,7 +148,7 @@ final class TokenExchange {
   }
 
   /**
-   * Parses a join token. A blank token is empty, and the manager then supplies the error message.
+   * Parses a join token. Returns empty for blank text, which the manager then rejects.
    *
    * @throws InvalidRequestException if the token is malformed
    */

@@ -32,7 +32,10 @@ final class ConntrackCleanup {
     this.programs = programs;
   }
 
-  /** Queues the batches. Waits briefly for them, unless earlier batches are still running. */
+  /**
+   * Queues batches of conntrack deletions. Waits briefly for them, unless earlier ones are still
+   * running.
+   */
   void delete(List<Batch> batches) {
     synchronized (this) {
       queue.addAll(batches);
@@ -71,7 +74,9 @@ final class ConntrackCleanup {
     return queue.poll();
   }
 
-  /** Falls back to one process per line, because conntrack 1.4.6 lacks -R. */
+  /**
+   * Runs a batch with {@code conntrack -R}, or else line by line: version 1.4.6 lacks that flag.
+   */
   private void run(Batch batch) throws KernelException {
     boolean rejected = false;
     if (supportsLoadFile) {
@@ -100,7 +105,7 @@ final class ConntrackCleanup {
     }
   }
 
-  /** conntrack exits with code 1 if no entry matched. */
+  /** Whether conntrack succeeded, or failed only because no entry matched. */
   private static boolean isDone(ProcessResult processResult) {
     return processResult.succeeded()
         || processResult.message().contains(" 0 flow entries have been deleted");

@@ -7,16 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Renames interfaces in containers. */
+/** Renames a network interface inside a container's network namespace. */
 public final class ContainerInterfaces {
   private ContainerInterfaces() {}
 
   /**
-   * Renames an interface that has no routes through a gateway. The old name remains as an
-   * alternative name, because the engine uses it to remove the interface.
+   * Renames an interface that has no routes through a gateway. The old name remains as an altname,
+   * which the engine uses to remove the interface.
    *
-   * @param unique a name that no other namespace on this host has
-   * @param name a valid interface name
+   * @param unique the current name, unique on this host
    */
   public static void rename(String unique, String name) throws KernelException {
     Path namespace = namespaceOf(unique);
@@ -42,7 +41,10 @@ public final class ContainerInterfaces {
         .run(List.of("nsenter", "--net=" + namespace, "--", "ip", "-batch", "-"), commands);
   }
 
-  /** Searches the processes, because the engine's mounts of namespaces may be private to it. */
+  /**
+   * Finds the device's namespace through /proc, because the engine's namespace mounts may be
+   * private.
+   */
   private static Path namespaceOf(String device) throws KernelException {
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
       for (Path process : processes) {

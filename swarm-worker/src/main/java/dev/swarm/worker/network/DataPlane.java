@@ -11,12 +11,14 @@ import java.util.concurrent.CompletionStage;
  */
 @PublicApi
 public interface DataPlane {
-  /** Returns the last desired view, possibly from before a restart, or an empty view. */
+  /**
+   * Returns the last desired network state, possibly from before a restart; empty if there is none.
+   */
   NetworkView wanted();
 
   /**
    * Sets the desired network state without blocking. The stage completes, on any thread, when this
-   * view or a later one has been applied; failures are retried until then.
+   * state or a later one has been applied; failures are retried until then.
    */
   CompletionStage<Void> want(NetworkView view);
 

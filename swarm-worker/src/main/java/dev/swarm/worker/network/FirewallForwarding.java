@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures the host's firewalls to forward the routing mesh's traffic. A failure is logged, and
- * the next audit tries again. Not thread-safe.
+ * Configures iptables and firewalld to forward the routing mesh's traffic. A failure is logged, and
+ * retried at the next periodic check. Not thread-safe.
  */
 final class FirewallForwarding {
   private static final Logger LOG = LoggerFactory.getLogger(FirewallForwarding.class);
@@ -29,9 +29,8 @@ final class FirewallForwarding {
   }
 
   /**
-   * Notes whether the batches turn on IP forwarding. Docker Engine sets the FORWARD policy to DROP
-   * only if it turns forwarding on itself. If the daemon gets there first, as it does at boot, the
-   * daemon must set the policy, or the host would route between all its networks.
+   * Records whether the commands turn on IP forwarding. If so, this daemon must set the FORWARD
+   * policy to DROP: Docker Engine does that only if it turns forwarding on itself.
    */
   void beforeApply(List<Batch> batches) throws KernelException {
     for (Batch batch : batches) {
@@ -42,7 +41,7 @@ final class FirewallForwarding {
     }
   }
 
-  /** Adds what is missing, and restores the order of the rules. */
+  /** Adds missing firewall rules, restores their order and assigns the firewalld zone. */
   void allow() {
     List<String> failures = new ArrayList<>();
     try {
@@ -76,7 +75,7 @@ final class FirewallForwarding {
     }
   }
 
-  /** Removes what {@link #allow} added. */
+  /** Removes the firewall rules and the firewalld zone assignment. */
   void forbid() {
     try {
       table.apply(table.list().map(ForwardRules::new).map(ForwardRules::remove).orElse(List.of()));

@@ -21,7 +21,7 @@ final class FirewalldZone {
     this.programs = programs;
   }
 
-  /** Does nothing without firewalld, or if the interface already has a zone. */
+  /** Adds the interface to the zone, unless firewalld is absent or the interface has a zone. */
   void assign() throws KernelException {
     // firewall-cmd takes too long to run at every audit. With its iptables backend firewalld has no
     // such table, and needs no zone, because ForwardRules precede its rules.

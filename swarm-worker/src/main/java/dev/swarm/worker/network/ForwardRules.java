@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Computes the changes to the iptables filter table that let traffic pass the routing mesh's
- * interface. The rules are in a chain of their own, which FORWARD enters after the administrator's
- * chain and the engine's isolation rules, and before any rule that rejects everything else.
+ * Computes the iptables changes that allow forwarding through the routing mesh's interface. FORWARD
+ * jumps to a dedicated chain after DOCKER-USER and the engine's isolation rules, and before any
+ * catch-all reject.
  *
  * @param listing the lines that {@code iptables -S} prints
  */
@@ -48,8 +48,8 @@ record ForwardRules(List<String> listing) {
   }
 
   /**
-   * Rules that were inserted before the jump later may be the administrator's, and keep their
-   * precedence. Those that an old engine inserts for a new bridge would bypass the isolation.
+   * Whether the jump is at or after {@code position}, with no {@code -j DOCKER} rule in between.
+   * Such a rule would bypass the isolation; other rules may be the administrator's, and may stay.
    */
   private static boolean isWellPlaced(List<String> forward, int position) {
     int actual = forward.indexOf(JUMP);
@@ -95,7 +95,10 @@ record ForwardRules(List<String> listing) {
     return delete(List.of(JUMP));
   }
 
-  /** Release e4b9a3fb accepted everything, ahead of the administrator's rules. */
+  /**
+   * The commands that delete an earlier release's ACCEPT rules, which bypassed the administrator's
+   * rules.
+   */
   private List<String> deleteObsoleteRules() {
     List<String> obsolete = new ArrayList<>();
     for (String chain : List.of(USER, "FORWARD")) {

@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Merges gossip into the network state from native managers, on networks with Docker Engine nodes.
- * Used only from the worker's event loop.
+ * Merges Docker Engine's gossip into the network state that Swarm daemon managers send, for
+ * networks shared with Docker Engine nodes. Used only from the worker's event loop.
  */
 final class GossipMerger {
   /**
-   * The time without a manager before gossip takes over. It outlasts an election and gossip's lag
-   * behind the managers.
+   * The time without a manager before gossip takes over. Longer than an election plus gossip's
+   * delay.
    */
   static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 
@@ -52,7 +52,7 @@ final class GossipMerger {
     this.changed = changed;
   }
 
-  /** Handles a view from a manager: ends the gossip fallback and updates the seed peers. */
+  /** Handles network state from a manager: ends the gossip fallback and updates the seed peers. */
   void onManagerUpdate(NetworkView view) {
     silence.ifPresent(Cancellable::cancel);
     silence = Optional.empty();
@@ -106,9 +106,9 @@ final class GossipMerger {
   }
 
   /**
-   * Returns the managers' view merged with gossip.
+   * Returns the managers' network state merged with gossip.
    *
-   * @param told the last view from the managers
+   * @param told the managers' last state
    * @param before the previous result, possibly from before a restart
    */
   NetworkView merge(NetworkView told, NetworkView before) {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  */
 public final class GossipedNetworks {
   /**
-   * How long a network's first task waits for gossip about peers that it may look up at startup.
+   * How long a network's first task waits for gossip, so that it can resolve its peers at startup.
    */
   static final Duration HEARD_WITHIN = Duration.ofSeconds(2);
 
@@ -49,7 +49,6 @@ public final class GossipedNetworks {
   private boolean listens;
   private boolean pending;
 
-  /** A cached network state with its inputs, so that an unchanged network is not rebuilt. */
   private record CachedNetwork(NetworkState own, List<TableRow> rows, NetworkState whole) {}
 
   /**
@@ -101,7 +100,7 @@ public final class GossipedNetworks {
     }
   }
 
-  /** Takes this node's object and the managers' addresses from a session message. */
+  /** Records this node's description and the managers' addresses from a session message. */
   public void told(SessionMessage message) {
     if (message.hasNode()) {
       node = message.getNode();

@@ -29,10 +29,11 @@ public interface Hearsay {
   boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard);
 
   /**
-   * Joins the gossip only on networks with Docker Engine nodes. Used with native managers.
+   * Joins the gossip only on networks with Docker Engine nodes. Used if the managers run the Swarm
+   * daemon.
    *
-   * @param stock the addresses of those nodes; if empty, this node does not gossip
-   * @param heard as for {@link #listen}
+   * @param stock the Docker Engine nodes' addresses; if empty, this node does not gossip
+   * @param heard receives each network's remote entries, as in {@link #listen}
    */
   void overhear(Set<Ipv4> stock, Consumer<SortedMap<String, List<TableRow>>> heard);
 

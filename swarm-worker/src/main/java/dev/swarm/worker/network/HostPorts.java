@@ -4,10 +4,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
-/**
- * Publishes host ports for individual containers whose ports the engine delegates to the daemon.
- * Thread-safe.
- */
+/** Publishes a container's host ports in place of Docker Engine. Thread-safe. */
 public interface HostPorts {
   /**
    * Sets the ports that are forwarded to a container. Idempotent.
@@ -19,6 +16,5 @@ public interface HostPorts {
    */
   void publish(String network, Ipv4 address, List<PublishedPort> ports) throws KernelException;
 
-  /** Removes all of the container's published ports. */
   void revoke(String network, Ipv4 address);
 }

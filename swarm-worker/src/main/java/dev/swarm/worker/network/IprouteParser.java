@@ -50,7 +50,6 @@ final class IprouteParser {
     return name.equals("main") ? RouteKey.MAIN : number(name, 10);
   }
 
-  /** Parses a number, or returns 0 if it is invalid. */
   private static int number(String text, int radix) {
     try {
       return Integer.parseUnsignedInt(text, radix);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Installs the nftables tables of encrypted networks. An audit compares each table's listing with
- * the listing from its installation, so the output format of {@code nft} does not matter.
+ * Installs the nftables tables of encrypted networks. To detect external changes, it compares a
+ * table's {@code nft} listing with the listing taken at installation.
  */
 final class IpsecTables {
   private record Installed(IpsecRules.Table table, String listing) {}
@@ -24,7 +24,7 @@ final class IpsecTables {
     put(KernelState.HOST, table, audit);
   }
 
-  /** The table of any other network has been deleted with its namespace. */
+  /** Installs the table in each of these namespaces, and forgets all other overlay namespaces. */
   void putInNamespaces(Set<String> namespaces, boolean audit) throws KernelException {
     byNamespace
         .keySet()
@@ -34,7 +34,7 @@ final class IpsecTables {
     }
   }
 
-  /** Returns whether the host's table is gone. */
+  /** Deletes the host's table, and returns whether it is gone. */
   boolean removeFromHost() throws KernelException {
     byNamespace.remove(KernelState.HOST);
     if (!list(KernelState.HOST, IpsecRules.HOST_FAMILY).succeeded()) {

@@ -59,9 +59,9 @@ final class Ipv6PortProxy implements AutoCloseable {
   }
 
   /**
-   * Subjects the IPv6 clients of these ports to the administrator's rules.
+   * Applies the DOCKER-USER firewall chain to the IPv6 clients of these ports.
    *
-   * @return false if that failed, in which case no further port may be opened
+   * @return false on failure; no further port may then be opened
    */
   synchronized boolean filter(Set<PublishedPort> wanted) {
     if (!wanted.equals(ports) || !lastFailure.isEmpty()) {

@@ -15,10 +15,12 @@ final class KernelAvailability {
   private static final Logger LOG = LoggerFactory.getLogger(KernelAvailability.class);
   private static final Duration PROBE_AGAIN_AFTER = Duration.ofSeconds(2);
 
-  /** A single failure can be a timeout on an overloaded host. */
+  /** The failures after which nftables is probed. One alone may be a timeout on a busy host. */
   private static final int FAILURES_BEFORE_PROBE = 2;
 
-  /** A VXLAN ID can stay in use for a few seconds after its network was removed. */
+  /**
+   * How long failures are tolerated: a removed network's VXLAN ID stays in use for a few seconds.
+   */
   private static final Duration FAILING_MAX = Duration.ofSeconds(10);
 
   private final EventLoop loop;
@@ -37,7 +39,7 @@ final class KernelAvailability {
     this.probe = probe;
   }
 
-  /** Probes in the calling thread, then on the loop until the probe passes. */
+  /** Probes nftables now, then repeatedly on the event loop until it works. */
   void probeUntilAvailable() {
     String problem = probe.get();
     if (!problem.isEmpty()) {
@@ -73,7 +75,10 @@ final class KernelAvailability {
     }
   }
 
-  /** Keeps the first reason, because each change makes the node register again. */
+  /**
+   * Marks the node unavailable. Keeps the first reason, as each change makes the node register
+   * again.
+   */
   private void unavailable(String why) {
     if (reason.isEmpty()) {
       LOG.warn("this node accepts no overlay tasks until this error is fixed: {}", why);

@@ -45,7 +45,6 @@ public final class KernelPrograms {
     return host.isEmpty();
   }
 
-  /** Runs {@code work} asynchronously on the pipe executor. */
   <T> CompletableFuture<T> runAsync(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, pipes);
   }
@@ -59,7 +58,6 @@ public final class KernelPrograms {
     }
   }
 
-  /** Runs a command with the given standard input, and waits for it to exit. */
   ProcessResult run(List<String> command, String input) throws KernelException {
     List<String> words = new ArrayList<>(host);
     words.addAll(command);

@@ -43,7 +43,7 @@ public final class KernelWriter {
     }
   }
 
-  /** Runs a batch and returns its error message, or an empty string on success. */
+  /** Runs a batch of commands. Returns its error message, or an empty string. */
   private String runBatch(Batch batch) {
     try {
       ProcessResult processResult = programs.run(command(batch), batch.text());

@@ -64,7 +64,6 @@ public final class NamespaceSockets {
 
   private NamespaceSockets() {}
 
-  /** A callback that opens sockets. */
   public interface Opening<T> {
     T open() throws IOException;
   }

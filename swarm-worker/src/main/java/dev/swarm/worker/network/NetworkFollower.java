@@ -29,9 +29,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Applies the managers' network updates to the data plane, and orders tasks with them: a task is
- * prepared only after its endpoints exist, and stopped only after it has left load balancing. The
- * last state stays in effect while no manager is reachable. Used only from the worker's event loop.
+ * Applies the managers' network updates to the data plane. It also delays a task's start until its
+ * endpoints exist, and its stop until it has left load balancing. The last state stays in effect
+ * while no manager is reachable. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
   /** The maximum time that a task's stop waits for its removal from load balancing. */
@@ -94,7 +94,6 @@ public final class NetworkFollower {
     peers.ifPresent(PeerMonitor::connected);
   }
 
-  /** The session with a manager has ended. */
   public void disconnected() {
     end();
     peers.ifPresent(PeerMonitor::disconnected);
@@ -150,7 +149,6 @@ public final class NetworkFollower {
     return new NetworkView(whole.index(), next);
   }
 
-  /** As {@link DataPlane#hostNetworks}. */
   public List<String> hostNetworks() {
     return plane.hostNetworks();
   }
@@ -276,14 +274,13 @@ public final class NetworkFollower {
         });
   }
 
-  /** Whether this node can publish its endpoints to Docker Engine nodes by gossip. */
   boolean tellsStock() {
     return plane.tellsStock();
   }
 
   /**
-   * Handles the managers' confirmation that these tasks have left load balancing. Docker Engine
-   * nodes do not confirm, so a task on their networks waits the full timeout.
+   * Handles the managers' confirmation that these tasks have left load balancing. A task that
+   * shares a network with Docker Engine nodes, which never confirm, waits the full timeout.
    */
   public void withdrawn(Collection<String> tasks) {
     for (String task : tasks) {

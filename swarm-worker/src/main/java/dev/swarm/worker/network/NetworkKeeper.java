@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the kernel with the node's desired network state. A new view is applied as a
- * difference from the previous one. Every 10 s, an audit reads the kernel and repairs external
- * changes. Nothing is changed before the first view, because unknown networks must not be deleted.
+ * Reconciles the kernel with the node's desired network state, applying only the differences. Every
+ * 10 s, an audit reads the kernel and repairs external changes. Nothing changes until the first
+ * desired state arrives, because unknown networks must not be deleted.
  *
  * <p>All work runs on a dedicated event loop, which blocks while commands run.
  */
@@ -80,22 +80,24 @@ public final class NetworkKeeper implements AutoCloseable {
     void apply(List<Batch> batches) throws KernelException;
 
     /**
-     * Prepares for {@code view}, even if no batch follows. A failure prevents the batches.
+     * Called before each change, even one without commands. A failure cancels the change.
      *
      * @param audit whether the kernel may have been changed externally
      */
     default void beforeChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
-    /** Completes {@link #beforeChange} after the batches have succeeded. */
+    /** Called after a change's commands have succeeded. */
     default void afterChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
-    /** Called after each audit or change, with whether the routing mesh is active on this node. */
+    /**
+     * Called after each check or change of the kernel, with whether the routing mesh is active
+     * here.
+     */
     default void settled(boolean publishes) {}
   }
 
-  /** Creates a reconciler on a dedicated {@code loop}, which blocks while commands run. */
   public NetworkKeeper(EventLoop loop, Kernel kernel) {
     this.loop = loop;
     this.kernel = kernel;
@@ -109,7 +111,7 @@ public final class NetworkKeeper implements AutoCloseable {
   /**
    * Sets the desired state, superseding any that has not been applied yet. Thread-safe.
    *
-   * @return completes on the loop with the applied view, which is this one or a later one
+   * @return completes on the loop with the applied state, which is this one or a later one
    */
   public CompletionStage<NetworkView> want(NetworkView view, NodeFacts facts) {
     CompletableFuture<NetworkView> inPlace = new CompletableFuture<>();
@@ -134,7 +136,7 @@ public final class NetworkKeeper implements AutoCloseable {
     return lastFailure;
   }
 
-  /** Schedules an immediate audit of the kernel. Thread-safe. */
+  /** Schedules an immediate check and repair of the kernel's state. Thread-safe. */
   public void audit() {
     loop.execute(
         () -> {
@@ -165,7 +167,10 @@ public final class NetworkKeeper implements AutoCloseable {
     }
   }
 
-  /** A firewall reload or "nft flush ruleset" closes all published ports, so it cannot wait. */
+  /**
+   * Polls the host's nftables rules and restores them, because a firewall reload closes all
+   * published ports.
+   */
   private void watchHostRules() {
     if (closed) {
       return;

@@ -33,11 +33,6 @@ final class NetworkStateFile {
     written = latest;
   }
 
-  /**
-   * The saved network state.
-   *
-   * @param vxlanPort the UDP port of VXLAN
-   */
   record SavedState(NodeId node, int vxlanPort, NetworkView view) {}
 
   /** Returns the latest state; it has no networks if the file was missing or unreadable. */
@@ -78,9 +73,8 @@ final class NetworkStateFile {
   }
 
   /**
-   * Records a new state. Large networks change often, so the write is deferred unless the node,
-   * port or set of networks changed: the next daemon would delete networks that are not in the
-   * file.
+   * Records a new state. Writes immediately only if the node ID, VXLAN port or set of networks
+   * changed, because a restarted daemon deletes networks that are not in the file.
    *
    * @return whether a write is still pending
    */

@@ -5,7 +5,7 @@ import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
 import java.util.List;
 
-/** Removes the network namespaces that a node identity left in the kernel. */
+/** Removes the network namespaces that were created for a given node ID. */
 public final class NodeNamespaces {
   private final KernelPrograms programs;
 

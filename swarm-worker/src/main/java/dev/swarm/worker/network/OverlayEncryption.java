@@ -34,7 +34,9 @@ public final class OverlayEncryption {
 
   private XfrmState installed = XfrmState.EMPTY;
 
-  /** Whether the kernel is known to have nothing of encrypted networks, so audits can skip it. */
+  /**
+   * Whether the kernel is known to hold no IPsec configuration, so periodic checks can be skipped.
+   */
   private boolean clean;
 
   OverlayEncryption(KernelPrograms programs) {
@@ -98,7 +100,10 @@ public final class OverlayEncryption {
     }
   }
 
-  /** A failure does not block other changes: traffic is dropped until the next attempt succeeds. */
+  /**
+   * Updates the kernel's IPsec (xfrm) state. A failure is only reported; traffic is dropped until a
+   * retry succeeds.
+   */
   private void updateXfrm(DesiredIpsec desired, boolean audit) {
     if (!audit && desired.equals(applied)) {
       return;
@@ -124,7 +129,7 @@ public final class OverlayEncryption {
     }
   }
 
-  /** A kernel without xfrm support has no objects to list. */
+  /** Reads the kernel's IPsec (xfrm) state, which is empty without xfrm support. */
   private XfrmState read() throws KernelException {
     StringBuilder listing = new StringBuilder();
     for (List<String> command : XfrmListing.COMMANDS) {

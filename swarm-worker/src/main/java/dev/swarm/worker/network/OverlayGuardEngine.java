@@ -27,9 +27,6 @@ public final class OverlayGuardEngine extends ForwardingEngine {
   private final EventLoop loop;
   private final Set<CompletableFuture<Unit>> preparing = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param loop the worker's event loop
-   */
   public OverlayGuardEngine(Engine engine, DataPlane plane, EventLoop loop) {
     super(engine);
     this.plane = plane;

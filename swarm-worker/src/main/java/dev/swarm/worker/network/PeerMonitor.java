@@ -16,14 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's containers from waiting for peers that are gone. It adds {@link Tombstones} for
- * ended tasks, and probes the other nodes while no manager is reachable. Used only from the
+ * Keeps a node's containers from hanging on connections to dead peers. It records ended tasks as
+ * {@link Tombstones}, and probes other nodes while no manager is reachable. Used only from the
  * worker's event loop.
  */
 final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
-  /** A missing task that is not replaced counts as ended after one to two such periods. */
+  /**
+   * A task that the managers no longer list, and have not replaced, counts as ended after one to
+   * two such periods.
+   */
   static final Duration MISSING_PERIOD = Duration.ofMinutes(2);
 
   /** The pause between rounds of probes. */
@@ -44,8 +47,8 @@ final class PeerMonitor {
   /**
    * Starts without a connection to a manager.
    *
-   * @param saved the last result of {@link #adjust} before a restart, or an empty view
-   * @param changed is called when {@link #adjust} has a different result for the same view
+   * @param saved the last result of {@link #adjust} before a restart, possibly empty
+   * @param changed called when {@link #adjust} must be called again
    */
   PeerMonitor(
       PathProbe probe,
@@ -61,7 +64,7 @@ final class PeerMonitor {
     ageing = loop.schedule(MISSING_PERIOD, this::age);
   }
 
-  /** Returns the view to apply to the kernel and to DNS. */
+  /** Returns the network state with ended tasks marked and unreachable backends excluded. */
   NetworkView adjust(NetworkView latest) {
     view = latest;
     NetworkView adjusted = unreachable.exclude(tombstones.addTo(latest));

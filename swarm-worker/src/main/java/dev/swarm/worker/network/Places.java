@@ -18,7 +18,6 @@ public final class Places {
 
   private Places() {}
 
-  /** Returns the task's overlay network attachments. */
   public static List<NetworkAttachment> of(Task task) {
     return task.getNetworksList().stream().filter(at -> spansNodes(at.getNetwork())).toList();
   }
@@ -49,7 +48,7 @@ public final class Places {
     return new dev.swarm.core.model.Network(network.getId(), Meta.NONE, network).isEncrypted();
   }
 
-  /** The name of a network on which {@code view} does not have the task yet, if there is one. */
+  /** The name of a network of the task whose state in {@code view} lacks the task, if any. */
   public static Optional<String> missing(Task task, NetworkView view) {
     return of(task).stream()
         .filter(at -> !isIn(view, task, at))

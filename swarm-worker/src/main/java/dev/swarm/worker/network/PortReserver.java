@@ -58,9 +58,9 @@ final class PortReserver implements AutoCloseable {
   }
 
   /**
-   * Holds these ports and no others.
+   * Binds these ports and releases all others.
    *
-   * @return the ports that other programs use, or whose address this node does not have
+   * @return the ports that could not be bound
    */
   Set<PublishedPort> hold(Collection<PublishedPort> ports) {
     if (closed) {
@@ -187,7 +187,6 @@ final class PortReserver implements AutoCloseable {
     void bind() throws IOException;
   }
 
-  /** Closes the socket if the binding fails. */
   static void bind(Closeable socket, Binding binding) throws IOException {
     try {
       binding.bind();

@@ -8,7 +8,7 @@ package dev.swarm.worker.network;
  * @param message the beginning of its standard error
  */
 record ProcessResult(int code, String out, String message) {
-  /** The JDK reports the end by a signal as this number plus the signal. */
+  /** A process killed by a signal exits with this number plus the signal number. */
   private static final int SIGNALLED = 128;
 
   private static final int SIGNAL_MAX = 64;

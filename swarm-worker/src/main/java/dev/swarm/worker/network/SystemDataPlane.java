@@ -34,11 +34,10 @@ import org.jspecify.annotations.Nullable;
  * process, and the next daemon takes it over. Thread-safe.
  */
 public final class SystemDataPlane implements DataPlane, Cables, HostPorts, AutoCloseable {
-  /** The default UDP port of VXLAN. */
   public static final int VXLAN_PORT = 4789;
 
   /**
-   * The engine itself has no timeout. The limit must allow for forty containers starting
+   * How long a plugin call waits for a kernel change. Allows for forty containers starting
    * concurrently.
    */
   private static final int IN_PLACE_SECONDS_MAX = 30;
@@ -65,13 +64,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   /** A listener for changes to the applied network state. Its methods must return quickly. */
   public interface Watcher {
-    /** Called before this view, or a later one, is applied to the kernel. */
+    /** Called before this network state, or a later one, is applied to the kernel. */
     void coming(NetworkView view);
 
-    /** Called on the loop after this view has been applied. */
+    /** Called on the event loop after this network state has been applied. */
     void inPlace(NetworkView view);
 
-    /** As {@link DataPlane#tellsStock}. */
+    /** Whether this node can gossip with Docker Engine nodes. */
     boolean tellsStock();
   }
 
@@ -119,7 +118,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
-  /** The host's addresses, routes and MTU can change while the networks do not. */
+  /** Reapplies the state if the host interface's address or MTU has changed. */
   private synchronized void checkUnderlay() {
     if (appliedUnderlay.filter(applied -> !applied.equals(findUnderlay(dataPath()))).isPresent()
         && !now.view().networks().isEmpty()) {
@@ -161,7 +160,6 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
-  /** Sets the cluster's UDP port for VXLAN. */
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
       now = new NetworkStateFile.SavedState(now.node(), port, now.view());

@@ -96,8 +96,8 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   }
 
   /**
-   * Checks the firewall's forwarding rules at each audit, and whenever the routing mesh starts or
-   * stops.
+   * Adds the firewall's forwarding rules while the routing mesh is active, and removes them
+   * afterwards.
    */
   @Override
   public void settled(boolean publishes) {

@@ -70,7 +70,7 @@ public final class TcpPathProbe implements PathProbe {
     return result;
   }
 
-  /** Returns whether the target's answer is still to come. */
+  /** Starts to connect, and returns whether the result is still pending. */
   private boolean start(Target target, List<Attempt> attempts) {
     try {
       for (Ipv4 address : target.addresses()) {

@@ -32,9 +32,7 @@ final class TcpRelay implements Closeable {
   private final Executor threads;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param permits one for each connection; a client that gets none is reset
-   */
+  /** Creates a relay. Each connection takes a permit, and is reset if none is left. */
   TcpRelay(ServerSocket listener, InetSocketAddress target, Semaphore permits, Executor threads) {
     this.listener = listener;
     this.target = target;
@@ -42,7 +40,6 @@ final class TcpRelay implements Closeable {
     this.threads = threads;
   }
 
-  /** Accepts clients until this relay is closed. */
   void run() {
     while (!listener.isClosed()) {
       try {

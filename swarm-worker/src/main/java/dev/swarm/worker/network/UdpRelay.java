@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays the datagrams of a socket's IPv6 clients to another address. Each client gets a socket of
- * its own, which identifies the replies. At the limit, the least recently active client loses its
- * socket.
+ * Relays UDP datagrams from IPv6 clients to another address, with one outgoing socket per client to
+ * route the replies. If there are too many clients, the least recently active one is evicted.
  */
 final class UdpRelay implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(UdpRelay.class);
@@ -40,7 +39,6 @@ final class UdpRelay implements Closeable {
     listener.register(selector, SelectionKey.OP_READ);
   }
 
-  /** Relays datagrams until this relay is closed. */
   void run() {
     try {
       while (selector.isOpen()) {

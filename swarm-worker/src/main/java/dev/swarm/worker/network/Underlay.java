@@ -37,7 +37,7 @@ public record Underlay(IpAddress localAddress, int mtu) {
     }
   }
 
-  /** Connecting a UDP socket selects a route and sends nothing. */
+  /** Returns the source address of the route to {@code peer}, without sending a packet. */
   private static Optional<IpAddress> sourceTowards(IpAddress peer) {
     if (!peer.isHost()) {
       return Optional.empty();

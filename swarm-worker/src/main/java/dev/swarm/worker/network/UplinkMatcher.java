@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class UplinkMatcher {
   private UplinkMatcher() {}
 
-  /** Marks both devices as uplinks if they are each other's peers. */
+  /** Marks the two ends of the host-to-ingress veth pair, if they are each other's peers. */
   static void match(
       SortedMap<String, NamespaceDevices> devices, SortedMap<String, Namespace.Builder> read) {
     NamespaceDevices.@Nullable VethIndexes outer =

@@ -40,6 +40,8 @@ public final class DockerRuntime {
   }
 
   /**
+   * Returns a builder for a runtime.
+   *
    * @param socket Docker Engine's Unix socket, usually {@code /var/run/docker.sock}; the engine may
    *     start later
    */

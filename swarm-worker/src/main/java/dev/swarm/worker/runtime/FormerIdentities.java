@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the containers, networks and namespaces of this host's former node identities, for
- * example after the data directory was emptied. Runs for at most as long as one membership.
+ * Removes the containers, networks and namespaces left by this host's former node IDs, for example
+ * after the data directory was emptied. Stops when the node leaves its swarm.
  *
- * <p>An identity is former if no daemon holds its {@link NodeRegistry} lock and its data directory
- * no longer has its certificate. An identity without a registry entry (after a reboot, or from an
- * older release) is former if it owns overlay networks whose driver is now this daemon.
+ * <p>An ID is former if no daemon holds its {@link NodeRegistry} lock and its certificate is gone.
+ * An unregistered ID (after a reboot, or from an older release) is former if it owns overlay
+ * networks whose driver is now this daemon.
  */
 public final class FormerIdentities implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FormerIdentities.class);
@@ -138,7 +138,10 @@ public final class FormerIdentities implements AutoCloseable {
     }
   }
 
-  /** The probe protects a daemon that shares the engine but has another plugin directory. */
+  /**
+   * Registers unknown node IDs that own overlay networks, but only if the engine calls this
+   * daemon's plugin. Otherwise they may belong to another daemon.
+   */
   private void registerOverlayOwners() throws IOException {
     if (overlays.isEmpty()) {
       return;

@@ -5,9 +5,9 @@ import dev.swarm.worker.engine.docker.AttachmentEngine;
 import java.util.Optional;
 
 /**
- * The engines of one membership.
+ * The task engines that a node uses while it is in a swarm.
  *
- * @param all the combination of all engines, for the agent
+ * @param all all engines combined, for the agent
  * @param attachments attaches standalone containers to networks, if the node has Docker Engine
  */
 public record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {}

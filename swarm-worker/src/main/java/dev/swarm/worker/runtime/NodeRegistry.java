@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The node identities that have used one engine since the host started. Each has a file, named
- * after the node id, that holds the path of its data directory and is locked while the node runs.
- * The files are in the engine's plugin directory, so they survive an emptied data directory.
+ * Records the node IDs that have used one Docker Engine since boot. Each ID has a file that holds
+ * its data directory's path and is locked while the node runs. The files are in the engine's plugin
+ * directory, so they survive an emptied data directory.
  */
 final class NodeRegistry {
   private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
@@ -35,7 +35,6 @@ final class NodeRegistry {
 
   /** A locked entry. Closing it releases the lock and keeps the file. */
   record Entry(Path file, FileChannel channel) implements AutoCloseable {
-    /** Empty if no data directory was recorded. */
     Optional<Path> dataDir() throws IOException {
       byte[] bytes = Channels.newInputStream(channel.position(0)).readNBytes(PATH_BYTES_MAX);
       return bytes.length == 0 ? Optional.empty() : Optional.of(Path.of(new String(bytes, UTF_8)));

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The host resources that a node holds from its start to its close, in a swarm or not: the network
- * plugin and the overlay networking. Opens the engines for each membership.
+ * Owns a node's network plugin and overlay networking, which run even outside a swarm. Opens the
+ * task engines whenever the node enters a swarm.
  */
 public final class NodeRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
@@ -55,7 +55,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
   }
 
-  /** Without the plugin, the node works but has no overlay networks. */
+  /** Starts the network plugin. Returns empty on failure; the node then has no overlay networks. */
   private static Optional<EnginePlugin> serve(Path directory) {
     try {
       return Optional.of(EnginePlugin.in(directory));
@@ -69,7 +69,7 @@ public final class NodeRuntime implements AutoCloseable {
     return networks;
   }
 
-  /** Opens the engines for one membership. The caller closes them. */
+  /** Opens the task engines. The caller closes them. */
   public NodeEngines openEngines(String nodeId, NodeDirectory directory, Clock clock)
       throws IOException {
     List<Engine> engines = new ArrayList<>();

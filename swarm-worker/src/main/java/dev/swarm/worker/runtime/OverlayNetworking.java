@@ -116,7 +116,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
   }
 
-  /** Empty if the host cannot provide overlay networks; the log and the driver give the reason. */
+  /** Starts overlay networking. Logs the reason and returns empty if the host cannot provide it. */
   static Optional<OverlayNetworking> open(
       Path dataDir, DockerRuntime options, EnginePlugin plugin) {
     try {
@@ -216,7 +216,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     gossip.at(address);
   }
 
-  /** Installs the cluster's network encryption keys. */
   public void keys(List<EncryptionKey> keys) {
     gossip.keys(keys);
     plane.keys(keys);
@@ -236,7 +235,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
   }
 
-  /** Containers stay connected. Network changes and DNS answers wait until the node runs again. */
+  /** Stops DNS, gossip and network changes. Containers stay connected. */
   @Override
   public void close() {
     plane.close();

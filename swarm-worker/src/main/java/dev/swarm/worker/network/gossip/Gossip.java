@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's member of Docker Engine's gossip: publishes the local endpoints and reports the
+ * Takes part in Docker Engine's gossip (NetworkDB): publishes the local endpoints and reports the
  * remote ones. Its port is open only while a Docker Engine node shares a network with this node or
  * is its manager. Thread-safe.
  */

@@ -151,7 +151,7 @@ final class GossipTransport implements AutoCloseable {
     }
   }
 
-  /** Behind 1:1 NAT no interface has the advertised address, so the sockets bind to all. */
+  /** Returns the advertised address, or the wildcard if no interface has it (1:1 NAT). */
   private static InetAddress bindAddress(IpAddress advertised) {
     InetAddress address = advertised.toInetAddress();
     return address.isLoopbackAddress() || Underlay.at(advertised).isPresent()

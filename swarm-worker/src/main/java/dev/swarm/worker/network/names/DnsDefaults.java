@@ -41,7 +41,7 @@ public final class DnsDefaults {
     return new DnsDefaults(Path.of("/proc"), resolvConf, new SystemClock());
   }
 
-  /** Returns the resolv.conf options that Docker gives a container whose own are {@code own}. */
+  /** Returns the effective resolv.conf options of a container that sets {@code own}. */
   public List<String> options(List<String> own) {
     if (!own.isEmpty()) {
       return own;
@@ -71,7 +71,7 @@ public final class DnsDefaults {
     return engine.filter(known -> known.process().isRunning()).or(this::search);
   }
 
-  /** While the engine restarts, the settings of its previous process stay in effect. */
+  /** Finds the dockerd process, or keeps the previous one's settings while the engine restarts. */
   private synchronized Optional<Engine> search() {
     if (clock.nanoTime() - nextSearchNanos >= 0) {
       nextSearchNanos = clock.nanoTime() + SEARCH_INTERVAL.toNanos();

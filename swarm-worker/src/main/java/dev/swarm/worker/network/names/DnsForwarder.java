@@ -57,7 +57,6 @@ final class DnsForwarder {
     SocketChannel stream(Server server) throws IOException;
   }
 
-  /** The protocol over which a query arrived and is forwarded. */
   enum Transport {
     UDP,
     TCP
@@ -88,7 +87,10 @@ final class DnsForwarder {
     this(socketOpener, random, timeout, Runnable::run, new SystemClock());
   }
 
-  /** Returns the first server's usable response, else the last failure response, else SERVFAIL. */
+  /**
+   * Returns the usable response of the earliest server in the list, else the last error response,
+   * else SERVFAIL.
+   */
   byte[] ask(DnsQuery dnsQuery, List<Server> servers, Transport transport) {
     long deadline = clock.nanoTime() + timeout.toNanos();
     byte[] result =
@@ -155,12 +157,14 @@ final class DnsForwarder {
     }
   }
 
-  /** At least 1, because a socket timeout of 0 is infinite. */
+  /** Returns the time left, but at least 1 ms, because a socket timeout of 0 is infinite. */
   private int millisUntil(long deadline) {
     return Math.clamp((deadline - clock.nanoTime()) / 1_000_000, 1, Integer.MAX_VALUE);
   }
 
-  /** Other errors go to the client, which may retry differently, for example without EDNS. */
+  /**
+   * Whether the reply is final. Only SERVFAIL and REFUSED make the forwarder try the next server.
+   */
   private static boolean isAnswer(byte[] reply) {
     int code = reply[3] & 0xf;
     return code != Rcode.SERVFAIL && code != Rcode.REFUSED;

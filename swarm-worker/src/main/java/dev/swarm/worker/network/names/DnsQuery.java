@@ -101,7 +101,6 @@ record DnsQuery(byte[] bytes, Record asked, int bytesMax, boolean extended) {
         asked.getName().toString(/* omitFinalDot= */ true), internet ? kind : Kind.OTHER);
   }
 
-  /** Whether this requests a zone transfer. */
   boolean isTransfer() {
     return asked.getType() == Type.AXFR || asked.getType() == Type.IXFR;
   }

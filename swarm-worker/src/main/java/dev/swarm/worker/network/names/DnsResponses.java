@@ -45,7 +45,6 @@ final class DnsResponses {
     return reply.toWire();
   }
 
-  /** Encodes an error response with the given response code. */
   static byte[] failure(Header query, Optional<Record> asked, int code) {
     Message reply = empty(query, asked);
     reply.getHeader().setRcode(code);

@@ -17,7 +17,6 @@ final class DnsTcpFraming {
         .array();
   }
 
-  /** Reads the next message. */
   static byte[] read(InputStream stream, int bytesMax) throws IOException {
     DataInputStream data = new DataInputStream(stream);
     int length = data.readUnsignedShort();

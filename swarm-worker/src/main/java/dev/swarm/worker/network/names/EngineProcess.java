@@ -29,7 +29,10 @@ record EngineProcess(Path directory, long startTime) {
   private static final int START_TIME_FIELD = 19; // counted from the field after the command
   private static final String DEFAULT_CONFIG = "/etc/docker/daemon.json";
 
-  /** Rootless engines and engines in containers differ from the daemon in at least one of these. */
+  /**
+   * The namespaces that dockerd must share with the daemon. This excludes rootless and nested
+   * engines.
+   */
   private static final List<String> NAMESPACES = List.of("ns/net", "ns/pid", "ns/user");
 
   /** Returns the oldest dockerd with the daemon's user and namespaces. */
@@ -59,7 +62,9 @@ record EngineProcess(Path directory, long startTime) {
     }
   }
 
-  /** Any user can name a process dockerd, so the real user ID must be the daemon's too. */
+  /**
+   * Whether this process has the daemon's user and namespaces. Any user can name a process dockerd.
+   */
   private boolean isPeerOf(Path self) {
     try {
       for (String namespace : NAMESPACES) {
@@ -92,7 +97,7 @@ record EngineProcess(Path directory, long startTime) {
         : directory.resolve("cwd").resolve(path);
   }
 
-  /** The engine refuses to start if a setting is both a flag and in the file. */
+  /** Combines the DNS flags with daemon.json. The engine never allows a setting in both. */
   DnsSettings dnsSettings() throws IOException {
     byte[] commandLine = Files.readAllBytes(directory.resolve("cmdline"));
     List<String> arguments = List.of(new String(commandLine, StandardCharsets.UTF_8).split("\0"));

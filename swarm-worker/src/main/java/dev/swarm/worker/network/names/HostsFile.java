@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Edits a container's /etc/hosts. The engine lists the container's host name once for each network.
- * Docker omits the ingress network, because programs announce that name's address to their peers,
- * but the engine does not know which of the daemon's networks is the ingress network.
+ * Removes the ingress address from a container's /etc/hosts, as Docker's swarm mode does.
+ * Otherwise, programs that resolve their own host name could announce that address to their peers.
+ * The engine cannot omit it, because it does not know which network is the ingress network.
  */
 public final class HostsFile {
   /** The driver option that names the hosts file from which to omit an endpoint's address. */
@@ -37,10 +37,10 @@ public final class HostsFile {
   }
 
   /**
-   * Removes the engine's entry for {@code address}. The engine must not be writing the file, which
-   * is the case while it waits for the network plugin. A failure is only logged.
+   * Removes the entry for {@code address}. Call while the engine waits for the network plugin, so
+   * that it is not writing the file. A failure is only logged.
    *
-   * @param path ignored unless it is the path of a container's hosts file
+   * @param path ignored unless it is a container's hosts file
    */
   public static void omit(String path, Ipv4 address) {
     if (!PATH.matcher(path).matches()) {
@@ -62,7 +62,7 @@ public final class HostsFile {
     }
   }
 
-  /** The file is bind-mounted, so it must keep its inode. */
+  /** Rewrites the file in place: it is bind-mounted, so it must keep its inode. */
   private static void overwrite(Path file, String text) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
     try (FileChannel channel =

@@ -25,9 +25,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Detects blocked overlay traffic and MTU problems on the paths from this node to other native
- * nodes. It sends a small and a full-size DNS query to each node's resolver; any response, even a
- * refusal, proves that the path works.
+ * Detects blocked overlay traffic and MTU problems between this node and other Swarm daemon nodes.
+ * It sends a small and a full-size DNS query to each node's resolver; any response, even a refusal,
+ * proves that the path works.
  */
 final class OverlayPathCheck {
   /** The maximum number of nodes probed per round; larger clusters are probed in turn. */
@@ -48,7 +48,6 @@ final class OverlayPathCheck {
   /** The path to one node, with the counts of consecutive lost small and large probes. */
   private record PathStatus(IpAddress to, long lookedAt, int small, int large) {}
 
-  /** The network to check, with this node's local configuration. */
   record CheckedNetwork(NetworkState network, NodeFacts facts) {
     private List<NetworkNode> others() {
       return network.nodes().values().stream()
@@ -63,7 +62,6 @@ final class OverlayPathCheck {
     }
   }
 
-  /** Creates a check that probes the resolvers at {@code port}. */
   OverlayPathCheck(DnsForwarder dnsForwarder, int port) {
     this.dnsForwarder = dnsForwarder;
     this.port = port;

@@ -70,7 +70,7 @@ public final class Resolver implements AutoCloseable {
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
-  /** The latest view, until it has been applied to the kernel. */
+  /** The latest network state, until it has been applied to the kernel. */
   private Optional<NetworkView> ahead = Optional.empty();
 
   private boolean closed;
@@ -151,7 +151,6 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  /** Returns the current DNS records. */
   public Names names() {
     return names;
   }
@@ -162,8 +161,8 @@ public final class Resolver implements AutoCloseable {
   }
 
   /**
-   * Updates the DNS records before it returns, and opens listeners asynchronously. Call after the
-   * view has been applied to the kernel.
+   * Updates the DNS records now, and opens listeners asynchronously. Call after {@code view} has
+   * been applied to the kernel.
    */
   public synchronized void update(NetworkView view, NodeFacts facts) {
     Names before = names;
@@ -200,10 +199,9 @@ public final class Resolver implements AutoCloseable {
   }
 
   /**
-   * Closes the listeners of networks that are not in {@code next}. Call before that view is applied
-   * to the kernel, because an open socket keeps a namespace and its VXLAN device alive. The records
-   * are also updated early: a task is routable long before it serves, and a dead task must leave
-   * DNS quickly.
+   * Closes the listeners of networks that are not in {@code next}. Call before {@code next} is
+   * applied to the kernel, because an open socket keeps a namespace alive. Also updates the DNS
+   * records early, so that dead tasks leave DNS quickly.
    */
   public synchronized void expect(NetworkView next) {
     Map<String, DesiredListener> kept = new HashMap<>(wanted);

@@ -24,10 +24,10 @@ final class UpstreamSelector {
   private final Predicate<Ipv4> isOwnAddress;
 
   /**
-   * An upstream server. It is queried from the host's namespace if neither option is present.
+   * An upstream DNS server, by default queried from the host's namespace.
    *
-   * @param network the overlay network from whose namespace it is queried
-   * @param container the container namespace from which it is queried
+   * @param network if present, query from this overlay network's namespace
+   * @param container if present, query from this container namespace
    */
   record Server(InetSocketAddress address, Optional<String> network, Optional<Path> container) {
     Server(InetSocketAddress address, Optional<String> network) {
@@ -72,7 +72,7 @@ final class UpstreamSelector {
         : List.of();
   }
 
-  /** A client that recreates a container copies this node's addresses into its DNS servers. */
+  /** Drops the daemon's own resolver addresses, which a recreated container may have inherited. */
   private List<InetSocketAddress> withoutLoops(List<InetSocketAddress> servers) {
     return servers.stream().filter(address -> !isLoop(address)).limit(SERVERS_MAX).toList();
   }
@@ -96,7 +96,10 @@ final class UpstreamSelector {
     return servers.map(address -> new Server(address, Optional.empty(), namespace)).toList();
   }
 
-  /** For a container whose namespace is unknown, because an earlier release started it. */
+  /**
+   * Queries from the host's or an overlay's namespace, for a container whose own namespace is
+   * unknown.
+   */
   private static List<Server> fromOutside(List<InetSocketAddress> servers, Elsewhere query) {
     return servers.stream()
         .map(address -> new Server(address, ipv4(address).flatMap(query::networkOf)))

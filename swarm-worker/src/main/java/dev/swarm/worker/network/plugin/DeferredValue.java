@@ -42,7 +42,6 @@ final class DeferredValue<T> {
             });
   }
 
-  /** Returns the value if it is present, without waiting. */
   Optional<T> getIfPresent() {
     CompletableFuture<T> now = value;
     return now.isDone() && !now.isCompletedExceptionally()

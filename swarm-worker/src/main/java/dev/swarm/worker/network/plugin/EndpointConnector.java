@@ -8,8 +8,8 @@ import dev.swarm.worker.network.KernelException;
 import java.util.List;
 
 /**
- * Forwards the plugin's veth and port operations to the data plane, once that is connected. Earlier
- * removals are dropped, because the data plane reads the current endpoints when it connects.
+ * Forwards the network plugin's veth and port operations to the data plane. Removals are ignored
+ * until the data plane connects, because it then reads all current endpoints.
  */
 final class EndpointConnector implements Cables, HostPorts {
   private final DeferredValue<Networks> networks = new DeferredValue<>();

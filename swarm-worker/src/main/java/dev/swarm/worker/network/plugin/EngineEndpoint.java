@@ -41,7 +41,6 @@ public record EngineEndpoint(
     nameservers = List.copyOf(nameservers);
   }
 
-  /** An endpoint with the default interface name. */
   public EngineEndpoint(
       String network,
       Ipv4 address,

@@ -22,10 +22,10 @@ final class InterfaceNaming {
   private final Set<String> pending = ConcurrentHashMap.newKeySet();
 
   /**
-   * The prefix for the engine's Join call.
+   * Returns the interface name prefix for the reply to the engine's Join call.
    *
-   * @param sandbox the file of the container's namespace. Before version 28, the engine creates it
-   *     after its last call to the driver, which leaves no opportunity for a rename.
+   * @param sandbox the container's namespace file. Engines before 28 create it too late for a
+   *     rename.
    */
   String prefix(EngineEndpoint endpoint, String sandbox) {
     Optional<String> exact = InterfaceName.prefix(endpoint.interfaceName());
@@ -38,7 +38,7 @@ final class InterfaceNaming {
     return temporary(endpoint);
   }
 
-  /** Called when the engine has added the interface, before a new container's program starts. */
+  /** Renames a temporarily named interface, before a new container's program starts. */
   void joined(EngineEndpoint endpoint) {
     if (pending.remove(endpoint.suffix())) {
       try {

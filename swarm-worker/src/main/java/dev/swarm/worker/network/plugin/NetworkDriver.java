@@ -96,7 +96,10 @@ final class NetworkDriver {
     return answer;
   }
 
-  /** The engine asks for an endpoint's details after each join, before the container starts. */
+  /**
+   * Renames the interface and edits /etc/hosts. The engine makes this call just before the
+   * container starts.
+   */
   void endpointInspected(PluginRequest call) {
     Optional<EngineEndpoint> endpoint = endpoints.get(call.text("EndpointID"));
     endpoint.ifPresent(naming::joined);

@@ -1,6 +1,6 @@
 package dev.swarm.worker.network.plugin;
 
-/** Rejects a plugin call. The engine passes the message on to its client. */
+/** The failure of a network plugin call. Docker Engine shows the message to its client. */
 final class PluginCallException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

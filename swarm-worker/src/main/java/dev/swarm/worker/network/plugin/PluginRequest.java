@@ -37,7 +37,6 @@ record PluginRequest(JsonNode fields) {
     return id;
   }
 
-  /** Returns a string field, or an empty string if it is absent. */
   String text(String name) {
     return text(fields, name);
   }
@@ -47,7 +46,6 @@ record PluginRequest(JsonNode fields) {
     return text(fields.path("Options").path(GENERIC), name);
   }
 
-  /** Returns a string field of {@code in}, or an empty string if it is absent. */
   static String text(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (value.isMissingNode() || value.isNull()) {
@@ -71,7 +69,6 @@ record PluginRequest(JsonNode fields) {
                         + text));
   }
 
-  /** Returns the container's port mappings. */
   List<PublishedPort> ports() {
     JsonNode map = fields.path("Options").path(PORT_MAP);
     if (map.size() > PORTS_MAX) {

@@ -51,7 +51,6 @@ final class PluginStore<V> {
     return List.copyOf(values.values());
   }
 
-  /** Stores a value and returns the previous one. */
   synchronized Optional<V> put(String id, V value) {
     if (value.equals(values.get(id))) {
       return Optional.of(value);

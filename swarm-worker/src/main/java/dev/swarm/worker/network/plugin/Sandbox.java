@@ -5,15 +5,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.worker.network.names.HostsFile;
 
 /**
- * The engine's paths for an endpoint's container. A path is empty if it is unknown.
+ * The paths of a container's network namespace and hosts file. A path is empty if it is unknown.
  *
- * @param namespace the container's network namespace
  * @param hostsFile the hosts file that must not list the endpoint's address
  */
 public record Sandbox(String namespace, String hostsFile) {
   static final Sandbox NONE = new Sandbox("", "");
 
-  /** Reads a CreateEndpoint call. */
+  /** Takes the hosts file from a CreateEndpoint call. */
   static Sandbox created(PluginRequest call) {
     return new Sandbox("", PluginRequest.text(call.fields().path("Options"), HostsFile.OPTION));
   }
