@@ -53,7 +53,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void workerOnlyNodeAndManagerRenewPastTheirFirstCertificates() throws Exception {
+  void workerAndManagerKeepWorkingAfterTheirFirstCertificatesExpire() throws Exception {
     SwarmNode manager =
         nodes.start(
             nodes.builder("manager").certificateValidity(Validity.of(Duration.ofSeconds(40))));

@@ -178,7 +178,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void unregisteredOwnerOfAnOverlayIsRemovedOnlyIfTheEngineCallsThisDaemon() throws IOException {
+  void unknownNodesNetworksAreRemovedOnlyIfDockerUsesThisDaemonsPlugin() throws IOException {
     engineCallsPlugin = false;
     started("next", "data", true).close();
     assertNothingRemoved();

@@ -66,7 +66,7 @@ class LostResponseTest {
   }
 
   @Test
-  void retriedRollbackDoesNotRollForwardAgain() {
+  void retriedRollbackIsAppliedOnce() {
     client.services().create(container("web", "nginx:1").replicas(0));
     client.services().update("web", web -> web.image("nginx:2"));
     faults.loseResponse("UpdateService", () -> {});

@@ -141,7 +141,7 @@ class RolloutTest {
   }
 
   @Test
-  void jobWaitCountsCompletionsAndFailsWithoutRestarts() {
+  void awaitCompletionReturnsCompletedTasksOrThrowsIfAJobFails() {
     Rollout job = client.services().create(container("good", "exit").job(3, 2));
     Rollout broken =
         client

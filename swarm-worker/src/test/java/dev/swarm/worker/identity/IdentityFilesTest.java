@@ -190,7 +190,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void unlockingLeavesAPlainKey() throws Exception {
+  void removingThePassphraseStoresTheKeyUnencrypted() throws Exception {
     NodeIdentity identity = identity();
     files.lock(Optional.of("first"));
     files.store(identity);

@@ -51,14 +51,14 @@ final class ForwardRulesTest {
   }
 
   @Test
-  void aJumpBeforeTheAdministratorsChainIsMoved() {
+  void jumpPlacedBeforeDockerUserChainIsMoved() {
     assertEquals(
         List.of("-D FORWARD -j SWARM-FORWARD", "-I FORWARD 2 -j SWARM-FORWARD"),
         given(OWN_CHAIN + "-A FORWARD -j SWARM-FORWARD\n-A FORWARD -j DOCKER-USER").install());
   }
 
   @Test
-  void theJumpOvertakesTheRulesOfANewBridgeButNotThoseOfTheAdministrator() {
+  void jumpIsMovedAheadOfDockerBridgeRulesButNotOfCustomRules() {
     String listing =
         OWN_CHAIN
             + """
@@ -75,7 +75,7 @@ final class ForwardRulesTest {
   }
 
   @Test
-  void theAdministratorsChainAppliesBeforeTheEngineHasStarted() {
+  void dockerUserChainAppliesEvenBeforeDockerHasStarted() {
     assertEquals(
         List.of(
             "-N SWARM-FORWARD",

@@ -171,7 +171,7 @@ final class GossipMergerTest {
   }
 
   @Test
-  void nativeNodeKeepsItsEndpointsWhenItStopsGossiping() {
+  void swarmDaemonNodeKeepsItsEndpointsWhenItStopsGossiping() {
     managersSay(web(11, 21, 31));
     gossipSays(web(21, 31), OURS, STOCK);
     managersAreLost();

@@ -54,7 +54,7 @@ class KernelWriterTest {
   }
 
   @Test
-  void failedCleanupDoesNotFailTheChange() throws IOException {
+  void failedConntrackCleanupDoesNotFailTheNetworkChange() throws IOException {
     try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
       writer("exit 127", pipes).apply(List.of(CLEANUP, CHANGE));
     }
@@ -63,7 +63,7 @@ class KernelWriterTest {
   }
 
   @Test
-  void hangingCleanupDoesNotBlockLaterChanges() throws IOException {
+  void hangingConntrackCleanupDoesNotBlockLaterChanges() throws IOException {
     try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
       KernelWriter writer =
           writer("until [ -e released ]; do sleep 0.1; done; echo ended >> calls", pipes);

@@ -102,7 +102,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void kernelIsUntouchedBeforeTheFirstView() {
+  void kernelIsUntouchedBeforeTheFirstDesiredState() {
     keeper.audit();
     loop.passMillis(60_000);
 
@@ -111,7 +111,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void laterViewIsAppliedWithoutRereadingTheKernel() {
+  void laterUpdateIsAppliedWithoutRereadingTheKernel() {
     want(view(1, 1));
     loop.passMillis(1);
     want(view(2, 1, 2));
@@ -123,7 +123,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void queuedViewsAreCoalescedIntoOneChange() {
+  void queuedUpdatesAreCoalescedIntoOneChange() {
     want(view(1, 1));
     want(view(2, 1, 2));
     want(view(3, 1, 2, 3));
@@ -175,7 +175,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void changeOfOtherRulesCausesNoAudit() {
+  void unrelatedFirewallChangeDoesNotTriggerAFullKernelCheck() {
     want(view(1, 1));
     loop.passMillis(1);
     kernel.rulesChanged = true;
@@ -212,7 +212,7 @@ class NetworkKeeperTest {
   }
 
   @Test
-  void otherFailuresMakeTheNodeUnavailableOnlyIfTheyLast() {
+  void nonNftFailuresMakeTheNodeUnavailableOnlyIfTheyPersist() {
     kernel.failures = 100;
     want(view(1, 1));
 

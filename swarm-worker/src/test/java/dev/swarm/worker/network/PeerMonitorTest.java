@@ -189,7 +189,7 @@ class PeerMonitorTest {
   }
 
   @Test
-  void anUnreachableNodeStaysExcludedAfterAnElectionAndProbingEndsWhenItIsDown() {
+  void unreachableNodeStaysExcludedUntilManagersRemoveItsTasks() {
     managersReport(LOCAL, REMOTE);
     dead.add("b");
     follower.disconnected();
@@ -222,7 +222,7 @@ class PeerMonitorTest {
   }
 
   @Test
-  void aMissingTaskEndsWhenItsSlotIsFilledAndIsForgottenWhenItsAddressIsReused() {
+  void replacedTaskHasATombstoneUntilItsAddressIsReused() {
     NetworkEndpoint replacement = task("web.2.new", "a", 7);
     managersReport(LOCAL, REMOTE);
     managersReport(LOCAL);

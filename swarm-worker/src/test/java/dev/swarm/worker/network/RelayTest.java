@@ -64,7 +64,7 @@ final class RelayTest {
   }
 
   @Test
-  void aClientThatHalfClosesStillGetsItsReplyWhileOthersExceedTheLimit() throws IOException {
+  void halfClosedClientGetsItsReplyAndExcessConnectionsAreReset() throws IOException {
     try (ServerSocket server = listen(IPV4);
         ServerSocket listener = listen(IPV6);
         var _ = relay(listener, server, 1);

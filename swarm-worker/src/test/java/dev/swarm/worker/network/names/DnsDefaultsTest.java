@@ -37,7 +37,7 @@ class DnsDefaultsTest {
   }
 
   @Test
-  void readsTheEnginesFlagsInBothForms() throws IOException {
+  void readsDockerdDnsFlagsWithAndWithoutEqualsSign() throws IOException {
     proc.process(
         7, "dockerd", "--dns", "192.0.2.1,192.0.2.2", "--dns=192.0.2.3", "--dns-opt=rotate");
 
@@ -65,7 +65,7 @@ class DnsDefaultsTest {
   }
 
   @Test
-  void malformedDaemonJsonLeavesTheFlags() throws IOException {
+  void dnsFlagsStillApplyIfDaemonJsonIsMalformed() throws IOException {
     FakeProc.write(
         proc.process(7, "dockerd", "--dns=192.0.2.1").resolve("root/etc/docker/daemon.json"), "{");
 

@@ -30,7 +30,7 @@ class HostsFileTest {
   }
 
   @Test
-  void otherFilesAreNotChanged() throws IOException {
+  void fileThatIsNotAContainersHostsFileIsNotChanged() throws IOException {
     Path file = Files.writeString(root.resolve("hosts"), "10.0.0.5\tweb\n");
 
     HostsFile.omit(file.toString(), INGRESS);

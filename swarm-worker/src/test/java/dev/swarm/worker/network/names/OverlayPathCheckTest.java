@@ -102,7 +102,7 @@ class OverlayPathCheckTest {
   }
 
   @Test
-  void aBlockedPathOnAnEncryptedNetworkNamesEsp() throws Exception {
+  void warningForABlockedEncryptedNetworkMentionsIpsecEsp() throws Exception {
     try (FakeDnsServer resolver = new FakeDnsServer(_ -> Optional.empty())) {
       OverlayPathCheck check = check(resolver);
       for (int look = 1; look < OverlayPathCheck.MISSES; look++) {

@@ -70,7 +70,7 @@ class UpstreamSelectorTest {
   }
 
   @Test
-  void engineServersReplaceTheHostsAndTheContainersReplaceBoth() throws IOException {
+  void containerDnsServersOverrideEngineServersWhichOverrideHostServers() throws IOException {
     proc.process(7, "dockerd", "--dns=192.0.2.1");
 
     assertEquals(List.of("192.0.2.1 from container"), select());
@@ -100,7 +100,7 @@ class UpstreamSelectorTest {
   }
 
   @Test
-  void withoutTheContainersNamespaceServersAreQueriedFromOutside() {
+  void serversAreQueriedFromHostOrOverlayIfContainerNamespaceIsMissing() {
     namespace = Optional.of(directory.resolve("resolv.conf"));
 
     assertEquals(
