@@ -41,7 +41,7 @@ final class LogSource
   private final Map<Origin, Position> toSkip = new HashMap<>();
   private boolean requested;
 
-  /** After a reconnection, older lines are skipped for tasks that have delivered no line yet. */
+  /** After a reconnection, older lines are skipped in streams that have delivered nothing. */
   private Instant tailStart = Instant.MIN;
 
   LogSource(LogSelector selector, LogQuery query, Instant openedAt) {
