@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Turns a lasting failure of the data plane into a node condition. A failure that the next retry
- * repairs is not reported. Thread-safe.
+ * Reports a persistent overlay network failure as a health condition in the node's description. A
+ * failure that the next retry repairs is not reported. Thread-safe.
  */
 final class NetworkFailureMonitor {
   private static final Duration REPORT_AFTER = Duration.ofSeconds(10);

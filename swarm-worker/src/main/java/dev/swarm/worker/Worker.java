@@ -323,14 +323,10 @@ public final class Worker implements AutoCloseable {
         });
   }
 
-  /** An action that runs on the event loop and may throw. */
   private interface LoopAction<T> {
     @Nullable T run() throws IOException;
   }
 
-  /**
-   * Runs {@code work} on the loop and completes {@code stage}, unless the stage is already done.
-   */
   private <T> CompletionStage<T> inLoop(CompletableFuture<T> stage, LoopAction<T> loopAction) {
     if (stage.isDone()) {
       return stage;
@@ -485,7 +481,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Acknowledges a network update without retrying, because the next acknowledgement covers it.
+     * Acknowledges a network update. A lost acknowledgement is not retried: the next one replaces
+     * it.
      */
     private static void acknowledge(AgentLink link, String sessionId, long index) {
       var _ =
@@ -545,7 +542,7 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /** Collects a worker's parts. Everything without a stated default is required. */
+  /** Builds a {@link Worker}. Options without a stated default are required. */
   public static final class Builder {
     private @Nullable Supplier<String> nodeId;
     private @Nullable Supplier<String> hostname;

@@ -23,7 +23,6 @@ import java.util.Map;
 public final class NodeAddresses {
   private NodeAddresses() {}
 
-  /** The host name of this machine. */
   public static String hostname() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).trim();
@@ -36,19 +35,13 @@ public final class NodeAddresses {
     }
   }
 
-  /** Resolves a listen address. */
   public static InetSocketAddress listen(String text) {
     HostPort parts = parse(text, HostPort.SWARM_PORT);
     InetAddress address = parts.host().isEmpty() ? any() : resolve(parts.host());
     return new InetSocketAddress(address, parts.port());
   }
 
-  /**
-   * Rejects text that is neither an address nor an interface. An interface need not have an address
-   * yet.
-   *
-   * @param text empty to choose later
-   */
+  /** Validates that {@code text} is empty, a resolvable host or the name of a network interface. */
   public static void check(String text) {
     if (text.isEmpty()) {
       return;
@@ -72,9 +65,8 @@ public final class NodeAddresses {
   }
 
   /**
-   * Resolves the advertise address to host:port.
-   *
-   * @param text empty to choose
+   * Resolves the advertise address to host:port. Empty {@code text} selects the listen address, or
+   * the machine's only address if the listen address is a wildcard.
    */
   public static String advertise(String text, InetSocketAddress listen) {
     if (!text.isEmpty()) {

@@ -49,7 +49,10 @@ public record AssignmentSet(
     return new AssignmentSet("", tasks, secrets, configs);
   }
 
-  /** Applies {@code message} and returns the new set, or a gap if the message does not fit. */
+  /**
+   * Applies {@code message}. Returns {@link Outcome.Gap} if the message has an unknown type or is
+   * an increment to another version of this set.
+   */
   public Outcome apply(AssignmentsMessage message) {
     return switch (message.getType()) {
       case COMPLETE -> change(message, EMPTY, tasks.keySet());

@@ -1,6 +1,8 @@
 package dev.swarm.worker.assignment;
 
-/** Result of applying an assignments message. */
+/**
+ * The result of applying a manager's assignments message: an updated set, or a version mismatch.
+ */
 public sealed interface Outcome {
   /** The message was applied; {@code delta} lists the task changes. */
   record Applied(AssignmentSet next, TaskChanges delta) implements Outcome {}

@@ -136,8 +136,7 @@ public final class ForeignTree {
   }
 
   /**
-   * Returns whether the daemon lacks full access to a directory. A task that runs as the daemon's
-   * user can cause this, unless the daemon is root.
+   * Returns whether the daemon lacks full access to a directory, for example after a task's chmod.
    */
   private static boolean isInaccessible(Path directory) {
     return !Files.isWritable(directory)

@@ -40,7 +40,7 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
   }
 
   /**
-   * Returns a copy for an unreachable engine, with {@code engine-away} in place of its runtimes.
+   * Returns a copy that marks the engine as unreachable: its only runtime is {@code engine-away}.
    */
   public EngineOffer away() {
     EngineDescription.Builder less = engine.toBuilder().clearPlugins();

@@ -30,7 +30,7 @@ public final class GuardedEngine implements Engine {
 
   static final Duration DESCRIBE = Duration.ofSeconds(10);
 
-  /** The timeout for a removal, and for a stop in addition to the task's grace period. */
+  /** The timeout for removing a task, and the time that a stop may take beyond the grace period. */
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(GuardedEngine.class);
@@ -38,9 +38,6 @@ public final class GuardedEngine implements Engine {
   private final Engine engine;
   private final EventLoop loop;
 
-  /**
-   * @param loop schedules the timeouts
-   */
   public GuardedEngine(Engine engine, EventLoop loop) {
     this.engine = engine;
     this.loop = loop;
@@ -181,7 +178,10 @@ public final class GuardedEngine implements Engine {
     return result;
   }
 
-  /** Forwards at most one terminal signal, and cancels a subscription that arrives after it. */
+  /**
+   * A log subscriber that forwards at most one onComplete or onError, and cancels a late
+   * subscription.
+   */
   private static final class TerminateOnceSubscriber implements Flow.Subscriber<LogMessage> {
     private final Flow.Subscriber<LogMessage> behind;
     private final AtomicBoolean over = new AtomicBoolean();

@@ -12,13 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
-/** The engine of a node that runs nothing, such as a manager that only manages. */
+/** An engine that runs no tasks, for example on a manager-only node. */
 public final class NoEngine implements Engine {
   private final String version;
 
-  /**
-   * @param version the engine version that the node reports
-   */
   public NoEngine(String version) {
     this.version = version;
   }

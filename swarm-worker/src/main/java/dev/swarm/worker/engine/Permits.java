@@ -13,9 +13,7 @@ public final class Permits implements Flow.Subscription {
   private final Runnable onCancel;
   private volatile boolean cancelled;
 
-  /**
-   * @param onCancel unblocks a producer that is waiting for its source
-   */
+  /** Creates a subscription. {@code onCancel} must unblock a producer that waits for input. */
   public Permits(Runnable onCancel) {
     this.onCancel = onCancel;
   }

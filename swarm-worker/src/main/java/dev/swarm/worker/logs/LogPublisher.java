@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the log broker's subscriptions with the logs of this node's tasks. A following
- * subscription also covers tasks that start later. Confined to the event loop.
+ * Sends this node's task logs to the manager for {@code service logs} subscriptions. A {@code
+ * --follow} subscription also covers tasks that start later. Confined to the event loop.
  */
 public final class LogPublisher {
   static final int SUBSCRIPTIONS_MAX = 64;
@@ -34,10 +34,6 @@ public final class LogPublisher {
   private final TreeMap<String, LogSubscriptionStream> subscriptions = new TreeMap<>();
   private @Nullable AgentLink link;
 
-  /**
-   * @param tasks supplies this node's current tasks
-   * @param state returns a task's state by ID
-   */
   public LogPublisher(
       Engine engine,
       EventLoop loop,

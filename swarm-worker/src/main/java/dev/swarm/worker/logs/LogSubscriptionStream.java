@@ -79,7 +79,7 @@ final class LogSubscriptionStream {
     engine.logs(task, options(message.getOptions()), source);
   }
 
-  /** Signals that all current tasks were added. A following subscription may get more later. */
+  /** Signals that all current tasks were added. With {@code --follow}, more may be added later. */
   void offered() {
     offered = true;
     wake();

@@ -13,9 +13,6 @@ final class ExceptionCatchingLoop implements EventLoop {
   private final EventLoop loop;
   private final Consumer<RuntimeException> faults;
 
-  /**
-   * @param faults receives each exception that a task throws, on the loop's thread
-   */
   ExceptionCatchingLoop(EventLoop loop, Consumer<RuntimeException> faults) {
     this.loop = loop;
     this.faults = faults;

@@ -39,7 +39,6 @@ final class FailureLogThrottle {
     return OptionalLong.of(failures);
   }
 
-  /** Resets the throttle after a success. */
   void reset() {
     causes.clear();
     failures = 0;

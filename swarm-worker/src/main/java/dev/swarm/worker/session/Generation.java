@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fences off managers that predate a restore from backup. Stores the highest cluster generation
- * that this node has seen, and rejects managers with a lower one. Confined to the event loop.
+ * Rejects managers whose state predates a restore from backup, by storing the highest cluster
+ * generation (restore counter) that this node has seen. Confined to the event loop.
  */
 public final class Generation {
   private static final Logger LOG = LoggerFactory.getLogger(Generation.class);
@@ -28,7 +28,6 @@ public final class Generation {
     this.disk = disk;
   }
 
-  /** Loads the stored generation from disk. */
   public void restore() throws IOException {
     byte[] stored = disk.readAll().get(NAME);
     if (stored != null && stored.length == Long.BYTES) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * persistent connection stays stalled. Confined to the event loop.
  */
 final class HeartbeatSender {
-  /** The cause reported when a heartbeat and all its hedges time out. */
+  /** The cause reported when a heartbeat and all its retries time out. */
   static final String NO_ANSWER = "the manager did not answer a heartbeat";
 
   private final EventLoop loop;
@@ -45,7 +45,6 @@ final class HeartbeatSender {
   private Cancellable timer = () -> {};
   private boolean stopped;
 
-  /** A callback for each acknowledged heartbeat. */
   @FunctionalInterface
   interface AckListener {
     /**
@@ -54,9 +53,7 @@ final class HeartbeatSender {
     void answered(long sentNanos, Instant sentAt);
   }
 
-  /**
-   * @param lost called once with the cause if heartbeats fail
-   */
+  /** Creates a sender that calls {@code lost} once, with the cause, if heartbeats fail. */
   HeartbeatSender(
       EventLoop loop,
       Clock clock,

@@ -22,9 +22,6 @@ public final class Managers {
 
   private final LinkedHashMap<Peer, Double> weights = new LinkedHashMap<>();
 
-  /**
-   * @param addresses the initial managers, as host:port
-   */
   public Managers(List<String> addresses) {
     replace(at(addresses));
   }

@@ -39,7 +39,6 @@ final class Session {
     /** Applies an assignments message, and returns an error or an empty string. */
     String assignments(AssignmentsMessage message);
 
-    /** Returns whether this node wants overlay network updates. */
     boolean followsNetworks();
 
     /** Applies an assignment and network update, and returns an error or an empty string. */
@@ -50,7 +49,9 @@ final class Session {
 
     void subscription(SubscriptionMessage message);
 
-    /** Called for an acknowledged heartbeat, with its first send time by both clocks. */
+    /**
+     * Reports an acknowledged heartbeat, with its first send time by the monotonic and wall clocks.
+     */
     void answered(long sentNanos, Instant sentAt);
 
     void lost(Session session, String cause);

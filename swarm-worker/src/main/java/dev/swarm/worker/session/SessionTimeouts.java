@@ -38,7 +38,7 @@ final class SessionTimeouts {
 
   private SessionTimeouts() {}
 
-  /** Returns the timeout for a heartbeat, including its hedges. */
+  /** Returns the timeout for a heartbeat, including its retries. */
   static Duration beatTimeout(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? SMALL_CLUSTER_BEAT_TIMEOUT : BEAT_TIMEOUT;
   }
@@ -57,13 +57,13 @@ final class SessionTimeouts {
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;
   }
 
-  /** Returns the delay between two hedges of one heartbeat. */
+  /** Returns the delay between retries of an unanswered heartbeat. */
   static Duration hedgeAgainAfter(Duration period) {
     Duration first = hedgeAfter(period);
     return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
   }
 
-  /** Returns the maximum number of hedges for one heartbeat. */
+  /** Returns how often an unanswered heartbeat may be retried. */
   static int hedges(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? HEDGES_MAX : 1;
   }

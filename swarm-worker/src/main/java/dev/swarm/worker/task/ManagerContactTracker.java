@@ -10,8 +10,8 @@ import java.time.Instant;
  */
 final class ManagerContactTracker {
   /**
-   * The wait before local restarts. It outlasts an election, since managers should decide if they
-   * can.
+   * How long the node must be disconnected before it restarts tasks locally. Outlasts a leader
+   * election.
    */
   static final Duration ALONE_AFTER = Duration.ofSeconds(10);
 
@@ -24,13 +24,12 @@ final class ManagerContactTracker {
   private boolean silent = true;
   private long sinceNanos;
 
-  /** Whether a heartbeat has been acknowledged. If so, the next fields hold its send time. */
+  /** Whether any heartbeat has been acknowledged. */
   private boolean known;
 
   private long sentNanos;
   private Instant sentAt = Instant.EPOCH;
 
-  /** Starts in the disconnected state. */
   ManagerContactTracker(Clock clock) {
     this.clock = clock;
     sinceNanos = clock.nanoTime();

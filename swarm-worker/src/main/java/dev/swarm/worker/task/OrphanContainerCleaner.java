@@ -36,7 +36,7 @@ final class OrphanContainerCleaner {
     this.cleared = cleared;
   }
 
-  /** Whether the cleanup is still in progress. The volumes of a stray container are unknown. */
+  /** Whether the cleanup is unfinished, so that an orphan container may still be running. */
   boolean mayRun() {
     return listing || !removing.isEmpty();
   }

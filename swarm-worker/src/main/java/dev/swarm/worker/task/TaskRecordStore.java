@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores tasks on disk, one record each. Changes of one task within a turn of the event loop become
- * one write, and a turn writes only a few, so that heartbeats pass between them.
+ * Stores tasks on disk, one record each. Pending changes to a task are merged into one write.
+ * Writes run in small batches, so that they do not delay heartbeats on the event loop.
  */
 final class TaskRecordStore {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRecordStore.class);
@@ -34,8 +34,7 @@ final class TaskRecordStore {
   private boolean closed;
 
   /**
-   * @param record supplies the record to write, or empty to delete it
-   * @param then runs after the write
+   * A queued write, or a deletion if {@code record} supplies nothing, and its completion callback.
    */
   private record Pending(Supplier<Optional<TaskRecord>> record, Runnable then) {}
 

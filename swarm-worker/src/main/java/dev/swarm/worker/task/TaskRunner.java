@@ -33,16 +33,15 @@ import org.slf4j.LoggerFactory;
 final class TaskRunner {
   /** Receives a task runner's events. Called on the event loop. */
   interface RunnerListener {
-    /** Called when the task's record has changed. */
     void changed(TaskRunner runner);
 
     /** Called when the task has been removed from the engine. */
     void gone(TaskRunner runner);
 
-    /** The engine confirmed that the task's container does not run. */
+    /** Called when the engine confirms that the task's container has stopped. */
     void stopped();
 
-    /** Why the task must not start yet, if so. The runner is advanced when that may change. */
+    /** Returns why the task must not start yet, or empty if it may start. */
     Optional<String> obstacleToStart(TaskRunner runner);
   }
 
@@ -73,7 +72,6 @@ final class TaskRunner {
   /** The task has ended by its status, but its container is not known to have stopped. */
   private boolean stopUnconfirmed;
 
-  /** The task is being removed and its container has stopped. */
   private boolean stoppedForRemoval;
 
   private Step busy = Step.HOLD;

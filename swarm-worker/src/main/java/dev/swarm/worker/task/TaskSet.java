@@ -68,9 +68,6 @@ public final class TaskSet {
   private boolean watchesLimits;
   private boolean closed;
 
-  /**
-   * @param dependencies supplies the currently assigned secrets and configs
-   */
   public TaskSet(
       Engine engine,
       Disk disk,
@@ -136,8 +133,8 @@ public final class TaskSet {
   }
 
   /**
-   * Holds new tasks until the stale ones stop, because those may still occupy ports, volumes and
-   * memory that the scheduler has reassigned.
+   * Delays new tasks until the tasks marked for shutdown during a disconnect have stopped, because
+   * they may hold ports, volumes and memory.
    */
   private void awaitStale() {
     runners.forEach(
@@ -165,8 +162,9 @@ public final class TaskSet {
   }
 
   /**
-   * Two writers can corrupt a volume, so this wait has no time limit. Only tasks that are already
-   * stopping are waited for: a start-first update stops its old task after the new one runs.
+   * Returns a reason to wait if a stopping task or an orphan container may write the new task's
+   * volumes. The wait is unlimited. Running tasks are ignored, or start-first updates would
+   * deadlock.
    */
   private Optional<String> volumeInUse(TaskRunner starting) {
     if (starting.volumes().isEmpty()) {
@@ -298,7 +296,6 @@ public final class TaskSet {
     return List.copyOf(runners.keySet());
   }
 
-  /** Returns the longest stop grace period among the tasks. */
   public Duration longestGrace() {
     return runners.values().stream()
         .map(runner -> StopGrace.of(runner.task().getSpec()))
@@ -306,7 +303,6 @@ public final class TaskSet {
         .orElse(Duration.ZERO);
   }
 
-  /** The status of {@code taskId} as it is now. */
   public Optional<TaskStatus> status(String taskId) {
     return Optional.ofNullable(runners.get(taskId)).map(TaskRunner::status);
   }

@@ -19,7 +19,7 @@ record WrittenVolumes(List<Location> locations) {
    * @param path the path segments within the volume or on the host
    */
   record Location(String volume, List<String> path) {
-    /** Whether the two are the same, or one contains the other. */
+    /** Whether the locations are equal, or one contains the other. */
     boolean overlaps(Location other) {
       int common = Math.min(path.size(), other.path.size());
       return volume.equals(other.volume)
@@ -39,7 +39,7 @@ record WrittenVolumes(List<Location> locations) {
             .toList());
   }
 
-  /** Templates are expanded, because {@code data-{{.Task.Slot}}} names one volume per slot. */
+  /** Returns the task's mounts with templates such as {@code data-{{.Task.Slot}}} expanded. */
   private static List<Mount> mounts(Task task) {
     ContainerSpec spec = task.getSpec().getContainer();
     if (spec.getMountsList().stream().noneMatch(mount -> mount.getSource().contains("{{"))) {

@@ -22,9 +22,6 @@ import java.util.function.Supplier;
 public final class TemplatingEngine extends ForwardingEngine {
   private final Supplier<String> hostname;
 
-  /**
-   * @param hostname supplies the node's host name
-   */
   public TemplatingEngine(Engine engine, Supplier<String> hostname) {
     super(engine);
     this.hostname = hostname;

@@ -19,10 +19,6 @@ public final class ApiException extends RuntimeException {
     this.text = text;
   }
 
-  /**
-   * @param what the failed operation
-   * @param why the underlying cause
-   */
   static ApiException unanswered(String what, String why) {
     return new ApiException(UNANSWERED, what + ": " + why, why);
   }

@@ -49,7 +49,6 @@ public final class AttachmentEngine implements Engine {
   private final ConcurrentHashMap<String, AttachmentState> held = new ConcurrentHashMap<>();
   private volatile List<String> legacyBridges = List.of();
 
-  /** The state of one attachment until it is released. */
   private static final class AttachmentState {
     private final CompletableFuture<ContainerNetwork> ready = new CompletableFuture<>();
     private final CompletableFuture<Exit> over = new CompletableFuture<>();
@@ -71,7 +70,10 @@ public final class AttachmentEngine implements Engine {
     events.start(executor);
   }
 
-  /** Completes with the attachment of task {@code id} once it is prepared, or fails with it. */
+  /**
+   * Completes with the network attachment of task {@code id} once prepared; fails if the task
+   * fails.
+   */
   public CompletionStage<ContainerNetwork> place(String id) {
     return held(id).ready;
   }
@@ -85,7 +87,10 @@ public final class AttachmentEngine implements Engine {
     return spec.hasAttachment();
   }
 
-  /** Reports legacy bridge networks. If the engine does not answer, repeats the last report. */
+  /**
+   * Reports the bridge networks that an old release created instead of overlays, as node
+   * conditions.
+   */
   @Override
   public CompletionStage<EngineOffer> describe() {
     return async(networks::migrateLegacyBridges)

@@ -46,10 +46,6 @@ final class ContainerWatch implements AutoCloseable {
     }
   }
 
-  /**
-   * @param presence is notified whether the event stream is connected
-   * @param executor must provide a thread for every task
-   */
   ContainerWatch(
       EngineApi api, TaskContainers containers, EngineAvailability presence, Executor executor) {
     this.containers = containers;

@@ -96,9 +96,7 @@ public final class DockerEngine implements Engine {
     this(engine, nodeId, secrets, clock, preferLocalImages, addresses, ImagePulls.UNWATCHED);
   }
 
-  /**
-   * @param pulls is notified of each image pull; the rest is as above
-   */
+  /** Creates an engine that reports each image pull to {@code pulls}. */
   public DockerEngine(
       URI engine,
       Supplier<String> nodeId,
@@ -110,10 +108,7 @@ public final class DockerEngine implements Engine {
     this(engine, nodeId, secrets, clock, preferLocalImages, addresses, pulls, Optional.empty());
   }
 
-  /**
-   * @param nodeCredentials used when a pull with the service's credentials fails; the rest is as
-   *     above
-   */
+  /** Creates an engine that retries a failed image pull with {@code nodeCredentials}. */
   public DockerEngine(
       URI engine,
       Supplier<String> nodeId,
@@ -165,7 +160,7 @@ public final class DockerEngine implements Engine {
     return EngineInfo.of(info, plugins, spansNodes).withConditions(disk.conditions(info));
   }
 
-  /** Falls back to the last description, marked unavailable, during an engine outage. */
+  /** Returns {@code offer}, or during an engine outage the last description, marked unavailable. */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {
       availability.answered();

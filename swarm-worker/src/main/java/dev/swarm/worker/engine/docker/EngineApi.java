@@ -43,7 +43,7 @@ public final class EngineApi implements AutoCloseable {
   private static final int ERROR_BYTES_MAX = 1 << 20;
   private static final int REPLY_BYTES_MAX = 64 << 20;
 
-  /** Each open stream holds one connection. */
+  /** The connection limit. Each open stream holds one connection. */
   private static final int CONNECTIONS_MAX = 4096;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -62,9 +62,6 @@ public final class EngineApi implements AutoCloseable {
     this(engine, CALL_TIMEOUT);
   }
 
-  /**
-   * @param callTimeout the timeout for each call
-   */
   public EngineApi(URI engine, Duration callTimeout) {
     // The client's own response timeouts have no effect on Unix sockets.
     client =
@@ -92,7 +89,6 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  /** A POST without a body. */
   public JsonNode post(String path) {
     return call(request("POST", path).build());
   }
@@ -138,7 +134,6 @@ public final class EngineApi implements AutoCloseable {
     return call(request);
   }
 
-  /** Sends a POST without a body and without a timeout. */
   JsonNode postWithoutTimeout(String path) {
     return reply(request("POST", path).build());
   }
@@ -171,7 +166,7 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /**
-   * Runs {@code call} with the timeout. An interrupt then closes its connection.
+   * Runs {@code call} on another thread, and interrupts that thread after the call timeout.
    *
    * @param unwanted disposes of a result that arrives too late
    */

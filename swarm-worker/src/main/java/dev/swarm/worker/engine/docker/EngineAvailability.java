@@ -23,7 +23,7 @@ final class EngineAvailability {
   }
 
   /**
-   * @param changed called on the detecting thread when the engine becomes unavailable or recovers
+   * Registers a callback, run on the detecting thread, for the start and end of an engine outage.
    */
   void whenChanged(Runnable changed) {
     this.changed = changed;

@@ -20,7 +20,7 @@ final class EngineDiskMonitor {
   /** The default location of the containerd image store, which {@code /info} does not name. */
   private static final String CONTAINERD_ROOT = "/var/lib/containerd";
 
-  /** Both values are 0 for a directory that this process cannot see. */
+  /** A filesystem's free and total size; both are 0 if this process cannot see the directory. */
   record Space(long freeBytes, long totalBytes) {}
 
   private final Function<String, Space> measure;

@@ -37,8 +37,8 @@ final class EngineInfo {
   private EngineInfo() {}
 
   /**
-   * @param info the reply to {@code GET /info}
-   * @param managed the reply to {@code GET /plugins}
+   * Converts the replies to {@code GET /info} and {@code GET /plugins} ({@code managed}).
+   *
    * @param carried whether this node provides overlay networks
    */
   static EngineOffer of(JsonNode info, JsonNode managed, boolean carried) {
@@ -74,7 +74,9 @@ final class EngineInfo {
         .anyMatch(option -> option.asText().split(",", 2)[0].equals("name=" + name));
   }
 
-  /** {@code /info} omits the volume and log drivers from {@code docker plugin install}. */
+  /**
+   * Adds the drivers of an enabled {@code docker plugin install} plugin, which {@code /info} omits.
+   */
   private static void addManaged(Set<PluginDescription> plugins, JsonNode plugin) {
     if (!plugin.path("Enabled").asBoolean()) {
       return;
@@ -107,7 +109,9 @@ final class EngineInfo {
     return plugins;
   }
 
-  /** Docker Engine supports image mounts from version 28. Other engines have far lower versions. */
+  /**
+   * Returns the plugin entry that advertises image mounts, if the engine version is 28 or later.
+   */
   private static List<PluginDescription> mounts(String version) {
     return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
   }

@@ -42,9 +42,7 @@ final class EventStream implements AutoCloseable {
     this.event = event;
   }
 
-  /**
-   * @param executor must provide a thread for every task
-   */
+  /** Starts reading events on {@code executor}, which must not queue tasks. */
   void start(Executor executor) {
     executor.execute(this::run);
   }

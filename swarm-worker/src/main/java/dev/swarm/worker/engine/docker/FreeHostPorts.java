@@ -10,18 +10,20 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Chooses the numbers of host-mode ports for tasks on the ingress network. The engine leaves the
- * ports of such a task to the swarm driver, and neither chooses numbers nor accepts them from a
- * driver. Safe for use by many threads.
+ * Picks free host ports for a task's host-mode ports that have no published port. The engine does
+ * not pick them for tasks on the ingress network. Thread-safe.
  */
 final class FreeHostPorts {
   private static final int REMEMBERED_MAX = 1024;
   private static final int ATTEMPTS_MAX = 100;
 
-  /** A chosen port stays unbound until its container starts, so the kernel may offer it again. */
+  /** Recently picked ports, which may still be unbound and must not be picked twice. */
   private final SequencedSet<Integer> recent = new LinkedHashSet<>();
 
-  /** The task with a number for each host-mode port that the engine would leave without one. */
+  /**
+   * Assigns a free port to each host-mode port that lacks one, if the task is on the ingress
+   * network.
+   */
   Task assign(Task task) {
     if (!PortBindings.isOnIngress(task)) {
       return task;

@@ -15,7 +15,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends pull requests to the engine and waits while they make progress. Thread-safe. */
+/** Pulls images through the Engine API, and aborts a pull that stalls. Thread-safe. */
 final class ImageDownloads {
   private static final long STALL_CHECK_MILLIS = 250;
 
@@ -102,13 +102,16 @@ final class ImageDownloads {
     }
   }
 
-  /** The Engine API has deprecated {@code error} in favour of {@code errorDetail}. */
+  /** Returns a progress message's {@code errorDetail}, or else its deprecated {@code error}. */
   private static String error(JsonNode message) {
     String detail = message.path("errorDetail").path("message").asText("");
     return detail.isEmpty() ? message.path("error").asText("") : detail;
   }
 
-  /** Without a separate tag the engine would pull all tags. A digest replaces the tag. */
+  /**
+   * Returns the API path that pulls {@code image}, with a tag or digest so that not all tags are
+   * pulled.
+   */
   static String path(String image) {
     ImageReference name = ImageReference.parse(image);
     return "/images/create?fromImage="

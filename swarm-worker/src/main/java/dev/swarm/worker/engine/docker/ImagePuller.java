@@ -30,7 +30,7 @@ final class ImagePuller {
 
   private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
 
-  /** Includes the credentials, so that one service's credentials do not decide another's pull. */
+  /** The key under which tasks share a pull. Tasks with different credentials do not share one. */
   private record Request(String image, String registryAuth) {
     @Override
     public String toString() {
@@ -38,7 +38,7 @@ final class ImagePuller {
     }
   }
 
-  /** Includes the spec version, so that a service update always tries the registry again. */
+  /** The key for reusing a local image after a failed pull. A service update changes the key. */
   private record FallbackKey(Request request, String serviceId, long specVersion) {}
 
   private record Fallback(Image image, long sinceNanos) {}
@@ -53,9 +53,6 @@ final class ImagePuller {
   private final Map<Request, CompletableFuture<Image>> running = new ConcurrentHashMap<>();
   private final Map<FallbackKey, Fallback> fallbacks = new ConcurrentHashMap<>();
 
-  /**
-   * @param preferLocal whether pulling is turned off
-   */
   ImagePuller(
       EngineApi api,
       Executor executor,
@@ -118,7 +115,10 @@ final class ImagePuller {
             });
   }
 
-  /** The service's credentials go only to the registry of its own image. */
+  /**
+   * Returns the service's credentials if {@code image} is in the same registry as the service's
+   * image.
+   */
   private static String registryAuth(ContainerSpec spec, String image) {
     String registry = ImageReference.parse(spec.getImage()).registry();
     return registry.equals(ImageReference.parse(image).registry())
@@ -161,8 +161,8 @@ final class ImagePuller {
   }
 
   /**
-   * Registries word a rejection in many ways, including "not found" and a rate limit, so every
-   * failure other than a network error is retried.
+   * Retries a failed pull with the node's credentials, unless it was a network error. Registries
+   * may report denied access as "not found" or a rate limit.
    */
   private Optional<PullFailure> retryWithNodeCredentials(Request request, PullFailure first) {
     if (nodeCredentials.isEmpty() || first.unreachable()) {

@@ -8,8 +8,6 @@ import dev.swarm.core.PublicApi;
 public interface ImagePulls {
   ImagePulls UNWATCHED = (there, nanos) -> {};
 
-  /**
-   * @param there whether the pull succeeded
-   */
+  /** Records a finished pull that took {@code nanos}; {@code there} is true if it succeeded. */
   void pulled(boolean there, long nanos);
 }

@@ -24,7 +24,7 @@ record InspectedContainer(JsonNode inspected) {
     return state().path("Running").asBoolean();
   }
 
-  /** Whether it has never been started. */
+  /** Whether the container has never been started. */
   boolean isNew() {
     return state().path("Status").asText().equals("created");
   }
@@ -72,7 +72,6 @@ record InspectedContainer(JsonNode inspected) {
         PortBindings.published(task, inspected));
   }
 
-  /** Returns the container's exit status. */
   Exit exit(Task task) {
     return Exit.of(unit(task), state().path("Error").asText());
   }

@@ -7,11 +7,12 @@ import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.List;
 
-/** The addresses and options of a node-local network, as fields of {@code /networks/create}. */
+/**
+ * Builds the IPAM and driver settings of the Engine API request that creates a node-local network.
+ */
 final class LocalNetworkConfig {
   private LocalNetworkConfig() {}
 
-  /** The configuration that the network's own spec gives. */
   static ObjectNode of(NetworkSpec spec) {
     ObjectNode body = EngineApi.JSON.createObjectNode();
     body.put("EnableIPv6", spec.getIpv6Enabled());
@@ -32,8 +33,8 @@ final class LocalNetworkConfig {
   }
 
   /**
-   * The configuration of one of the engine's config-only networks. It is copied because the engine
-   * forbids labels next to {@code ConfigFrom}, and labels identify the swarm's networks.
+   * Copies a config-only network's settings. {@code ConfigFrom} cannot be used, because the engine
+   * then forbids the labels that identify swarm networks.
    */
   static ObjectNode copyOf(JsonNode configOnly) {
     return configOnly

@@ -16,15 +16,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Finds and removes the task containers and networks that a node identity left in the engine.
- * Volumes with a name and standalone containers stay. Calls block and throw {@link ApiException}.
+ * Removes the task containers and networks that a former swarm node left in the local engine. Named
+ * volumes and standalone containers are kept. Calls block and throw {@link ApiException}.
  */
 public final class NodeLeftovers implements AutoCloseable {
   private static final String TASK_NODE = ContainerRequest.LABEL + "node.id";
   private static final String TASK_ID = ContainerRequest.LABEL + "task.id";
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The service's own grace period was lost with the node's data directory. */
+  /** The grace period for leftover containers, whose task specs are no longer available. */
   private static final int STOP_GRACE_SECONDS = 10;
 
   private final EngineApi api;
@@ -50,7 +50,7 @@ public final class NodeLeftovers implements AutoCloseable {
     return owners;
   }
 
-  /** Whether the engine sends its calls for the swarm driver to {@code plugin}. */
+  /** Probes whether the engine routes the swarm network driver's calls to {@code plugin}. */
   public boolean isServedBy(NetworkPlugin plugin, String nonce) {
     ObjectNode request = EngineApi.JSON.createObjectNode();
     request.put("Name", "swarm-probe-" + nonce).put("Driver", NetworkPlugin.DRIVER);
@@ -94,8 +94,8 @@ public final class NodeLeftovers implements AutoCloseable {
   }
 
   /**
-   * Keeps a network that another node's task uses. A standalone container is disconnected from an
-   * overlay, which no longer works, but keeps a node-local network.
+   * Removes a network, disconnecting standalone containers first. Skips a network that a task uses,
+   * and a node-local network that any container uses.
    */
   private void removeNetwork(JsonNode network) {
     List<JsonNode> users =

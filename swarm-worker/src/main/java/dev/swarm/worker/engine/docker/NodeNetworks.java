@@ -42,8 +42,8 @@ final class NodeNetworks {
   private static final String MTU = dev.swarm.core.model.Network.MTU_OPTION;
 
   /**
-   * Engines before version 28 take the default route from the network whose name sorts first. A
-   * second instance of the ingress network has this prefix, which sorts before any valid name.
+   * A name prefix that makes the ingress network sort first. Engines before version 28 take the
+   * default route from the network whose name sorts first.
    */
   private static final String SORTS_FIRST = ".";
 
@@ -158,7 +158,7 @@ final class NodeNetworks {
     return warnings;
   }
 
-  /** Skips a former node identity's overlay, which the driver may no longer know. */
+  /** Finds the network's name in the engine, ignoring overlays created under another node ID. */
   private Optional<String> existing(Network network, boolean sortsFirst) {
     return find("label", NETWORK + network.getId())
         .valueStream()
@@ -326,10 +326,9 @@ final class NodeNetworks {
   }
 
   /**
-   * Removes the unused bridge networks that release 414014ca created for overlays. The next task on
-   * such an overlay then creates a network that reaches other nodes.
+   * Removes the unused bridge networks that release 414014ca created instead of overlays.
    *
-   * @return the names of the legacy bridges that containers still use
+   * @return the names of such bridges that containers still use
    */
   List<String> migrateLegacyBridges() {
     if (!mayHaveLegacyBridges) {

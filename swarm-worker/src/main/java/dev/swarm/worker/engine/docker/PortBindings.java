@@ -69,7 +69,10 @@ final class PortBindings {
     return result;
   }
 
-  /** The first binding on the port's address that belongs to no other port; 0 if there is none. */
+  /**
+   * Returns the host port that the engine bound for {@code port}, skipping those in {@code
+   * accounted}; 0 if none.
+   */
   private static int chosen(PortConfig port, JsonNode bindings, List<PortConfig> accounted) {
     for (JsonNode binding : bindings) {
       String address = binding.path("HostIp").asText();

@@ -12,23 +12,22 @@ import java.util.regex.Pattern;
 record PullFailure(String reason, boolean unreachable) {
   private static final int REASON_BYTES_MAX = 600;
 
-  /** Engines put the request before the cause, and clients truncate long errors. */
+  /** Matches the request details that precede the cause in an engine error. */
   private static final Pattern REQUEST =
       Pattern.compile(
           "^(?:(?:unknown|failed to do request|failed to resolve reference \"[^\"]*\""
               + "|(?:Get|Head) \"?https?://\\S+?\"?): ){1,5}");
 
-  /** Registries redirect to blob stores with signed URLs. */
+  /** Matches a URL with a query, which may contain a secret signature. */
   private static final Pattern QUERY = Pattern.compile("(https?://[^\\s\"?]*)\\?[^\\s\"]*");
 
-  /** The local port differs in each attempt, which would make equal warnings look different. */
+  /** Matches socket addresses, whose local port differs in each attempt. */
   private static final Pattern SOCKET = Pattern.compile("read (?:udp|tcp) \\S+->\\S+ ");
 
   private static final Pattern NETWORK =
       Pattern.compile(
           "dial tcp|i/o timeout|Client\\.Timeout|TLS handshake timeout|context deadline exceeded");
 
-  /** Converts an error message of the engine. */
   static PullFailure of(String message) {
     String cause = REQUEST.matcher(message.strip()).replaceFirst("");
     cause = SOCKET.matcher(cause).replaceAll("");

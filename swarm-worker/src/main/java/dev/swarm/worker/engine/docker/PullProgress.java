@@ -8,10 +8,13 @@ import java.util.Optional;
 
 /** Tracks the progress messages of one pull and decides when it has stalled. Thread-safe. */
 final class PullProgress {
-  /** Longer than the engine's own connection timeouts, whose errors are more precise. */
+  /**
+   * The wait for a pull's first message. Longer than the engine's timeouts, whose errors are more
+   * precise.
+   */
   static final Duration FIRST_MESSAGE_TIMEOUT = Duration.ofSeconds(60);
 
-  /** Some engines report nothing while they unpack a large layer. */
+  /** How long a pull may show no progress, as happens while a large layer is unpacked. */
   static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
   private static final int LAYERS_MAX = 1000;

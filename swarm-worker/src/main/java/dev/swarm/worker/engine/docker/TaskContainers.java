@@ -73,7 +73,6 @@ final class TaskContainers {
     return new InspectedContainer(api.get("/containers/" + containerId + "/json"));
   }
 
-  /** The id of a task's container. */
   Optional<String> find(String taskId) {
     JsonNode first = list(OF_TASK + taskId).path(0).path("Id");
     return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();

@@ -22,8 +22,8 @@ final class TaskDns {
   }
 
   /**
-   * A container that uses the daemon's resolver always gets explicit DNS options, so the engine
-   * does not apply its defaults. This adds them to the task instead.
+   * Adds the engine's default DNS options to a task that uses the daemon's resolver. The engine
+   * omits them for such a container.
    */
   Task withDefaultOptions(Task task, List<ContainerNetwork> networks) {
     if (networks.stream().allMatch(network -> network.resolver().isEmpty())) {
@@ -41,9 +41,8 @@ final class TaskDns {
   }
 
   /**
-   * Moves the ingress network behind the user's networks, so that it is connected when the
-   * container's ID is known. A task without another network keeps its ingress address in
-   * /etc/hosts.
+   * Sorts the ingress network last, so that it is connected after the container is created.
+   * Removing its /etc/hosts entry needs the container's ID.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
     return networks.stream()

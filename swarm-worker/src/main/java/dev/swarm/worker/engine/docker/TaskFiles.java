@@ -23,16 +23,16 @@ import java.util.regex.Pattern;
  * Writes a task's secrets and configs so that its container can read them under user namespace
  * remapping and SELinux. Calls block.
  *
- * @param chcon sets SELinux labels. The engine's own relabelling is available only for bind mounts
- *     that it would silently recreate as directories after a reboot.
+ * @param chcon sets SELinux labels; the engine relabels only bind mounts whose missing source it
+ *     would recreate as a directory
  */
 record TaskFiles(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
-  /** The API exposes the remapped root user only as the last element of the data root. */
+  /**
+   * Matches the {@code UID.GID} suffix of the engine's data root under user namespace remapping.
+   */
   private static final Pattern REMAPPED_ROOT = Pattern.compile("/(\\d{1,10})\\.(\\d{1,10})/?$");
 
-  /**
-   * @param selinux whether the files need the label of the container that mounts them
-   */
+  /** A task's secret and config mounts, and whether they need the container's SELinux label. */
   record WrittenFiles(List<FileMount> mounts, boolean selinux) {}
 
   TaskFiles(EngineApi api, SecretFiles secrets) {

@@ -8,17 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The local images from which a task's container is created.
- *
- * @param byName by the names in the task's spec
+ * Maps the image names in a task's spec to the local images from which its container is created.
  */
 record TaskImages(Map<String, Image> byName) {
   static final TaskImages AS_SPECIFIED = new TaskImages(Map.of());
 
-  /**
-   * @param reference by which the engine finds the image
-   * @param warning present if the pull failed and a local image is used instead
-   */
+  /** A local image's reference, with a warning if the image is a fallback after a failed pull. */
   record Image(String reference, Optional<String> warning) {}
 
   List<String> warnings() {

@@ -30,9 +30,8 @@ final class TaskNetworkMapper {
   }
 
   /**
-   * Published ports keep the client's address, so replies must take the default route to the
-   * ingress network. The ingress interface also leaves a name such as eth1 to the attachment that
-   * asks for it.
+   * Gives the ingress network the default route, which replies to clients need. Names its interface
+   * {@code ingress0} if another attachment requests a name such as eth1.
    */
   private static ContainerNetwork onIngress(ContainerNetwork ingress, Task task) {
     boolean claimsDefaultName =

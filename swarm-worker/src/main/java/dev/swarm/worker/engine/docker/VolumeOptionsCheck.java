@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 record VolumeOptionsCheck(EngineApi api) {
   private static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  /** Returns one warning for each such volume. Blocks. */
+  /**
+   * Returns a warning for each existing volume whose driver options differ from {@code spec}.
+   * Blocks.
+   */
   List<String> warnings(ContainerSpec spec) {
     return spec.getMountsList().stream()
         .filter(VolumeOptionsCheck::definesVolume)
@@ -32,7 +35,9 @@ record VolumeOptionsCheck(EngineApi api) {
         .toList();
   }
 
-  /** A mount without options refers to a volume as it is, unless a stack file defines it. */
+  /**
+   * Returns whether {@code mount} is a named volume that has driver options or belongs to a stack.
+   */
   private static boolean definesVolume(Mount mount) {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return mount.getType() == Mount.Type.VOLUME

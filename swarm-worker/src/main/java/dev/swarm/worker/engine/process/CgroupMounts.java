@@ -36,8 +36,8 @@ final class CgroupMounts {
   }
 
   /**
-   * @param mounts lines of {@code /proc/self/mountinfo}
-   * @param own lines of {@code /proc/self/cgroup}, or none to begin at the top
+   * Finds cgroup directories from the lines of {@code /proc/self/mountinfo} and {@code
+   * /proc/self/cgroup} ({@code own}; empty for the top of each hierarchy).
    */
   static List<Path> hierarchies(List<String> mounts, List<String> own) {
     List<Path> found = new ArrayList<>();

@@ -35,9 +35,7 @@ final class OutputSegmentReader {
     this.stderr = stderr;
   }
 
-  /**
-   * @param gap whether output was lost before these bytes
-   */
+  /** A piece of output; {@code gap} is true if output was lost before it. */
   record Chunk(ByteString bytes, boolean gap) {
     boolean isEmpty() {
       return bytes.isEmpty();

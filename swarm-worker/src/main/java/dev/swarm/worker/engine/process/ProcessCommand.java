@@ -34,9 +34,6 @@ record ProcessCommand(
   private static final Pattern VARIABLE =
       Pattern.compile("[A-Za-z_][A-Za-z0-9_]*=.*", Pattern.DOTALL);
 
-  /**
-   * @param users the users that tasks run as on this node
-   */
   static ProcessCommand of(Task task, TaskUsers users) {
     ProcessSpec spec = parse(task.getSpec().getGeneric());
     if (spec.getCommandCount() == 0 || spec.getCommand(0).isEmpty()) {

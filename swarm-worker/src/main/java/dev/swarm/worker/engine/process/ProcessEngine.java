@@ -56,9 +56,6 @@ public final class ProcessEngine implements Engine {
     this(settings, clock, CgroupMounts.hierarchies(ProcessHost.isRoot()));
   }
 
-  /**
-   * @param hierarchies the directories in which to try creating cgroups
-   */
   ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
     this.settings = settings;
     this.host = ProcessHost.open(settings, clock, hierarchies);
@@ -266,7 +263,9 @@ public final class ProcessEngine implements Engine {
     T on(TaskProcess process) throws IOException, InterruptedException;
   }
 
-  /** Immediately prevents further starts of the task, then runs {@code work} under its lock. */
+  /**
+   * Prevents further starts of the task, then runs {@code processOperation} under the task's lock.
+   */
   private <T> CompletionStage<T> cancelled(String taskId, ProcessOperation<T> processOperation) {
     try {
       process(taskId).cancel();

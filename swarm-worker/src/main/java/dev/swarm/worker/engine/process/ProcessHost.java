@@ -104,7 +104,9 @@ record ProcessHost(
     }
   }
 
-  /** Derives the node's cgroup name from its directory, so that daemons on one host differ. */
+  /**
+   * Returns the node's cgroup name, derived from its directory so that it is unique on the host.
+   */
   static String name(Path directory) {
     try {
       byte[] digest =

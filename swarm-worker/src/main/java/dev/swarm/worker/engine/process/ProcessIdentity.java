@@ -44,15 +44,14 @@ record ProcessIdentity(long pid, String startStamp) {
   }
 
   /**
-   * Returns whether a process group with this PID can only be this process's group. A PID is not
-   * reused while its group has members. Always false after a reboot.
+   * Returns whether the process group with this PID is safe to signal: the host has not rebooted
+   * and no other process has reused the PID.
    */
   boolean mayLeadGroup() {
     boolean sameBoot = startStamp.isEmpty() || startStamp.startsWith(boot() + " ");
     return sameBoot && (isAlive() || ProcessHandle.of(pid).isEmpty());
   }
 
-  /** Completes when the process has exited. */
   CompletableFuture<Void> gone() {
     if (!isAlive()) {
       return CompletableFuture.completedFuture(null);

@@ -45,9 +45,7 @@ final class ProcessLogReader {
     return permits;
   }
 
-  /**
-   * @param complete whether the task has ended and all its output is in the log
-   */
+  /** Streams the log. {@code complete} reports whether the task has ended and its log is final. */
   void read(BooleanSupplier complete) throws IOException, InterruptedException {
     boolean tailing = options.tail() >= 0;
     readOlder(tailing);

@@ -103,8 +103,8 @@ final class Supervisor {
   }
 
   /**
-   * Shell code that drops the daemon's protection from the OOM killer, which a task would inherit.
-   * Written by root, the new score is also the lowest that the task can set.
+   * Returns shell code that resets a negative OOM score to 0, so that tasks do not inherit the
+   * daemon's protection. If root runs it, the task cannot lower the score.
    */
   static String resetOomScore(String file) {
     return "{ read -r o <%1$s && [ \"$o\" -lt 0 ] && echo 0 >%1$s; } 2>/dev/null; ".formatted(file);

@@ -186,7 +186,6 @@ record TaskCgroups(Optional<Path> supervisors) {
     }
   }
 
-  /** Removes the node's cgroup if no task uses it. */
   void removeIfUnused() {
     supervisors.ifPresent(TaskCgroups::isRemoved);
   }

@@ -104,7 +104,6 @@ record TaskDirectory(Path path) {
     }
   }
 
-  /** Returns the task's cgroup, if it has one. */
   Optional<Path> group() {
     return read("group").filter(group -> group.startsWith("/")).map(Path::of);
   }
@@ -119,7 +118,6 @@ record TaskDirectory(Path path) {
     return ProcessIdentity.read(path.resolve("child"));
   }
 
-  /** The exit code, once there is one. */
   Optional<Integer> exitCode() {
     return read("exit").filter(code -> CODE.matcher(code).matches()).map(Integer::parseInt);
   }

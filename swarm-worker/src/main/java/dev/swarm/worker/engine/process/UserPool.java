@@ -26,7 +26,8 @@ final class UserPool {
   }
 
   /**
-   * @param directory the parent of all task directories; also stores the last assigned UID
+   * Creates a pool that finds task directories, and stores the last assigned UID, in {@code
+   * directory}.
    */
   UserPool(Path directory, TaskUsers users, UsedUidFinder usedUidFinder) {
     this.directory = directory;
