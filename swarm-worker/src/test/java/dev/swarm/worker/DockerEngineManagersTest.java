@@ -197,7 +197,7 @@ final class DockerEngineManagersTest {
   }
 
   @Test
-  void lastingNetworkFailureIsAddedToTheDescriptionUntilItEnds() {
+  void persistentNetworkFailureIsInNodeDescriptionUntilRecovery() {
     register();
     var failed = List.of(new NodeCondition(NodeCondition.Kind.NETWORK_FAILED, "VNI exists"));
     assertEquals(List.of(), conditionsAfter("device busy", 25));
@@ -328,7 +328,7 @@ final class DockerEngineManagersTest {
   }
 
   @Test
-  void aCapableNodeStartsATaskOnlyAfterItsNetworkIsEncrypted() {
+  void taskOnEncryptedNetworkStartsOnlyAfterEncryptionIsSetUp() {
     fakeDataPlane.encryptionUnsupported = "";
     register();
     assertTrue(

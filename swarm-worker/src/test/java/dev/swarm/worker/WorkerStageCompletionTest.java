@@ -122,7 +122,7 @@ final class WorkerStageCompletionTest {
   }
 
   @Test
-  void stagesCompleteDespiteAnyEngineFault() {
+  void completionStagesNeverHangOnEngineFault() {
     for (String operation : operations()) {
       for (Fault fault : Fault.values()) {
         String what = operation + " " + fault;
@@ -175,7 +175,7 @@ final class WorkerStageCompletionTest {
   }
 
   @Test
-  void closeFailsAllStagesImmediately() {
+  void closeFailsAllCompletionStagesImmediately() {
     Worker worker = builder().build();
     CompletionStage<Void> started = worker.start();
     CompletionStage<List<String>> managers = worker.managers();
@@ -207,7 +207,7 @@ final class WorkerStageCompletionTest {
   }
 
   @Test
-  void aDiskThatThrowsFailsTheStart() {
+  void startFailsIfDiskThrows() {
     Disk broken =
         new Disk() {
           @Override

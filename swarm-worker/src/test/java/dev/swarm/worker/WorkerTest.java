@@ -197,7 +197,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aRestartKeepsContainersRunning() {
+  void workerRestartKeepsContainersRunning() {
     manager.assign(task("t1", TaskState.RUNNING));
     manager.assign(task("t2", TaskState.RUNNING));
     loop.passMillis(1000);
@@ -217,7 +217,7 @@ final class WorkerTest {
   }
 
   @Test
-  void strayContainersAreRemoved() {
+  void containersWithoutTaskRecordAreRemoved() {
     worker.close();
     engine.boxes.put("stray", new ScriptedEngine.FakeContainer());
     worker = open();
@@ -317,7 +317,7 @@ final class WorkerTest {
   }
 
   @Test
-  void workerReregistersInTimeAfterEachManagerHangs() {
+  void workerReregistersWithin5SecondsWhenAManagerHangs() {
     threeManagers();
     loop.passMillis(100);
     for (int i = 0; i < 90; i++) {
@@ -400,7 +400,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aGapInTheAssignmentsStartsTheSessionAgain() {
+  void missedAssignmentsMessageRestartsSession() {
     manager.skipVersion();
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(3000);

@@ -16,7 +16,7 @@ final class FileDiskTest {
   @TempDir Path directory;
 
   @Test
-  void keepsValuesInOrderAndReplacesThem() throws Exception {
+  void readAllReturnsLatestValuesSortedByName() throws Exception {
     FileDisk disk = new FileDisk(directory.resolve("d"));
     disk.put("b", new byte[] {1});
     disk.put("a", new byte[] {2});

@@ -38,7 +38,7 @@ final class StepProperties {
   }
 
   @Property
-  void nothingStartsBeyondTheDesiredState(
+  void nextStepNeverAdvancesTaskPastDesiredState(
       @ForAll("states") TaskState observed, @ForAll("states") TaskState desired) {
     switch (Step.next(observed, desired, false)) {
       case ACCEPT -> assertTrue(desired.getNumber() >= TaskState.ACCEPTED_VALUE);

@@ -127,7 +127,7 @@ final class VolumeWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aNewTaskWaitsForA90SecondShutdown() {
+  void newTaskWaitsWhileOldTaskOnSameVolumeTakes90SecondsToStop() {
     assign(OLD);
     engine.stopMillis = 90_000;
     assign(NEW, shutDown(OLD));
@@ -156,7 +156,7 @@ final class VolumeWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aRemovedTaskIsWaitedForAcrossAnAgentRestart() throws IOException {
+  void newTaskStillWaitsForRemovedTaskAfterAgentRestart() throws IOException {
     assign(OLD);
     engine.stopFails = true;
     engine.removeFails = true;
@@ -170,7 +170,7 @@ final class VolumeWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aStoppedContainerThatCannotBeRemovedDoesNotBlock() {
+  void stoppedButUnremovableContainerDoesNotDelayNewTask() {
     assign(OLD);
     engine.removeFails = true;
     engine.stopMillis = 5000;
@@ -180,7 +180,7 @@ final class VolumeWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aFailedTaskIsWaitedForUntilItsContainerHasStopped() throws IOException {
+  void newTaskWaitsUntilFailedTasksContainerHasStopped() throws IOException {
     Task.Builder limited = OLD.toBuilder();
     limited.getServiceAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "stop=10s");
     assign(limited.build());
@@ -197,7 +197,7 @@ final class VolumeWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aContainerWithoutARecordIsRemovedBeforeAVolumeIsUsed() throws IOException {
+  void orphanContainerIsRemovedBeforeTaskWithVolumeStarts() throws IOException {
     assign(OLD);
     engine.removeMillis = 5000;
     disk = new MemoryDisk();

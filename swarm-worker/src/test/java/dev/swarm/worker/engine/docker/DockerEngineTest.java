@@ -177,7 +177,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void engineOutageReplacesOnlyRuntimeInNodeDescription() throws Exception {
+  void engineOutageMarksRuntimeUnavailableButKeepsResourcesAndPlugins() throws Exception {
     EngineOffer there = done(engine.describe());
     assertEquals(List.of("container", "bridge", "image"), names(there));
     docker.stop();

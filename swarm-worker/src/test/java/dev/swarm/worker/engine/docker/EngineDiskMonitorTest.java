@@ -34,7 +34,7 @@ class EngineDiskMonitorTest {
   }
 
   @Test
-  void conditionClearsOnlyWellAboveTheLimit() {
+  void lowSpaceConditionClearsOnlyWellAboveThreshold() {
     assertEquals(List.of("/data"), lowAt(900, 10_000));
     assertEquals(List.of("/data"), lowAt(1200, 10_000));
     assertEquals(List.of(), lowAt(1300, 10_000));
@@ -42,7 +42,7 @@ class EngineDiskMonitorTest {
   }
 
   @Test
-  void containerdImageStoreIsCheckedToo() {
+  void lowSpaceInContainerdImageStoreIsReported() {
     info.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
     assertEquals(List.of("/data", "/var/lib/containerd"), lowAt(1, 10_000));
   }

@@ -133,7 +133,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void changedDriverOptionsProduceAWarningWithoutTheirValues() {
+  void changedVolumeOptionsWarningListsKeysButNotValues() {
     Map<String, String> changed = Map.of("type", "cifs", "o", "password=new", "device", "//a/b");
     assertEquals(List.of(), volumeWarnings(changed, true), "the volume does not exist yet");
     replies.put(
@@ -199,7 +199,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void anUnknownRemappingRejectsTheTask() {
+  void taskIsRejectedIfUsernsRemapIdsAreUnknown() {
     replies.put("/info", "{'SecurityOptions':['name=userns'],'DockerRootDir':'/data'}");
     String error =
         assertThrows(CompletionException.class, () -> prepare(taskWithFiles())).toString();
@@ -232,7 +232,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void aFailedRelabellingIsAWarning() {
+  void failedSelinuxRelabelProducesWarning() {
     replies.put("/info", "{'SecurityOptions':['name=selinux']}");
     // Longer than any extended attribute may be, so that chcon fails with or without SELinux.
     replies.put("/containers/c1/json", "{'MountLabel':'" + "x".repeat(70_000) + "'}");

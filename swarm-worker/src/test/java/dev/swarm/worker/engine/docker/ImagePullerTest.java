@@ -203,14 +203,14 @@ class ImagePullerTest {
   }
 
   @Test
-  void anErrorStatusRejectsTheTaskWithItsReason() {
+  void pullErrorStatusRejectsTaskWithErrorMessage() {
     registry = _ -> DENIED;
     assertEquals("pull failed: unauthorized: expired (image r.example/app:1)", rejection(IMAGE));
     assertEquals(List.of("stored"), pulls(), "the node has no credentials for this registry");
   }
 
   @Test
-  void theReasonOmitsTheRequestAndSignedUrls() {
+  void pullErrorOmitsRequestDetailsAndUrlSignatures() {
     assertEquals(
         "no basic auth credentials",
         PullFailure.of("Head \"http://r:5000/v2/app/manifests/1\": no basic auth credentials")
@@ -225,7 +225,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void theReasonOmitsEphemeralPorts() {
+  void pullErrorOmitsEphemeralPorts() {
     assertEquals(
         "lookup r: read: connection refused",
         PullFailure.of("lookup r: read udp 127.0.0.1:45664->127.0.0.1:53: read: connection refused")
@@ -281,7 +281,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void theWarningIsRepeatedWhenTheTaskStarts() {
+  void localImageFallbackWarningIsRepeatedWhenTaskStarts() {
     local = true;
     registry = _ -> DENIED;
     Task.Builder task = task(IMAGE);
@@ -291,7 +291,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void aFallbackIsReusedOnlyBrieflyAndOnlyByTheSameServiceVersion() {
+  void localImageFallbackIsReusedBrieflyBySameServiceVersionOnly() {
     local = true;
     registry = _ -> DENIED;
     List<String> warnings = prepare(task(IMAGE)).join().warnings();
@@ -333,7 +333,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void aRejectedTokenIsReplacedByTheNodesCredentials() throws IOException {
+  void pullWithRejectedTokenIsRetriedWithNodeCredentials() throws IOException {
     nodeHelper("echo '{\"Username\":\"node\",\"Secret\":\"node-secret\"}'");
     registry = request -> auth(request).equals(NODE_AUTH) ? PULLED : DENIED;
     assertEquals(List.of(), prepare(task(IMAGE)).join().warnings());
@@ -354,7 +354,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void bothFailuresAreReportedWithoutSecrets() throws IOException {
+  void failedPullAndFailedRetryAreReportedWithoutCredentials() throws IOException {
     registry = _ -> DENIED;
     nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
     assertEquals(

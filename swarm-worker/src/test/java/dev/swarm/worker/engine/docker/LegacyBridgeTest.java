@@ -79,7 +79,7 @@ class LegacyBridgeTest {
   }
 
   @Test
-  void reportStaysWhileTheEngineIsDown() throws IOException {
+  void legacyBridgeIsStillReportedWhileEngineIsDown() throws IOException {
     containers = RUNNING;
     assertEquals(REPORTED, conditions());
 
@@ -97,7 +97,7 @@ class LegacyBridgeTest {
   }
 
   @Test
-  void nextTaskReplacesAnUnusedBridge() {
+  void unusedLegacyBridgeIsReplacedWhenNextTaskNeedsNetwork() {
     Task.Builder task = Task.newBuilder().setId("t1").setNodeId("n1");
     task.getSpecBuilder().getAttachmentBuilder().setContainerId("c1");
     var overlay = task.addNetworksBuilder().addAddresses("10.0.1.5/24").getNetworkBuilder();

@@ -184,7 +184,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void hostPortsWithoutANumberGetFreeOnesOnTheIngressNetwork() {
+  void unspecifiedHostPortsOfIngressTaskGetFreePorts() {
     attach("ingress", "overlay");
     hostPort(81, 81);
     hostPort(0, 81);
@@ -200,7 +200,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void theEnginesChoiceIsReportedNextToAFixedPortWithTheSameTarget() {
+  void fixedAndEphemeralHostPortsWithSameTargetAreBothReported() {
     hostPort(81, 81);
     hostPort(0, 81);
     ObjectNode inspected = EngineApi.JSON.createObjectNode();

@@ -140,7 +140,7 @@ final class LaunchScriptTest {
   /** {@code env} would mistake such a program name for a variable. */
   @ParameterizedTest
   @EnumSource
-  void aProgramWithAnEqualsSignIsRun(Shell shell) throws Exception {
+  void programWithEqualsSignInItsPathRuns(Shell shell) throws Exception {
     assumeTrue(Files.isExecutable(Path.of(shell.line().getFirst())), "no such shell here");
     Path program = Files.copy(Path.of("/bin/echo"), directory.resolve("a=b"));
     Run run =

@@ -63,7 +63,7 @@ final class ProcessEngineTest {
   }
 
   @Test
-  void runsToTheEndAndReportsItsExitCodeAndLog() throws Exception {
+  void finishedProcessReportsExitCodeAndLog() throws Exception {
     Task task = task("a", ProcessSpec.newBuilder(), "sh", "-c", "echo out; echo err >&2; exit 7");
     Exit exit = run(task);
     assertEquals(7, exit.unit().container().getExitCode());
