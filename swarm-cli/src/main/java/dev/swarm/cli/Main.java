@@ -114,7 +114,8 @@ public final class Main {
   }
 
   /**
-   * Returns a stream that flushes each line, so that advice appears while a command still waits.
+   * Returns a stream that flushes after each line, so that messages appear while a command is
+   * running.
    */
   static PrintStream errors(OutputStream to) {
     return stream(to, true);

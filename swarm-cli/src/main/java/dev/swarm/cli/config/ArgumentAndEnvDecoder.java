@@ -20,18 +20,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments and environment variables as the caller passed them, decoded as UTF-8.
+ * Decodes the process's arguments and environment variables as UTF-8, regardless of the locale.
  *
- * <p>Java decodes both with the locale's character set and turns every other byte into U+FFFD. If
- * that character appears, the original bytes are read from procfs: either the host has no UTF-8
- * locale, or the input is malformed and must not be stored.
+ * <p>Java decodes them with the locale's character set and replaces undecodable bytes with U+FFFD.
+ * If U+FFFD appears, this class reads the original bytes from procfs and rejects invalid UTF-8.
  */
 public final class ArgumentAndEnvDecoder {
   public static final ArgumentAndEnvDecoder SELF = new ArgumentAndEnvDecoder(Path.of("/proc/self"));
 
   /**
-   * The launcher saves each variable that it changes under this prefix: as {@code =value}, or as
-   * the empty string if the variable was unset.
+   * The name prefix under which the launcher script saves the original value of a variable that it
+   * changes. The saved text is {@code =value}, or empty if the variable was unset.
    */
   private static final String SAVED = "SWARM_CALLER_";
 

@@ -29,9 +29,8 @@ public record ConfigSources(
   private static final String YAML = ".yaml";
 
   /**
-   * Creates the sources.
-   *
-   * @param named the value of {@code --config-file}; empty for the default file
+   * Creates the sources from the {@code --config-file} value {@code named}; empty means the default
+   * file.
    */
   public static ConfigSources of(
       String named, Map<String, String> environment, Map<DaemonOption, OptionValue> flags) {

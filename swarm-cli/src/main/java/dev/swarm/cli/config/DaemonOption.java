@@ -156,8 +156,8 @@ public enum DaemonOption {
       "info");
 
   /**
-   * Clients use this variable for the daemon's address, so the daemon's {@code host} option uses
-   * another.
+   * Reserved for clients, so the daemon's {@code host} option reads {@code SWARM_DAEMON_HOST}
+   * instead.
    */
   private static final String CLIENTS_VARIABLE = "SWARM_HOST";
 

@@ -123,7 +123,6 @@ public final class DaemonSettings {
     return all.getOrDefault(option, new OptionValue(List.of(), OptionValue.BUILT_IN));
   }
 
-  /** Returns the options whose values differ in {@code other}. */
   public List<DaemonOption> changed(DaemonSettings other) {
     return Arrays.stream(DaemonOption.values())
         .filter(option -> !list(option).equals(other.list(option)))
@@ -142,9 +141,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Prefixes an error message with the file position or variable that set the option, if any.
-   *
-   * @param sentence a message whose first flag is the option
+   * Finds the first flag that an error message mentions. If a file or an environment variable set
+   * that option, prefixes the message with that source.
    */
   public String withOrigin(String sentence) {
     Matcher flag = FIRST_FLAG.matcher(sentence);

@@ -10,7 +10,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads a user's text file with {@link TextDecoder}, for the client and the daemon. */
+/** Reads and decodes text files that the user supplies, with a size limit. */
 public final class TextFiles {
   private TextFiles() {}
 

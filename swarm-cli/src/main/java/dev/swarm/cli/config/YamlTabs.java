@@ -20,7 +20,7 @@ final class YamlTabs {
   private YamlTabs() {}
 
   /**
-   * Replaces separator tabs without moving any character. Finds the tokens in a copy without tabs.
+   * Replaces each tab between tokens with one space, so that line and column numbers do not change.
    */
   static String separatorsToSpaces(LoadSettings settings, String text) {
     int[] result = text.codePoints().toArray();

@@ -21,7 +21,7 @@ public record DaemonReport(
     List<Subnet> subnets,
     List<String> warnings) {
 
-  /** Returns empty if the daemon does not answer. */
+  /** Queries the daemon for its swarm state. Returns empty if it does not answer. */
   public static Optional<DaemonReport> read(ApiClient api) {
     try {
       JsonNode info = api.get(RequestTarget.of("info"));

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** The container engine's version, mode and warnings, as input to the host checks. */
 record EngineReport(EngineChecks.Engine engine, List<String> warnings) {
-  /** Returns empty if the engine does not answer. */
+  /** Queries the container engine. Returns empty if it does not answer. */
   static Optional<EngineReport> read(Endpoint endpoint) {
     try (ApiClient api = new ApiClient(endpoint)) {
       JsonNode version = api.get(RequestTarget.of("version"));

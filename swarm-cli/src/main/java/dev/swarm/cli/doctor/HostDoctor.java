@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Runs the checks of whether a host can be a swarm node, in the order in which they are reported.
- */
+/** Runs the checks of {@code swarm doctor}, which test whether a host can be a swarm node. */
 public final class HostDoctor {
   private static final int VXLAN_PORT = 4789;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -150,11 +148,8 @@ public final class HostDoctor {
   }
 
   /**
-   * Logs the problems of this host that do not depend on a swarm. Blocks for minutes if the engine
-   * is not running, because the daemon starts before the engine.
-   *
-   * @param failures receives each failure with its remedy
-   * @param warnings receives each warning with its remedy
+   * Runs the host checks at daemon start-up and reports each failure or warning with its remedy.
+   * May block for minutes while it waits for the container engine to start.
    */
   public static void atStartUp(Path engine, Consumer<String> failures, Consumer<String> warnings) {
     Host host = new SystemHost();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs commands and reads files on the local machine for the host checks. Searches the same
- * directories for commands as the data plane.
+ * Runs commands and reads files on the local machine for {@code swarm doctor}. Looks for commands
+ * only in the standard system directories.
  */
 public final class SystemHost implements Host {
   private static final List<String> DIRECTORIES =

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ApiClient implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** A join may try an unreachable manager for a while before the daemon answers. */
+  /**
+   * Long, because the daemon may answer a join request only after trying an unreachable manager.
+   */
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration FOREVER = Duration.ZERO;
@@ -62,7 +64,6 @@ public final class ApiClient implements Closeable {
     return post(requestTarget, body, Map.of());
   }
 
-  /** Posts JSON with additional request headers, and returns the response. */
   public JsonNode post(
       RequestTarget requestTarget, @Nullable JsonNode body, Map<String, String> headers)
       throws IOException {

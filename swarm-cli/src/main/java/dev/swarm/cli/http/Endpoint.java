@@ -17,10 +17,8 @@ import java.nio.file.Path;
  * use, which the AOT cache cannot store and which took longer than a request.
  */
 public sealed interface Endpoint {
-  /** The daemon's default address. */
   String DEFAULT = "unix:///var/run/swarm.sock";
 
-  /** A unix domain socket. */
   record Unix(Path path) implements Endpoint {
     @Override
     public SocketChannel channel() throws IOException {
@@ -72,7 +70,6 @@ public sealed interface Endpoint {
   /** Returns the socket address, resolving the host name if there is one. */
   SocketAddress address();
 
-  /** Returns the value for the HTTP Host header. */
   String hostHeader();
 
   /**

@@ -32,7 +32,6 @@ public final class Json {
     return NODES.arrayNode();
   }
 
-  /** Returns a JSON array of the strings. */
   public static ArrayNode strings(Iterable<String> values) {
     ArrayNode array = NODES.arrayNode();
     values.forEach(array::add);

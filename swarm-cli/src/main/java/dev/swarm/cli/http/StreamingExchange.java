@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to a daemon and its unchecked response, for callers that forward responses of any
- * status. Uses its own connection. Any thread may call {@link #close} to abort reading the body.
+ * An HTTP request to a daemon with a streamed response, for proxies. Error statuses do not throw.
+ * Uses its own connection; any thread may call {@link #close} to abort reading.
  */
 public final class StreamingExchange implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);

@@ -40,7 +40,6 @@ public record Flag(
     return new Flag(name, '\0', Kind.LIST, label, help, List.of(), false);
   }
 
-  /** Returns a copy with a one-letter form. */
   public Flag withLetter(char letter) {
     return new Flag(name, letter, kind, label, help, choices, rejectsEmpty);
   }
@@ -62,7 +61,6 @@ public record Flag(
     return new Flag(name, letter, kind, label, plain, choices, rejectsEmpty);
   }
 
-  /** Returns a copy that accepts only one of {@code words}. */
   public Flag withChoices(String... words) {
     return new Flag(name, letter, kind, label, help, List.of(words), rejectsEmpty);
   }

@@ -8,7 +8,6 @@ import java.util.List;
 public final class HelpPage {
   private HelpPage() {}
 
-  /** Returns the help page of one command. */
   public static String of(String usage, String summary, List<Flag> all) {
     StringBuilder page = new StringBuilder("Usage:  " + usage + "\n\n");
     page.append(summary).append('\n');

@@ -7,7 +7,6 @@ public interface Sleeper {
   /** Returns a monotonic time in nanoseconds from an arbitrary origin. */
   long nanoTime();
 
-  /** Sleeps for {@code duration}. */
   void sleep(Duration duration) throws InterruptedException;
 
   /** Returns the implementation that uses the system clock. */

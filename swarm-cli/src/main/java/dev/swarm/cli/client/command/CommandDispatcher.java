@@ -54,7 +54,7 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Prints a usage error that refers to the help of the command {@code helper}, and returns 1. */
+  /** Prints the error with the hint "Run '{@code helper} --help'", and returns exit code 1. */
   private int printUsageError(String message, String helper) {
     clientEnvironment
         .err()

@@ -8,10 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * Implements {@code swarm completion}, which prints a shell completion script. The script calls the
- * client to get {@link ShellCompleter}.
- */
+/** Implements {@code swarm completion}, which prints a completion script for bash, zsh or fish. */
 final class CompletionCommand {
   private static final String BASH =
       """

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 /** Computes shell completion candidates: commands, flags, flag values and object names. */
 final class ShellCompleter {
-  /** A type of swarm object whose names can be completed. */
   private enum ObjectType {
     NODE("nodes"),
     SERVICE("services"),

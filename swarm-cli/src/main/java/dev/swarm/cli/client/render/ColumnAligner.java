@@ -17,7 +17,6 @@ public final class ColumnAligner {
 
   private ColumnAligner() {}
 
-  /** Aligns {@code text}, whose lines end in a line feed. */
   public static String align(String text) {
     List<List<String>> rows = new ArrayList<>();
     for (String line : text.split("\n", -1)) {

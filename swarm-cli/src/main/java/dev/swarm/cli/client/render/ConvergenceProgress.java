@@ -22,11 +22,10 @@ import java.util.TreeMap;
 public record ConvergenceProgress(
     List<Line> lines, boolean converged, int failures, Optional<FinalOutcome> ending) {
   /**
-   * The outcome of the slots whose last task has exited and, under the restart policy, is not
-   * replaced.
+   * The result of a service's tasks that have exited and that the restart policy does not replace.
    *
-   * @param all whether every slot has ended
-   * @param reason the error message; empty if no such slot failed
+   * @param all whether this applies to every slot
+   * @param reason the error message; empty if none of these tasks failed
    */
   public record FinalOutcome(boolean all, String reason) {
     public boolean failed() {
@@ -286,7 +285,7 @@ public record ConvergenceProgress(
     return shown ? new Line(id, padded, state + 1, states) : Line.plain(id, padded);
   }
 
-  /** Describes the number of attempts. Stops counting at three, so that the line stops changing. */
+  /** Returns a suffix that says "tried once", "tried twice" or "tried repeatedly". */
   private static String tries(int failed) {
     return switch (Math.min(failed, TRIES_COUNTED_MAX)) {
       case 1 -> " (tried once)";
@@ -303,13 +302,14 @@ public record ConvergenceProgress(
     return isRunning(slotHistory.current());
   }
 
-  /** Returns whether the task failed or was rejected. */
+  /** Returns whether the task's state is failed or rejected. */
   public static boolean isFailed(JsonNode task) {
     return state(task) >= FAILED;
   }
 
   /**
-   * Picks a slot's current task: the one with the lower desired state, then the lower actual state.
+   * Of two tasks in a slot, returns the one that is earlier in the task lifecycle. Compares desired
+   * states, then actual states.
    */
   private static JsonNode current(JsonNode a, JsonNode b) {
     int order = Integer.compare(desired(a), desired(b));

@@ -32,7 +32,7 @@ public final class DoctorPage {
         .toString();
   }
 
-  /** Returns the report for {@code --format}, whose status is that of the most severe finding. */
+  /** Returns the findings as a JSON report. Its overall status is that of the worst finding. */
   public static JsonNode json(List<Finding> findings) {
     Status worst =
         Stream.concat(Stream.of(Status.OK), findings.stream().map(Finding::status))
@@ -51,7 +51,7 @@ public final class DoctorPage {
     return report;
   }
 
-  /** Returns one printable line for each finding of a {@link #json} report that has the status. */
+  /** Returns one line for each check in {@code report} whose result is {@code status}. */
   public static List<String> lines(JsonNode report, Status status) {
     return report
         .path("Checks")

@@ -3,9 +3,8 @@ package dev.swarm.cli.client.render;
 import java.util.Set;
 
 /**
- * Lists the field names of the Engine API's swarm objects. The API omits empty fields, so a
- * template that reads a missing field gets an empty value if the name is listed here, and an error
- * otherwise.
+ * Lists the field names of the Engine API's swarm objects, so that {@code --format} templates can
+ * tell an omitted empty field from a misspelled one.
  */
 final class EngineApiFieldNames {
   private static final Set<String> NAMES =

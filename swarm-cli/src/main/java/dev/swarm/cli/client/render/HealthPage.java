@@ -10,7 +10,7 @@ import java.util.Locale;
 public final class HealthPage {
   private static final String NOTHING = "-";
 
-  /** A smaller clock offset rounds to zero and is printed without a sign. */
+  /** Clock offsets below this many milliseconds are printed without a sign. */
   private static final long SHOWN_MILLIS = 50;
 
   private HealthPage() {}

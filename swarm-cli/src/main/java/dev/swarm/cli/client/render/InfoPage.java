@@ -11,7 +11,10 @@ public final class InfoPage {
   private static final int VALUES_AT = 22;
   private static final long DEFAULT_SUBNET_SIZE = 24;
 
-  /** The heartbeat period that clients send by default. It selects the adaptive period. */
+  /**
+   * Docker's default heartbeat period. With this setting, the actual period depends on the swarm's
+   * size.
+   */
   private static final long ADAPTIVE_HEARTBEAT_NANOS = 5_000_000_000L;
 
   private final TextBuilder textBuilder = new TextBuilder();

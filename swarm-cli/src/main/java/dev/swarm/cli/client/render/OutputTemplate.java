@@ -35,9 +35,9 @@ public final class OutputTemplate {
   }
 
   /**
-   * Renders {@code data}. A missing field is empty if the Engine API has a field of that name.
+   * Renders {@code data}. An Engine API field that {@code data} omits renders as empty.
    *
-   * @throws TemplateError if the template reads any other missing field
+   * @throws TemplateError if the template reads an unknown field
    */
   public String render(JsonNode data) {
     return template.render(

@@ -14,7 +14,7 @@ final class PortFormatter {
       long publishedEnd,
       long target,
       long targetEnd) {
-    /** Returns whether {@code port} extends both the published range and the target range. */
+    /** Returns whether {@code port} can be printed as part of this port range. */
     boolean canMerge(PortRange port) {
       boolean targetsAreRange = targetEnd != target;
       return host.equals(port.host)

@@ -107,8 +107,8 @@ public final class TaskTable {
   }
 
   /**
-   * Returns the task's error. Without one, the default table with --no-trunc shows why the task was
-   * shut down, or that it started without its volume.
+   * Returns the task's error. If there is none, the default table with {@code --no-trunc} shows the
+   * reason for a shutdown or for a missing volume instead.
    */
   private String errorOf(JsonNode task) {
     String error = task.path("Status").path("Err").asText();

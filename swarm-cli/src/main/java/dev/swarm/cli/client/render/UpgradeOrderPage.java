@@ -105,8 +105,7 @@ public final class UpgradeOrderPage {
   }
 
   /**
-   * Returns whether the node is upgraded: newer than some node and older than none. If all nodes
-   * run the same version, the upgrade may not have started.
+   * Returns whether the node runs the newest version while another node still runs an older one.
    */
   private boolean isDone(NodeVersion nodeVersion) {
     return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, nodeVersion) > 0)
@@ -126,7 +125,7 @@ public final class UpgradeOrderPage {
             .findFirst();
   }
 
-  /** Returns an offline manager, if any. No other node may be stopped until it returns. */
+  /** Returns an offline manager, if any. The upgrade must wait until that manager is back. */
   private Optional<NodeVersion> missingManager() {
     return nodes.stream()
         .filter(nodeVersion -> nodeVersion.role != Role.WORKER && !nodeVersion.online)

@@ -11,12 +11,10 @@ import java.util.Locale;
 
 /** Formats values that several tables show: IDs, times, labels and image names. */
 final class ValueFormatter {
-  /** The length of a truncated ID. */
   static final int SHORT_ID = 12;
 
   private ValueFormatter() {}
 
-  /** Capitalizes a word: {@code drain} becomes {@code Drain}. */
   static String capitalize(String text) {
     return text.isEmpty()
         ? text

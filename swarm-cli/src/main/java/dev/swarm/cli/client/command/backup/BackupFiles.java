@@ -31,7 +31,10 @@ final class BackupFiles {
 
   private BackupFiles() {}
 
-  /** A verified backup in a temporary file, which is deleted on close unless it was published. */
+  /**
+   * A verified backup in a temporary file. Closing deletes the file unless {@link #publish} renamed
+   * it.
+   */
   record TemporaryBackup(Path unfinished, BackupHead head) implements AutoCloseable {
     /** Renames the temporary file to {@code file}, replacing any existing file. */
     void publish(Path file) throws IOException {

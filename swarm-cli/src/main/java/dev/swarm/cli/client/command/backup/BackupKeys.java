@@ -58,8 +58,7 @@ final class BackupKeys {
   }
 
   /**
-   * Durably writes the key to a file that only its owner can read. Call before publishing the
-   * backup.
+   * Durably writes the key to a file that only its owner can read. Call before saving the backup.
    */
   static void store(Path file, String key) throws IOException {
     try {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Implements {@code swarm init}. */
+/** Implements {@code swarm init}, which creates a swarm. */
 public final class InitCommand {
   private static final String OTHER_MANAGERS =
       """

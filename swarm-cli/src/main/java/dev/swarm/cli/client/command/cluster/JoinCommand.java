@@ -12,7 +12,7 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** Implements {@code swarm join}. */
+/** Implements {@code swarm join}, which adds this node to a swarm. */
 public final class JoinCommand {
   private JoinCommand() {}
 

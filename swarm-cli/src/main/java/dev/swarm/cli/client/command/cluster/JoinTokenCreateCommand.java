@@ -79,7 +79,7 @@ public final class JoinTokenCreateCommand {
     return make(commandContext, request(role, EXPIRES_DEFAULT.toNanos()));
   }
 
-  /** Creates a token and returns it. The daemon cannot show it again. */
+  /** Creates a join token and returns it. The token cannot be retrieved later. */
   static String make(CommandContext commandContext, ObjectNode request) throws IOException {
     return commandContext
         .api()

@@ -6,13 +6,13 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.DockerCommandRewriter;
 import java.io.IOException;
 
-/** Improves the error messages of a node whose join is still pending. */
+/** Rewrites the daemon's errors to tell the user that this node is still joining a swarm. */
 final class PendingJoinErrors {
   private PendingJoinErrors() {}
 
   /**
-   * Rewrites two errors if a join is pending: "already part of a swarm", which is misleading, and a
-   * timeout, which omits its cause. Returns other errors unchanged.
+   * If this node is still joining, replaces a join timeout or an "already part of a swarm" error
+   * with one that says so. Otherwise returns {@code e}.
    */
   static IOException explained(CommandContext commandContext, DaemonErrorException e)
       throws IOException {

@@ -57,7 +57,6 @@ public final class SwarmSpecFlags {
                 + ")"));
   }
 
-  /** Writes the given flags into {@code spec}. */
   static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
     parsedFlags
         .value("task-history-limit", SwarmSpecFlags::historyLimit)
@@ -85,7 +84,6 @@ public final class SwarmSpecFlags {
     return limit;
   }
 
-  /** Warns if the requested heartbeat period is below the minimum. */
   static void warnIfHeartbeatTooShort(CommandContext commandContext, ParsedFlags parsedFlags) {
     long least = Defaults.HEARTBEAT_MIN.toNanos();
     parsedFlags
@@ -143,7 +141,6 @@ public final class SwarmSpecFlags {
     return ca;
   }
 
-  /** Reads a PEM file. */
   public static String pem(String file) {
     try {
       String text = TextFiles.read(Path.of(file), PEM_BYTES_MAX);

@@ -88,7 +88,9 @@ public final class SwarmUpdateCommand {
     return Long.toString(level);
   }
 
-  /** Returns the request target that updates the cluster at the version that was read. */
+  /**
+   * Returns the URL path and query for a cluster update, with the version index of {@code swarm}.
+   */
   static RequestTarget target(JsonNode swarm) {
     return RequestTarget.of("swarm", "update")
         .with("version", swarm.path("Version").path("Index").asText());

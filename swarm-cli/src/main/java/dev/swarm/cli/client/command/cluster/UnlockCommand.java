@@ -9,7 +9,7 @@ import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.util.List;
 
-/** Implements {@code swarm unlock}. */
+/** Implements {@code swarm unlock}, which unlocks an autolocked manager. */
 public final class UnlockCommand {
   private static final int KEY_BYTES_MAX = 4096;
 

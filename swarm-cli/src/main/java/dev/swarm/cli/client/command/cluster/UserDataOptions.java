@@ -46,7 +46,6 @@ record UserDataOptions(String format, Optional<String> packageUrl) {
     return parsedFlags.has("user-data");
   }
 
-  /** Parses and validates the options for the role {@code worker} or {@code manager}. */
   static UserDataOptions of(ParsedFlags parsedFlags, String role) {
     UserDataOptions data =
         new UserDataOptions(

@@ -23,7 +23,6 @@ final class BasicSchemas {
   static final ComposeSchema BOOLEAN = (yamlValue, composeWarnings) -> bool(yamlValue);
   static final ComposeSchema INTEGER = (yamlValue, composeWarnings) -> integer(yamlValue);
 
-  /** A ratio such as 0.25. */
   static final ComposeSchema RATIO = checked(NumberParser::ratio);
 
   /** A duration such as {@code 1m30s}. */
@@ -32,7 +31,6 @@ final class BasicSchemas {
   /** A size such as {@code 64M}, or a number of bytes. */
   static final ComposeSchema BYTES = checked(NumberParser::bytes);
 
-  /** A number of CPUs such as {@code 0.5}. */
   static final ComposeSchema CPUS = checked(NumberParser::nanoCpus);
 
   static final ComposeSchema TEXTS = list(TEXT);
@@ -47,7 +45,6 @@ final class BasicSchemas {
   /** A mapping, or a list of {@code key=value}. A missing value stays null. */
   static final ComposeSchema VARIABLES = pairs(true);
 
-  /** Driver options: a mapping of strings. */
   static final ComposeSchema OPTIONS = map(BasicSchemas::option);
 
   private BasicSchemas() {}

@@ -14,7 +14,7 @@ import java.util.Set;
  * replaced. Most lists are concatenated, but entries with the same identifying field are replaced.
  */
 final class ComposeFileMerger {
-  /** The field that identifies an entry, by the name of the list. */
+  /** Maps a list's name to the field that identifies its entries when two lists are merged. */
   private static final Map<String, String> KEYED =
       Map.of("ports", "published", "volumes", "target", "secrets", "source", "configs", "source");
 

@@ -87,8 +87,8 @@ final class ComposeFileSchema {
   }
 
   /**
-   * Returns the schema of an object that may be {@code external}, which excludes the keys in {@code
-   * others}.
+   * Adds the {@code name} and {@code external} keys to a schema. An external object must not set
+   * any key in {@code others}.
    */
   private static ComposeSchema external(
       String noun, MappingSchema mappingSchema, List<String> others) {

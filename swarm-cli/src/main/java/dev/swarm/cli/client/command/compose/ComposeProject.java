@@ -13,7 +13,6 @@ import java.util.Optional;
 
 /** The validated and merged contents of one or more Compose files. */
 public final class ComposeProject {
-  /** The file name that stands for standard input. */
   private static final String STDIN = "-";
 
   private static final int FILE_BYTES_MAX = 4 << 20;
@@ -62,9 +61,7 @@ public final class ComposeProject {
     return new ComposeProject(merged.orElseThrow(), variables, composeWarnings.texts());
   }
 
-  /**
-   * Returns the base directory for relative paths: that of the file, or the current one for stdin.
-   */
+  /** Returns the file's directory, or the working directory for standard input. */
   private static Path folder(String file) {
     Path here = Path.of("").toAbsolutePath();
     if (file.equals(STDIN)) {

@@ -213,7 +213,8 @@ final class ComposeServiceSchema {
   private ComposeServiceSchema() {}
 
   /**
-   * Accepts the {@code process} runtime, an extension. Any other runtime is ignored with a warning.
+   * Accepts {@code runtime: process}, which runs tasks as host processes. Ignores other runtimes
+   * with a warning.
    */
   private static YamlValue runtime(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     Scalar name = (Scalar) TEXT.read(yamlValue, composeWarnings);

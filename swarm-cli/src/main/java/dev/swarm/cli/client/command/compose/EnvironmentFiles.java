@@ -26,12 +26,7 @@ final class EnvironmentFiles {
   private final Path folder;
   private final Map<String, String> variables;
 
-  /**
-   * Creates a reader.
-   *
-   * @param folder the base directory for relative paths
-   * @param variables the client's environment variables
-   */
+  /** Creates a reader that resolves relative paths against {@code folder}. */
   EnvironmentFiles(Path folder, Map<String, String> variables) {
     this.folder = folder;
     this.variables = variables;

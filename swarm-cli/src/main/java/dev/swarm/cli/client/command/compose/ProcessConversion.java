@@ -15,7 +15,7 @@ import java.util.Set;
 final class ProcessConversion {
   static final String RUNTIME = "process";
 
-  /** The keys that a process supports, and the keys that are only for other tools. */
+  /** The service keys that are allowed with {@code runtime: process}. */
   private static final Set<String> KEYS =
       Set.of(
           "annotations",

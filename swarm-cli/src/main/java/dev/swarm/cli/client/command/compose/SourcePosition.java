@@ -14,7 +14,6 @@ public record SourcePosition(String file, int line, int column, String path) {
     return new ComposeError(describe(message));
   }
 
-  /** Returns {@code message} prefixed with this position. */
   String describe(String message) {
     String where = file + ":" + line + ":" + column + ": ";
     return where + (path.isEmpty() ? "" : path + ": ") + message;

@@ -45,7 +45,7 @@ public record StackNamespace(String name) {
     return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
   }
 
-  /** Returns the name in the cluster of a declared network, volume, secret or config. */
+  /** Returns the cluster-wide name of a network, volume, secret or config from the Compose file. */
   String resolve(String inner, Mapping declared) {
     Optional<String> given = declared.text("name");
     return given.orElseGet(() -> declared.on("external") ? inner : scope(inner));

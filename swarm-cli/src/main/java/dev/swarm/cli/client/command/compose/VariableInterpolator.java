@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Substitutes environment variables in the strings of a Compose file: {@code $NAME}, {@code
- * ${NAME}}, with a default ({@code :-} or {@code -}), required ({@code :?} or {@code ?}) or
- * replaced if set ({@code :+} or {@code +}). {@code $$} is a dollar sign. A default may contain
- * variables; a default with an invalid {@code $} is used literally.
+ * Substitutes environment variables in the strings of a Compose file. Supports {@code $NAME},
+ * {@code ${NAME}}, the escape {@code $$} and the shell operators {@code :-}, {@code :?} and {@code
+ * :+}, with or without the colon. A default value may contain variables; if it has an invalid
+ * {@code $}, it is used literally.
  */
 final class VariableInterpolator {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
@@ -23,7 +23,6 @@ final class VariableInterpolator {
 
   private final Map<String, String> variables;
 
-  /** Creates an interpolator for the client's environment variables. */
   VariableInterpolator(Map<String, String> variables) {
     this.variables = variables;
   }

@@ -29,7 +29,7 @@ final class YamlReader {
   /** Limits the exponential expansion of nested aliases (the "billion laughs" attack). */
   private static final int VALUES_MAX = 200_000;
 
-  /** The paths of values that reach a container or a label as text. */
+  /** Matches the YAML paths of a service's environment variables and labels. */
   private static final Pattern USER_TEXT =
       Pattern.compile("^services\\..*\\.(?:environment|labels)\\.");
 
@@ -180,8 +180,8 @@ final class YamlReader {
   }
 
   /**
-   * Warns if normalizing a number changes a variable or label. Docker does so silently, which
-   * corrupts versions, hashes and PINs.
+   * Creates a numeric scalar. Warns if normalization changes an environment variable or label, such
+   * as 1.10 to 1.1.
    */
   private Scalar number(
       SourcePosition sourcePosition, ScalarType scalarType, String written, String canonical) {

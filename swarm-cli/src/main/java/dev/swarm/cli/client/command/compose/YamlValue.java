@@ -12,7 +12,6 @@ sealed interface YamlValue {
   /** Returns the value's type for error messages, such as "a list". */
   String typeName();
 
-  /** The type of a YAML scalar. */
   enum ScalarType {
     TEXT("a string"),
     INTEGER("a number"),
@@ -30,7 +29,7 @@ sealed interface YamlValue {
   /**
    * A YAML string, number, boolean or null.
    *
-   * @param substituted whether a variable was substituted; the result is always a string
+   * @param substituted whether the text came from variable interpolation, which yields a string
    */
   record Scalar(SourcePosition place, ScalarType kind, String text, boolean substituted)
       implements YamlValue {
@@ -52,7 +51,6 @@ sealed interface YamlValue {
     }
   }
 
-  /** A YAML list. */
   record Sequence(SourcePosition place, List<YamlValue> items) implements YamlValue {
     @Override
     public String typeName() {

@@ -12,16 +12,15 @@ public final class ParsedFlags {
   private final Map<String, List<String>> given;
 
   /**
-   * Creates the values.
+   * Wraps the values of the flags that the user gave.
    *
-   * @param given the values by flag name; {@code "true"} or {@code "false"} for switches
+   * @param given the values by flag name; {@code "true"} or {@code "false"} for boolean flags
    */
   public ParsedFlags(Map<String, Flag> declared, Map<String, List<String>> given) {
     this.declared = declared;
     this.given = given;
   }
 
-  /** Returns whether the command declares the flag. */
   public boolean isDeclared(String name) {
     return declared.containsKey(name);
   }
@@ -40,7 +39,6 @@ public final class ParsedFlags {
     return false;
   }
 
-  /** Returns the names of the flags that the user gave. */
   public Iterable<String> names() {
     return given.keySet();
   }

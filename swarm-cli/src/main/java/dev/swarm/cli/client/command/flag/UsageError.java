@@ -20,7 +20,6 @@ public final class UsageError extends RuntimeException {
     return new UsageError(ExitCode.FLAGS, message);
   }
 
-  /** Returns the error for a flag value that cannot be parsed. */
   public static UsageError value(Flag flag, String text, IllegalArgumentException why) {
     return new UsageError(
         ExitCode.FLAGS,

@@ -158,7 +158,6 @@ public final class CommandContext {
     return failed;
   }
 
-  /** An action on one operand. */
   public interface OperandAction {
     void run(String operand) throws IOException;
   }

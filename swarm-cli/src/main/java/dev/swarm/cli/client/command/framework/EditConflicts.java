@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /** Detects conflicts between two concurrent edits of a spec, as in a three-way merge. */
 final class EditConflicts {
-  /** A counter that forces a redeployment. Two increments do not conflict. */
+  /** The spec's forced-update counter. Concurrent changes to it are not a conflict. */
   private static final String FORCE = "ForceUpdate";
 
   private EditConflicts() {}

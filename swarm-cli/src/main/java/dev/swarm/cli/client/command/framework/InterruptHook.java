@@ -14,7 +14,7 @@ public final class InterruptHook implements AutoCloseable {
     this.hook = hook;
   }
 
-  /** Installs a hook that prints {@code message} and exits with 0, because nothing has failed. */
+  /** Installs a hook that prints {@code message} on Ctrl-C and exits with code 0. */
   public static InterruptHook install(PrintStream out, Supplier<String> message) {
     Thread hook =
         new Thread(

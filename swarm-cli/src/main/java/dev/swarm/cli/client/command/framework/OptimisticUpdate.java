@@ -34,7 +34,7 @@ public record OptimisticUpdate(String what, Reader reader, Edit edit, Sender sen
 
   /** How a retry treats another client's concurrent change. */
   public enum ConflictPolicy {
-    /** The last write wins, as for a replica count. */
+    /** The last write wins. Used for scaling. */
     OVERRIDE,
     /** The update fails if both clients changed the same field to different values. */
     MERGE
@@ -48,7 +48,7 @@ public record OptimisticUpdate(String what, Reader reader, Edit edit, Sender sen
    */
   public record UpdateResult(JsonNode object, JsonNode answer) {}
 
-  /** Enough attempts for this many concurrent clients to all succeed. */
+  /** The attempt limit. It lets up to this many concurrent clients all succeed. */
   private static final int TRIES_MAX = 20;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);

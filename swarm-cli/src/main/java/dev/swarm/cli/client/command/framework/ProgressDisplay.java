@@ -28,7 +28,7 @@ public final class ProgressDisplay {
   private final String prefix;
   private final Map<String, Integer> countdowns = new HashMap<>();
 
-  /** The displayed lines, which a display shares with its prefixed views. */
+  /** The lines on the screen, shared by all displays derived from the same original. */
   private static final class DisplayedLines {
     private final Map<String, String> shown = new LinkedHashMap<>();
     private int drawn;
@@ -46,7 +46,7 @@ public final class ProgressDisplay {
     this.prefix = prefix;
   }
 
-  /** Returns a view of this display that prefixes each line with {@code name}. */
+  /** Returns a display that shares this output and prefixes each line with {@code name}. */
   public ProgressDisplay of(String name) {
     return new ProgressDisplay(out, outputMode, displayedLines, name + " ");
   }

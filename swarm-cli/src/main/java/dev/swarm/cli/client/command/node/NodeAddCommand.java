@@ -201,7 +201,10 @@ public final class NodeAddCommand {
         "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
 
-  /** Promotes the node. This is the last step, because a manager cannot leave to undo the join. */
+  /**
+   * Promotes the node to manager. Runs last, because a manager cannot simply leave if a later step
+   * fails.
+   */
   private void promote() throws IOException {
     commandContext.line("Promoting the node to manager …");
     try {
@@ -251,7 +254,6 @@ public final class NodeAddCommand {
    * A machine's operating system and CPU architecture, which must match those of the copied build.
    */
   private record Platform(String system, String processor) {
-    /** Parses the output of {@code uname}. */
     static Platform of(String text) throws IOException {
       String[] words = text.split(" ", 3);
       if (words.length < 3) {

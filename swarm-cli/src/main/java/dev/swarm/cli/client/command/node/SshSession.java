@@ -54,8 +54,8 @@ final class SshSession implements Closeable {
   }
 
   /**
-   * Sends a line, which must have no space, backslash or line break that the script does not
-   * expect.
+   * Sends a line to the script's standard input, without escaping spaces, backslashes or line
+   * breaks.
    */
   void sendLine(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
@@ -119,7 +119,7 @@ final class SshSession implements Closeable {
     }
   }
 
-  /** Closes the script's input, which makes it undo its changes, and returns its report on them. */
+  /** Closes the script's input, which makes the script roll back. Returns its rollback report. */
   String abort() throws IOException {
     closeInput();
     for (String line = from.readLine(); line != null; line = from.readLine()) {

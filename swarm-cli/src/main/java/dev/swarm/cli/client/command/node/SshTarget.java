@@ -65,7 +65,6 @@ record SshTarget(String user, String host, Optional<Integer> port) {
     return words;
   }
 
-  /** Returns {@code [user@]host}, for messages. */
   @Override
   public String toString() {
     return user.isEmpty() ? host : user + "@" + host;

@@ -16,7 +16,6 @@ public enum SecretOrConfig {
     this.kibibytesMax = kibibytesMax;
   }
 
-  /** Returns the lower-case name, such as {@code secret}. */
   public String noun() {
     return word.toLowerCase(Locale.ROOT);
   }

@@ -67,7 +67,10 @@ public final class ConvergenceWaiter {
       this(id, name, Optional.empty());
     }
 
-    /** Returns a service that this command updated, for which a rollback counts as a failure. */
+    /**
+     * Creates the entry for a service that this command updated. A rollback then counts as a
+     * failure.
+     */
     public static WatchedService updated(JsonNode before, String name) {
       return new WatchedService(before.path("ID").asText(), name, Optional.of(before));
     }
@@ -228,7 +231,7 @@ public final class ConvergenceWaiter {
     return failed("service " + what + " paused: " + why + "\n" + update + advice);
   }
 
-  /** Ends the wait for a service that is stable, which is a success unless it was rolled back. */
+  /** Returns the exit code for a converged service: 0, or 1 if its update was rolled back. */
   private OptionalInt finished() {
     return rollbackCause.isEmpty()
         ? OptionalInt.of(0)
@@ -325,8 +328,8 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Returns the up-to-date tasks, plus failed tasks from earlier polls that the daemon no longer
-   * lists.
+   * Fetches the tasks of the service's current spec, and adds the failed tasks seen in earlier
+   * polls.
    */
   private List<JsonNode> tasks(JsonNode now) throws IOException {
     ObjectNode filters = Json.object();

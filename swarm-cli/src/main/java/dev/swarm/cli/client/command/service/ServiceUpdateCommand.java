@@ -88,7 +88,7 @@ public final class ServiceUpdateCommand {
     return commandContext.api().post(requestTarget, spec, RegistryAuth.header(image, environment));
   }
 
-  /** Returns the request target that updates the service at the version that was read. */
+  /** Returns the URL path and query for an update of {@code service}, with its version index. */
   public static RequestTarget target(JsonNode service) {
     return RequestTarget.of("services", service.path("ID").asText(), "update")
         .with("version", service.path("Version").path("Index").asText());

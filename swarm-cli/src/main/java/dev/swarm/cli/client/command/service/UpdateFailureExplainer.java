@@ -52,8 +52,8 @@ final class UpdateFailureExplainer {
   }
 
   /**
-   * Returns the cause of a completed rollback, whose status no longer names a task. The cause is
-   * the newest task of the abandoned spec that has exited or failed since the update.
+   * Describes the task that caused a completed rollback: the newest task of the rolled-back spec
+   * that ended after the update.
    *
    * @param before the service before the update
    * @param now the service after the rollback
@@ -107,14 +107,12 @@ final class UpdateFailureExplainer {
         : status.path("State").asText();
   }
 
-  /** Returns the advice to print for a paused update. */
   static String advice(String service) {
     return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
             + " service update', or roll it back with 'swarm service rollback %s'.")
         .formatted(service, service);
   }
 
-  /** Returns the advice to print for a paused rollback. */
   static String adviceOnRollback(String service) {
     return ("Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm"
             + " service update'.")

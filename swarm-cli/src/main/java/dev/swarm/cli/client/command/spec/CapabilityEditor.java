@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.NavigableSet;
 
 /**
- * Edits a container's Linux capabilities. Each is added, dropped or at the engine's default. Adding
- * a dropped capability, or dropping an added one, restores the default.
+ * Edits a container's lists of added and dropped Linux capabilities. Adding a dropped capability,
+ * or dropping an added one, removes it from both lists.
  */
 final class CapabilityEditor {
   private static final String RESET = "RESET";

@@ -20,7 +20,6 @@ public final class EnvVariableReader {
 
   private final Map<String, String> clientEnvironment;
 
-  /** Creates a reader for the client's environment variables, {@code own}. */
   public EnvVariableReader(Map<String, String> clientEnvironment) {
     this.clientEnvironment = clientEnvironment;
   }

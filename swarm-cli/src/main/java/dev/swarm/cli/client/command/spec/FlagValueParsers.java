@@ -33,7 +33,6 @@ public final class FlagValueParsers {
     return text;
   }
 
-  /** Validates an IPv4 or IPv6 address. */
   public static String ip(String text) {
     if (!isIp(text.strip())) {
       throw new InvalidValueException("an IP address", text);

@@ -56,11 +56,6 @@ public final class NetworkRequestBuilder {
             "Addresses to reserve for the network driver (\"router=10.0.9.2\")"));
   }
 
-  /**
-   * Builds the request.
-   *
-   * @throws UsageError for invalid or conflicting flags
-   */
   public static ObjectNode create(ParsedFlags parsedFlags, String name) {
     ObjectNode spec = Json.object().put("Name", name).put("CheckDuplicate", true);
     String driver = parsedFlags.text("driver");

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * target=80,mode=host,…}.
  */
 public final class PublishedPorts {
-  /** The Engine API field for a port's host address, an extension. */
+  /** The JSON field for a published port's host address. Docker's own API lacks this field. */
   public static final String HOST_IP = "HostIP";
 
   private static final Pattern LONG = Pattern.compile("[\\w-]+=.*");
@@ -170,8 +170,8 @@ public final class PublishedPorts {
   }
 
   /**
-   * Marks the new ports that have no address as open on all addresses. Without the mark, the daemon
-   * would keep the address of a current port.
+   * Sets the wildcard host address on ports that have none, if {@code currentSpec} binds any port
+   * to an address. Otherwise the daemon would keep the old address.
    */
   public static void markAllAddresses(Iterable<? extends JsonNode> ports, JsonNode currentSpec) {
     if (currentSpec.at("/EndpointSpec/Ports").findValue(HOST_IP) == null) {

@@ -11,13 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Declares the flags of {@code service create} and {@code service update}: Docker's flags and
- * extensions.
+ * Declares the flags of {@code service create} and {@code service update}, including some that
+ * Docker lacks.
  */
 public final class ServiceFlags {
   private ServiceFlags() {}
 
-  /** Returns the flags of {@code service create}. */
   public static List<Flag> create() {
     List<Flag> flags = common();
     flags.addAll(
@@ -68,7 +67,6 @@ public final class ServiceFlags {
     return flags;
   }
 
-  /** Returns the flags of {@code service update}. */
   public static List<Flag> update() {
     List<Flag> flags = new ArrayList<>(common().stream().map(Flag::withoutDefault).toList());
     flags.addAll(

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Applies the flags of {@code service update} to an existing service spec. Other fields, including
- * unknown ones, are preserved.
+ * Applies the flags of {@code service update} to an existing service spec, and preserves all other
+ * fields.
  */
 public final class ServiceSpecUpdater {
   private final ParsedFlags parsedFlags;

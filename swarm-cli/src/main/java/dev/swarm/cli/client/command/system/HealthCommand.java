@@ -60,7 +60,7 @@ public final class HealthCommand {
     return code < 0 ? ExitCode.UNKNOWN : code;
   }
 
-  /** Prints the managers that this node knows, so that the user can query one of them instead. */
+  /** Prints the known managers' addresses, so that the user can run the command on a manager. */
   private static void nameManagers(CommandContext commandContext) {
     try {
       JsonNode managers = commandContext.info().path("Swarm").path("RemoteManagers");

@@ -14,7 +14,6 @@ import java.util.List;
 
 /** Implements {@code swarm version}, which shows the versions of the client and the daemon. */
 public final class VersionCommand {
-  /** The client's own version. */
   public static final String CLIENT = "0.1.0";
 
   /** The newest Engine API version this client knows. */
