@@ -400,7 +400,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void clientDependsOnlyOnItsSmallClassPath() {
+  void clientDependsOnlyOnAllowedPackagesAndLibraries() {
     classes()
         .that()
         .resideInAnyPackage(CLIENT_PACKAGES)
@@ -486,7 +486,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void everyExemptClassExists() {
+  void everyClassExemptFromTheClockAndThreadRuleExists() {
     EXEMPT_CLASSES.forEach(CLASSES::get);
   }
 

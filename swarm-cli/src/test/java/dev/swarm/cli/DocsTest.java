@@ -115,7 +115,7 @@ class DocsTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void namesInCodeSpansExistInTheSources(Path page) throws IOException {
+  void identifiersMentionedInDocsExistInTheSources(Path page) throws IOException {
     List<String> wrong = new ArrayList<>();
     String text = FENCED.matcher(Files.readString(page)).replaceAll("");
     for (MatchResult span : all(CODE, text)) {

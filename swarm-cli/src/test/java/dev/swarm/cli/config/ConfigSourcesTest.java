@@ -94,14 +94,14 @@ class ConfigSourcesTest {
   }
 
   @Test
-  void aFileMayBeUtf16WithTabsEmojiAndATrailingSeparator() throws Exception {
+  void utf16FileWithTabsEmojiAndTrailingDocumentMarkerIsRead() throws Exception {
     String text = "\uFEFF#" + "🐳".repeat(600) + "\r\nlog-level:\tdebug\r\n---\r\n";
     Files.writeString(folder.resolve("daemon.yaml"), text, StandardCharsets.UTF_16LE);
     assertEquals("debug", read(Map.of(), Map.of()).text(DaemonOption.LOG_LEVEL));
   }
 
   @Test
-  void deepNestingIsRejectedWithTheLimit() throws IOException {
+  void tooDeepNestingIsRejectedAndErrorStatesTheDepthLimit() throws IOException {
     file("daemon.yaml", "host: " + "[".repeat(20_000));
     ConfigError wrong = assertThrows(ConfigError.class, () -> read(Map.of(), Map.of()));
     assertTrue(wrong.problems().getFirst().endsWith("64 levels deep"), wrong::getMessage);

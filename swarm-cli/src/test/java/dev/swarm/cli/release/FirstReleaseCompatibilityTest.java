@@ -58,7 +58,7 @@ class FirstReleaseCompatibilityTest {
   }
 
   @Test
-  void aManagerInMemoryReportsTheModeOfAService() throws Exception {
+  void inMemoryManagerReportsServiceModeAndReplicaCount() throws Exception {
     Founding founding = founding(Founding.defaultSpec());
     IdentityHolder identity = new IdentityHolder(founding.identity(), clock);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the boundary between the supported Java API and the internal types. */
 class PublicApiTest {
   @Test
-  void supportedSignaturesUseOnlySupportedTypes() {
+  void publicApiSignaturesUseOnlyTypesMarkedPublicApi() {
     Set<String> marked = PublicApiTypes.all().stream().map(Class::getName).collect(toSet());
 
     String unmarked =

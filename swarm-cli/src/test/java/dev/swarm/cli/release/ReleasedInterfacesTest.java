@@ -41,7 +41,8 @@ class ReleasedInterfacesTest {
 
   @ParameterizedTest
   @EnumSource(PublicInterfaceKind.class)
-  void nothingReleasedIsRemovedOrChanged(PublicInterfaceKind kind) throws Exception {
+  void publicInterfacesStayCompatibleWithEarlierReleases(PublicInterfaceKind kind)
+      throws Exception {
     Set<String> released = released(kind);
 
     assertFalse(released.isEmpty(), "no release recorded " + kind);

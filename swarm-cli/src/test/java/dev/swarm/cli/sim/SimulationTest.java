@@ -69,7 +69,7 @@ class SimulationTest {
   }
 
   @Test
-  void failoverDoesNotEndangerStatefulServices() {
+  void statefulServiceInvariantsHoldDuringFailover() {
     Long only = Long.getLong("sim.seed");
     if (only != null) {
       Simulation.stateful(only).simulate();

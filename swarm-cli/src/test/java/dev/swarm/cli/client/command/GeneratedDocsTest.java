@@ -30,7 +30,7 @@ class GeneratedDocsTest {
   }
 
   @Test
-  void flagCountMatchesTheTables() throws IOException {
+  void documentedCountOfSupportedFlagsMatchesTheFlagTables() throws IOException {
     String page = Files.readString(FLAGS);
     int supported = rows(page).stream().mapToInt(row -> row.supported().size()).sum();
     int unsupported = rows(page).stream().mapToInt(row -> row.unsupported().size()).sum();

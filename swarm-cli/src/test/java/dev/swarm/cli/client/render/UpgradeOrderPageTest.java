@@ -66,7 +66,7 @@ class UpgradeOrderPageTest {
   }
 
   @Test
-  void equalVersionsSuggestTheFirstNodeToUpgrade() {
+  void workerIsSuggestedFirstIfAllNodesRunTheSameVersion() {
     assertEquals(
         narrow(
             """

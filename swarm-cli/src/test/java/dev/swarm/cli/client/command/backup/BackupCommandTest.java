@@ -69,7 +69,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aMissingDirectoryIsCreatedForItsOwnerOnly() throws IOException {
+  void missingBackupDirectoryIsCreatedWithMode0700() throws IOException {
     Path directory = folder.resolve("backups/swarm");
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
 

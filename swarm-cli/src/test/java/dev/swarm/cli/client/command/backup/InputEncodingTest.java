@@ -63,7 +63,7 @@ class InputEncodingTest {
   }
 
   @Test
-  void concatenatedEnvFilesLoseEveryByteOrderMark() throws IOException {
+  void byteOrderMarksAreStrippedFromConcatenatedEnvFiles() throws IOException {
     Path file = Files.writeString(folder.resolve("a.env"), MARK + "A=1\n" + MARK + "B=2\n");
 
     String sent = create("--env-file", file.toString()).changes();
@@ -72,7 +72,7 @@ class InputEncodingTest {
   }
 
   @Test
-  void aLatin1EnvFileIsRejectedWithItsLine() throws IOException {
+  void latin1EnvFileIsRejectedWithTheLineNumber() throws IOException {
     Path file = Files.writeString(folder.resolve("a.env"), "A=1\nB=ä\n", ISO_8859_1);
 
     Outcome outcome = create("--env-file", file.toString());
@@ -96,7 +96,7 @@ class InputEncodingTest {
   }
 
   @Test
-  void keysMayFollowAByteOrderMarkAndBlankLines() throws IOException {
+  void keyInputIgnoresLeadingByteOrderMarkAndBlankLines() throws IOException {
     assertEquals(
         "POST /swarm/unlock {\"UnlockKey\":\"SWMKEY-1-k\"}",
         client().withStdin(MARK + "\r\n\r\nSWMKEY-1-k\r\n").run("unlock").changes());

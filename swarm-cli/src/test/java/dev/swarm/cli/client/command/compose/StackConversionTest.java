@@ -396,7 +396,7 @@ class StackConversionTest {
 
   /** Replaces each word of each valid example with values of the wrong type or size. */
   @Test
-  void anUnexpectedValueIsAcceptedOrReportedWithItsPosition() {
+  void extremeValuesEitherConvertOrFailWithAFilePosition() {
     List<String> values =
         List.of(
             "1e999999999",

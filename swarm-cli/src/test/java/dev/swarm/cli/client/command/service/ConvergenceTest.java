@@ -392,7 +392,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void aRollbackFailsAStackDeploy() throws IOException {
+  void stackDeployExitsWithOneIfAServiceIsRolledBack() throws IOException {
     Outcome outcome = deploy(instantRollback("s_x", "null", NEW_FAILURE));
     assertEquals(rolledBack("s_x", "task s_x.1: exit 3"), outcome.err());
     assertEquals(1, outcome.code());

@@ -111,7 +111,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void aKeyWithASchemeAndAPasswordWithSpecialCharactersAreRead() throws IOException {
+  void authEntryWithUrlKeyAndSpecialCharacterPasswordIsRead() throws IOException {
     String password = "{\"key\":\n\"ä\\\"}";
     config("\ufeff{'auths':{'https://r.example:5000/v1/':" + auth("me:" + password) + "}}");
     assertEquals("me " + password, login(IMAGE));

@@ -39,7 +39,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void warningsAreListedAndDoNotFail() throws IOException {
+  void warningsAreListedAndExitCodeIsZero() throws IOException {
     try (ServerSocket manager = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Outcome outcome = onWorker(manager.getLocalPort(), "doctor", "--engine", "none");
 
@@ -50,7 +50,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aFailureSetsTheExitCodeAndHasARemedyInJson() throws IOException {
+  void failedCheckExitsWithOneAndJsonReportIncludesRemedy() throws IOException {
     try (ServerSocket manager = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String engine = "unix://" + folder.resolve("absent.sock");
       Outcome outcome =
