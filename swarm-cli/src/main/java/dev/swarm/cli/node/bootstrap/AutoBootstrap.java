@@ -29,15 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms a swarm automatically: joins the swarm of any configured peer, or else runs a Paxos
- * election of the peer that initializes one. A machine that has left its swarm does not rejoin, and
- * only answers its peers.
+ * Forms a swarm automatically. If a configured peer is in a swarm, this machine joins it; otherwise
+ * the peers use Paxos to elect one of them to initialize a swarm. A machine that has left its swarm
+ * does not rejoin, but still answers its peers.
  */
 public final class AutoBootstrap implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoBootstrap.class);
   private static final int PAUSE_MILLIS_MIN = 500;
 
-  /** Pauses are random, so that two machines do not keep preempting each other's ballots. */
+  /**
+   * The longest retry delay. Delays are random, so that competing Paxos proposers do not livelock.
+   */
   private static final int PAUSE_MILLIS_MAX = 2000;
 
   private final BootstrapOptions options;
@@ -207,7 +209,7 @@ public final class AutoBootstrap implements Closeable {
     }
   }
 
-  /** The peers' responses to one request, and the resulting election state. */
+  /** The peers' responses to one election request, and the outcome of that round. */
   private record PeerResponses(Try result, Map<HostPort, BootstrapAnswer> answers) {
     String missing(List<HostPort> peers) {
       return String.join(
@@ -215,7 +217,7 @@ public final class AutoBootstrap implements Closeable {
           peers.stream().filter(peer -> !answers.containsKey(peer)).map(HostPort::host).toList());
     }
 
-    /** Returns the host of a machine ID. A machine that has lost its disk has a new ID. */
+    /** Returns the host that answered with this machine ID, or a placeholder text if none did. */
     String hostOf(String machine) {
       return answers.entrySet().stream()
           .filter(each -> each.getValue().getMachine().equals(machine))
@@ -254,7 +256,7 @@ public final class AutoBootstrap implements Closeable {
     }
   }
 
-  /** Returns the peer address at which this machine reached itself; empty if none or loopback. */
+  /** Returns this machine's own IP address from the peer list; empty if unknown or loopback. */
   private String advertise(PeerResponses peerResponses) throws UnknownHostException {
     for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {
       if (each.getValue().getMachine().equals(memory.machine())) {

@@ -41,7 +41,7 @@ final class BootstrapCodec {
   }
 
   /**
-   * @param swarm the join information, used only if the answer is that a swarm exists
+   * @param swarm the join token and manager addresses, used only if {@code answer} reports a swarm
    */
   static BootstrapAnswer of(String machine, Answer answer, BootstrapSwarm swarm) {
     BootstrapAnswer.Builder wire = BootstrapAnswer.newBuilder().setMachine(machine);

@@ -7,14 +7,12 @@ import java.util.List;
 /**
  * The settings with which several machines form a swarm automatically.
  *
- * @param expect the number of peers that must take part; more than half of them
+ * @param expect how many peers are required to initialize a swarm; must be a majority
  * @param peers the addresses of all peers, including this machine; identical on every peer
- * @param secret the secret that the peers share
  * @param listen the address of this machine's bootstrap server
  */
 public record BootstrapOptions(
     int expect, List<HostPort> peers, SharedSecret secret, InetSocketAddress listen) {
-  /** The default bootstrap port. */
   public static final int PORT = 2378;
 
   public BootstrapOptions {

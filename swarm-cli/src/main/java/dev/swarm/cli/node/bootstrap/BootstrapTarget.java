@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The operations on the local node that the automatic bootstrap needs. Methods may block. */
 public interface BootstrapTarget {
-  /** The node's swarm membership state. */
+  /** Whether the local node is in a swarm. */
   enum MembershipState {
     OUTSIDE,
     /** An init or join is in progress. */
@@ -36,9 +36,10 @@ public interface BootstrapTarget {
    */
   void promote(String nodeId, int most);
 
-  /** Clears a rejected join, so that the node can try again. */
   void clearRejectedJoin();
 
-  /** Returns the worker join token and manager addresses; empty unless a local manager is ready. */
+  /**
+   * Returns the worker join token and manager addresses; empty unless this node is a ready manager.
+   */
   BootstrapSwarm joinInfo();
 }

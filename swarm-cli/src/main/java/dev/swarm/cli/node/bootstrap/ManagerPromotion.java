@@ -22,11 +22,8 @@ final class ManagerPromotion {
   private ManagerPromotion() {}
 
   /**
-   * Promotes the node, unless it is a manager, the request fails, or there are enough managers.
-   * Unreachable managers count until they are demoted, because each extra manager enlarges the
-   * quorum.
-   *
-   * @param most the desired number of managers
+   * Promotes the node if the swarm has fewer than {@code most} managers, counting unreachable ones,
+   * which still enlarge the quorum. Failures are only logged.
    */
   static void ask(Channel leader, String nodeId, int most) {
     ControlBlockingStub control =

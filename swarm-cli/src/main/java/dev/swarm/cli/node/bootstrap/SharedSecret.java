@@ -15,7 +15,7 @@ import javax.crypto.spec.SecretKeySpec;
  * Each message is bound to a context, which prevents replay.
  */
 public final class SharedSecret {
-  /** The length of the output of {@code openssl rand -hex 16}. */
+  /** The shortest allowed secret, as long as the output of {@code openssl rand -hex 16}. */
   private static final int CHARACTERS_MIN = 32;
 
   static final int CHALLENGE_BYTES = 16;

@@ -112,7 +112,8 @@ public final class DaemonCommand {
   }
 
   /**
-   * Validates the settings. An error shows the usage if it comes from a flag, or else its source.
+   * Validates the settings. A bad flag causes a usage error; other errors name the setting's
+   * origin.
    */
   private DaemonOptions options(DaemonSettings daemonSettings) throws ConfigError {
     try {

@@ -8,15 +8,13 @@ import java.util.Optional;
 
 /**
  * Serves the network plugin socket that the daemon inherits from systemd. Docker Engine may already
- * be waiting on the socket, so serving begins first, and continues for a while if the daemon fails
- * to start.
+ * be waiting on it, so it is served early in startup, and for 30 s after a failed start.
  */
 final class InheritedPluginSocket {
   private static final Duration SERVE_AFTER_FAILURE = Duration.ofSeconds(30);
 
   private InheritedPluginSocket() {}
 
-  /** Starts serving the inherited socket, if there is one. */
   static Optional<EnginePlugin> serve() {
     try {
       return EnginePlugin.handedIn();
@@ -29,10 +27,7 @@ final class InheritedPluginSocket {
     }
   }
 
-  /**
-   * Keeps answering the engine for 30 s after a failed start. Then systemd restarts the daemon,
-   * which reads its configuration again.
-   */
+  /** Keeps answering Docker Engine's plugin requests for 30 s after the daemon fails to start. */
   static void serveAfterFailedStart(EnginePlugin plugin) {
     DaemonCommand.printMessage(
         "the swarm daemon cannot start; it keeps answering Docker Engine's network plugin requests for another %d s, then exits"

@@ -57,9 +57,6 @@ final class ApiServers implements AutoCloseable {
         Thread.ofPlatform().daemon().name("socket-remount").factory());
   }
 
-  /**
-   * @throws IOException if an address cannot be bound
-   */
   static ApiServers open(DaemonOptions options, SwarmNode node) throws IOException {
     SwarmNodeAdapter adapter = new SwarmNodeAdapter(node);
     IdSource ids = new RandomIds(new SecureRandom());

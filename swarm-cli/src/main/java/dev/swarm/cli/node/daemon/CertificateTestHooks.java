@@ -20,10 +20,10 @@ import org.slf4j.LoggerFactory;
 final class CertificateTestHooks {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateTestHooks.class);
 
-  /** The certificates' lifetime and backdating, such as {@code PT4M,PT10S}. */
+  /** The variable that sets certificate lifetime and backdating, such as {@code PT4M,PT10S}. */
   private static final String VALIDITY = "SWARM_TEST_CERTIFICATE_VALIDITY";
 
-  /** The interval at which all nodes must renew their certificates, such as {@code PT20S}. */
+  /** The variable that sets the certificate renewal interval, such as {@code PT20S}. */
   private static final String ROTATION = "SWARM_TEST_CERTIFICATE_ROTATION";
 
   private CertificateTestHooks() {}

@@ -89,7 +89,7 @@ public final class Daemon implements AutoCloseable {
     return daemon;
   }
 
-  /** Runs before tasks are resumed, so that none of them mounts a previous daemon's socket. */
+  /** Deletes the stale API socket for tasks, so that no resumed task mounts it. */
   private static void prepareTaskSocket(DaemonOptions options) throws IOException {
     if (options.engine().isEmpty()) {
       return;

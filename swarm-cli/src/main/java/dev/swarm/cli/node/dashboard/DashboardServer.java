@@ -92,7 +92,6 @@ public final class DashboardServer implements AutoCloseable {
     }
   }
 
-  /** The port that was bound. */
   public int port() {
     return connector.getLocalPort();
   }

@@ -21,7 +21,9 @@ final class LoginHandler extends Handler.Wrapper {
   static final String SIGN_IN = "/sign-in";
   static final String SIGN_OUT = "/sign-out";
 
-  /** Redirects on the client, because an HTTP redirect after a sign-in may omit the new cookie. */
+  /**
+   * The page that redirects the browser after sign-in; an HTTP redirect may omit the new cookie.
+   */
   private static final String FORWARD = "forward.html";
 
   private static final int FORM_BYTES_MAX = 4 * PasswordAuth.LENGTH_MAX;

@@ -18,7 +18,7 @@ import java.util.Map;
  * Thread-safe.
  */
 public final class PasswordAuth implements AuthMethod {
-  /** A shorter human-chosen password could be brute-forced. */
+  /** The minimum password length, to resist brute force. */
   static final int LENGTH_MIN = 12;
 
   static final int LENGTH_MAX = 1000;

@@ -18,7 +18,9 @@ import org.eclipse.jetty.util.Callback;
  * DNS rebinding (an unknown Host header) and cross-site request forgery.
  */
 final class SecurityFilter extends Handler.Wrapper {
-  /** Required on API requests. Other sites would need a CORS preflight, which is never granted. */
+  /**
+   * A header that API requests must carry. Other sites cannot send it, as CORS is never granted.
+   */
   static final String CSRF_HEADER = "X-Swarm-Dashboard";
 
   private static final Map<String, String> HEADERS =
@@ -83,7 +85,7 @@ final class SecurityFilter extends Handler.Wrapper {
     }
   }
 
-  /** Returns whether to reject a request as cross-site. Other sites may only link to pages. */
+  /** Returns whether a request may be a cross-site forgery. GET requests for pages always pass. */
   private static boolean isCrossSite(Request request, String host) {
     HttpFields headers = request.getHeaders();
     String path = Request.getPathInContext(request);

@@ -60,7 +60,6 @@ final class ClientCommandRunner {
     demoPrinter.command(node.name(), "swarm " + String.join(" ", words));
   }
 
-  /** Returns the command's name without arguments, for error messages. */
   private static String name(String... words) {
     return "\"swarm " + words[0] + (words[1].startsWith("-") ? "\"" : " " + words[1] + "\"");
   }

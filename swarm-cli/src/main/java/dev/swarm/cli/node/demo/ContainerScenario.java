@@ -52,7 +52,7 @@ final class ContainerScenario {
   private final Sleeper sleeper;
 
   /**
-   * @param nodes the manager first
+   * @param nodes the manager, followed by the workers
    */
   ContainerScenario(
       List<DemoNode> nodes,

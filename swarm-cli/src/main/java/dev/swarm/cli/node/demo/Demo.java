@@ -265,7 +265,7 @@ public final class Demo {
   }
 
   /**
-   * @param failure the reason why the demo failed, in which case the logs are kept
+   * @param failure the error message if the demo failed; the logs are then kept
    */
   private int end(
       ClientCommandRunner clientCommandRunner, DemoDirectory directory, Optional<String> failure)

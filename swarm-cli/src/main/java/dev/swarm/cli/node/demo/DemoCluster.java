@@ -106,7 +106,6 @@ final class DemoCluster {
     T ask() throws IOException;
   }
 
-  /** Retries a query until it succeeds or times out. */
   <T> T queryWithRetries(ClusterQuery<T> clusterQuery) throws DemoFailure, InterruptedException {
     List<T> answers = new ArrayList<>();
     clusterPoller.await(

@@ -49,7 +49,6 @@ record DemoPageClient(int port) {
     return "http://127.0.0.1:" + port + "/";
   }
 
-  /** Fetches the page as plain text. */
   String fetch() throws IOException {
     HttpURLConnection connection =
         (HttpURLConnection) URI.create(url()).toURL().openConnection(java.net.Proxy.NO_PROXY);

@@ -21,7 +21,7 @@ public final class DemoPrinter {
     this.colours = colours;
   }
 
-  /** Prints the explanation of the next step. */
+  /** Prints explanatory text as shell comments. */
   void explain(String... lines) {
     StringBuilder text = new StringBuilder("\n");
     for (String line : lines) {
@@ -35,12 +35,10 @@ public final class DemoPrinter {
     print("\n" + styled(COMMAND, node + " $ " + line) + "\n");
   }
 
-  /** Prints a line of plain output. */
   void line(String text) {
     print(text + "\n");
   }
 
-  /** Prints an error message. */
   void error(String text) {
     print("\n" + styled(TROUBLE, text) + "\n");
   }

@@ -192,7 +192,7 @@ final class ProcessScenario {
     answers.forEach(demoPrinter::line);
   }
 
-  /** Polls a condition that does not depend on a daemon. */
+  /** Polls a local condition until it holds. Fails on a timeout or an I/O error. */
   private void awaitHere(String what, ClusterPoller.Condition condition)
       throws DemoFailure, InterruptedException {
     long start = sleeper.nanoTime();

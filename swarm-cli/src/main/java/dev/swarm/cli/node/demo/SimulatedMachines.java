@@ -52,7 +52,9 @@ final class SimulatedMachines {
   private boolean closed;
 
   /**
-   * A running machine. Its init process is a child of the {@code unshare} process {@code power}.
+   * A running simulated machine.
+   *
+   * @param power the {@code unshare} process, parent of the machine's init process
    */
   private record Machine(int number, Process power, long firstProcess) {}
 

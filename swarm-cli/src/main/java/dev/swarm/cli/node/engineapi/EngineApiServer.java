@@ -57,7 +57,9 @@ public final class EngineApiServer implements AutoCloseable {
   private static final int HEADER_BYTES_MAX = 64 << 10;
   private static final int SELECTORS = 1;
 
-  /** Must hold a full tunnel buffer, which a connection may carry over from a proxied request. */
+  /**
+   * The input buffer size. Must fit all bytes that the engine proxy has read ahead and hands back.
+   */
   private static final int CONNECTION_BUFFER_BYTES = 32 << 10;
 
   /** The idle timeout for the TLS handshake and the first request's headers. */
@@ -80,7 +82,8 @@ public final class EngineApiServer implements AutoCloseable {
    * The unix sockets and TCP addresses on which the API server listens.
    *
    * @param sockets unix sockets, mode 0660
-   * @param taskSocket a unix socket that serves only Docker's routes; the caller sets its mode
+   * @param taskSocket the socket for tasks, which serves no API extensions; the caller sets its
+   *     mode
    */
   public record ListenAddresses(
       List<Path> sockets, List<TcpListenAddress> tcp, Optional<Path> taskSocket) {

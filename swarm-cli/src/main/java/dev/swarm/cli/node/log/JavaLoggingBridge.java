@@ -6,7 +6,6 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 public final class JavaLoggingBridge {
   private JavaLoggingBridge() {}
 
-  /** Installs the redirection for the whole JVM. */
   public static void bridge() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();

@@ -29,7 +29,6 @@ public final class LibraryLogFilter extends TurboFilter {
 
   private final LineBudget budget;
 
-  /** Creates a filter whose rate limit uses the system clock. */
   public LibraryLogFilter() {
     budget = LineBudget.real(LibraryLogFilter::summary);
   }

@@ -38,9 +38,6 @@ public final class MetricsServer implements AutoCloseable {
     this.connector = connector;
   }
 
-  /**
-   * @throws IOException if the address cannot be bound
-   */
   public static MetricsServer start(InetSocketAddress address, NodeMetrics metrics)
       throws IOException {
     Server server = new Server(new VirtualThreadPool());
@@ -75,7 +72,6 @@ public final class MetricsServer implements AutoCloseable {
     return started;
   }
 
-  /** The port that was bound. */
   public int port() {
     return connector.getLocalPort();
   }

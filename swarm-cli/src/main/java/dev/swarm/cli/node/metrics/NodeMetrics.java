@@ -101,7 +101,6 @@ public final class NodeMetrics implements AutoCloseable {
     }
   }
 
-  /** Sets the supplier of the membership that the metrics describe. */
   public void watch(Supplier<NodeMembership> node) {
     membership = node;
   }

@@ -30,9 +30,6 @@ final class BootstrapFlags {
 
   private BootstrapFlags() {}
 
-  /**
-   * @throws IllegalArgumentException if a flag is invalid
-   */
   static Optional<BootstrapOptions> parse(DaemonSettings daemonSettings) {
     String expect = daemonSettings.text(BOOTSTRAP_EXPECT);
     List<String> peers = daemonSettings.list(BOOTSTRAP_PEERS);

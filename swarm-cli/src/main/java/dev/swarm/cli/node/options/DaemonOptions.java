@@ -40,7 +40,7 @@ public record DaemonOptions(
     Optional<MetricsEndpoint> metrics,
     Optional<DashboardOptions> dashboard,
     Optional<BootstrapOptions> bootstrap) {
-  /** The settings of the metrics endpoint. Validating the options does not create the metrics. */
+  /** The metrics listen address, and the lazily created metrics to serve there. */
   public static final class MetricsEndpoint {
     private final InetSocketAddress address;
     private final boolean serviceNames;
@@ -55,7 +55,6 @@ public record DaemonOptions(
       return address;
     }
 
-    /** Returns the metrics. The first call creates them. */
     public synchronized NodeMetrics nodeMetrics() {
       if (nodeMetrics == null) {
         nodeMetrics = new NodeMetrics(serviceNames);
@@ -64,7 +63,7 @@ public record DaemonOptions(
     }
   }
 
-  /** The socket for tasks that mount the engine's socket, if this daemon serves it. */
+  /** Returns the API socket that tasks get in place of the Docker socket, if enabled. */
   public Optional<TaskSocket> taskSocket() {
     return engine.filter(_ -> servesTasks).map(socket -> TaskSocket.of(dataDir, socket));
   }

@@ -46,9 +46,9 @@ public final class SocketRemounter implements AutoCloseable {
   }
 
   /**
-   * Updates the task socket's permissions, and remounts sockets in the containers that existed at
-   * the first successful call. Call it periodically once the daemon listens; if the engine is down,
-   * the next call retries.
+   * Remounts the API sockets in containers that predate this daemon's start, and updates the task
+   * socket's permissions. Call it periodically once the daemon listens, so that failures are
+   * retried.
    */
   public void reconcile() {
     try {

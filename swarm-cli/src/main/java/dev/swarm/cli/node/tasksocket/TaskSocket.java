@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The socket file that replaces the engine's socket in the bind mounts of tasks. Its directory is
- * private to the daemon, so other users reach it only through a mount.
+ * The daemon's API socket that is mounted into tasks in place of the Docker socket. Its directory
+ * is private to the daemon, so other users reach it only through a mount.
  *
  * @param path where the daemon listens
- * @param engine the engine's socket
+ * @param engine the container engine's socket
  */
 public record TaskSocket(Path path, Path engine) {
   private static final Path RUN = Path.of("/run");
@@ -38,12 +38,12 @@ public record TaskSocket(Path path, Path engine) {
     }
   }
 
-  /** Whether the source of a bind mount is the engine's socket, by its own or the usual path. */
+  /** Returns whether {@code source} is the configured or the default Docker socket path. */
   boolean replaces(String source) {
     return isPath(source, DOCKER_SOCKET) || isPath(source, engine);
   }
 
-  /** Compares without file system access, which could block on an unrelated network mount. */
+  /** Compares the paths without file system access, which could block on a network mount. */
   static boolean isPath(String source, Path socket) {
     try {
       return canonical(Path.of(source)).equals(canonical(socket.toAbsolutePath()));

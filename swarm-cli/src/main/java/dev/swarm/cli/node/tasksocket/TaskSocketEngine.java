@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Redirects bind mounts of the engine's socket to the {@link TaskSocket}. Only the container
- * changes: the stored task and existing containers stay as they are.
+ * An engine decorator that mounts the daemon's {@link TaskSocket} in new containers that ask for
+ * the Docker socket. The stored task does not change.
  */
 public final class TaskSocketEngine extends ForwardingEngine {
   /** A container label. The value {@code false} gives the container the engine's own socket. */

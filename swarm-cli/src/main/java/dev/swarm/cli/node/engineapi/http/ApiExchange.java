@@ -61,8 +61,8 @@ public final class ApiExchange {
   }
 
   /**
-   * Marks the request to be proxied to the engine, with its body even if that was read. The route
-   * must then return.
+   * Marks the request to be proxied to the container engine, even if its body was read. The caller
+   * must not write a response.
    */
   public void proxyToEngine() {
     proxied = true;

@@ -22,10 +22,10 @@ public final class ApiHandler extends Handler.Wrapper {
   private final Function<Connector, List<Route>> routes;
 
   /**
-   * @param identity has the API versions that this daemon implements
-   * @param advertised has the API versions that are advertised to clients
+   * @param identity supplies the API versions that this daemon implements
+   * @param advertised supplies the API versions that clients may use
    * @param routes returns the routes that a connector serves
-   * @param elsewhere handles all other requests
+   * @param elsewhere handles requests that match no route
    */
   public ApiHandler(
       ServerIdentity identity,

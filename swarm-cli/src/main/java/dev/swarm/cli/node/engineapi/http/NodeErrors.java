@@ -10,7 +10,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import io.grpc.StatusRuntimeException;
 
-/** Maps the exceptions of the node API to HTTP statuses. */
+/** Maps each {@link SwarmException} from the local node to an HTTP error. */
 public final class NodeErrors {
   private NodeErrors() {}
 

@@ -107,7 +107,7 @@ public record QueryFilters(Map<String, List<String>> values) {
     return values.getOrDefault(name, List.of());
   }
 
-  /** A copy in which {@code name} has these values; without values it is left out. */
+  /** Returns a copy with the filter's values replaced. An empty list removes the filter. */
   public QueryFilters with(String name, List<String> replacement) {
     Map<String, List<String>> copy = new LinkedHashMap<>(values);
     copy.compute(name, (_, _) -> replacement.isEmpty() ? null : replacement);

@@ -31,8 +31,8 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   /**
    * Returns the request's minor API version.
    *
-   * @param served its newest version applies if the path has no version
-   * @param identity the advertised versions; any other is rejected with a 400
+   * @param served supplies the default for a path without a version
+   * @param identity supplies the accepted range; other versions cause a 400
    */
   int apiMinor(ServerIdentity served, ServerIdentity identity) {
     if (version.isEmpty()) {

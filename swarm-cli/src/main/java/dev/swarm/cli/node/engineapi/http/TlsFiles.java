@@ -35,12 +35,11 @@ import org.eclipse.jetty.util.ssl.X509;
 public record TlsFiles(Optional<Path> ca, Path cert, Path key) {
   private static final long BYTES_MAX = 1 << 20;
 
-  /** For key stores that exist only in memory. */
+  /** A dummy password for in-memory key stores. */
   private static final String PASSWORD = "in memory";
 
   /**
-   * Configures mutual TLS: only clients with a certificate from {@code ca} can connect. They have
-   * root access.
+   * Configures mutual TLS. Any client with a certificate from {@code ca} gets root-level access.
    */
   public TlsFiles(Path ca, Path cert, Path key) {
     this(Optional.of(ca), cert, key);

@@ -20,7 +20,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 
-/** JSON mappings for the cluster and its spec in the Engine API. */
+/** Maps the swarm's cluster object and its spec between protobuf and Engine API JSON. */
 public final class ClusterJsonMappings {
   private static final JsonMapping RAFT =
       JsonMapping.of(RaftConfig.getDefaultInstance())

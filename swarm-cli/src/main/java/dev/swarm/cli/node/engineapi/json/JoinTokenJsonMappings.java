@@ -12,7 +12,6 @@ public final class JoinTokenJsonMappings {
           .inline("node", NodeJsonMappings.NODE_SPEC)
           .build();
 
-  /** An existing token; output only. */
   public static final JsonMapping INVITATION =
       JsonMapping.of(Invitation.getDefaultInstance())
           .always("ID", "id")

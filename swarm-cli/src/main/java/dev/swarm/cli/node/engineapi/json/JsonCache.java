@@ -10,7 +10,7 @@ import com.google.protobuf.Message;
  * faster than reading every field by reflection. Thread-safe.
  */
 final class JsonCache implements JsonMapping.FieldRule {
-  /** Measured in serialized message bytes; the cached JSON takes about ten times as much. */
+  /** The cache's capacity in protobuf bytes; the cached JSON is about ten times larger. */
   private static final int BYTES_MAX = 512 << 10;
 
   private static final int ENTRY_BYTES = 256;

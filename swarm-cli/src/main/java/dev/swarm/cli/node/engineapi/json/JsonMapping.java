@@ -157,10 +157,7 @@ public final class JsonMapping implements JsonType {
       return this;
     }
 
-    /**
-     * Nests some of this message's fields in a JSON object. {@code shape} maps the same message
-     * type.
-     */
+    /** Adds a nested JSON object whose fields come from this same protobuf message. */
     public Builder group(String json, JsonMapping jsonMapping) {
       members.add(new NestedObjectRule(json, jsonMapping));
       return this;

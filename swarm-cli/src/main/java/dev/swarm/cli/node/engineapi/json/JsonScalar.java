@@ -78,21 +78,21 @@ public record JsonScalar(
   public static final JsonScalar BASE64 =
       new JsonScalar(JsonScalar::base64, JsonScalar::toBase64, v -> ((ByteString) v).isEmpty());
 
-  /** Bytes that are text, such as PEM. */
+  /** A protobuf bytes field that holds text, such as PEM. */
   public static final JsonScalar TEXT =
       new JsonScalar(
           in -> ByteString.copyFromUtf8((String) string(in)),
           v -> TextNode.valueOf(((ByteString) v).toStringUtf8()),
           v -> ((ByteString) v).isEmpty());
 
-  /** Nanoseconds, where 0 and absent are the same. */
+  /** A duration in nanoseconds; 0 means unset. */
   public static final JsonScalar DURATION =
       new JsonScalar(
           in -> TimeFormats.duration((Long) notNegative(in, int64(in))),
           v -> LongNode.valueOf(TimeFormats.nanos((Duration) v)),
           v -> TimeFormats.nanos((Duration) v) == 0);
 
-  /** Nanoseconds, where 0 is an explicit value and absent means the default. */
+  /** A duration in nanoseconds, for which 0 differs from unset. */
   public static final JsonScalar DURATION_OR_ABSENT =
       new JsonScalar(DURATION.reader, DURATION.writer, v -> false);
 

@@ -78,7 +78,6 @@ public final class NodeJsonMappings {
           .field("Addr", "addr")
           .build();
 
-  /** A node; output only. */
   public static final JsonMapping NODE =
       JsonMapping.of(Node.getDefaultInstance())
           .always("ID", "id")

@@ -24,7 +24,6 @@ public final class SecretAndConfigJsonMappings {
           .since(37)
           .build();
 
-  /** A secret; output only. */
   public static final JsonMapping SECRET =
       JsonMapping.of(Secret.getDefaultInstance())
           .always("ID", "id")
@@ -32,7 +31,6 @@ public final class SecretAndConfigJsonMappings {
           .always("Spec", "spec", SECRET_SPEC)
           .build();
 
-  /** A config; output only. */
   public static final JsonMapping CONFIG =
       JsonMapping.of(Config.getDefaultInstance())
           .always("ID", "id")

@@ -109,7 +109,6 @@ public final class ServiceJsonMappings {
           .always("LastExecution", "last_execution")
           .build();
 
-  /** A service; output only. */
   public static final JsonMapping SERVICE =
       JsonMapping.of(Service.getDefaultInstance())
           .always("ID", "id")

@@ -114,7 +114,6 @@ public final class TaskJsonMappings {
                   .build())
           .build();
 
-  /** A task; output only. */
   public static final JsonMapping TASK =
       JsonMapping.of(Task.getDefaultInstance())
           .always("ID", "id")

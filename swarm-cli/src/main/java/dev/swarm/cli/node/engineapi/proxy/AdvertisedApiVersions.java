@@ -4,9 +4,10 @@ import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import java.util.Optional;
 
 /**
- * The API versions advertised to clients: up to the engine's newest, if there is an engine.
+ * Computes the API version range to advertise to clients. The maximum is the container engine's, if
+ * known.
  *
- * @param own has the API versions that the daemon implements
+ * @param own supplies the daemon's own range
  */
 public record AdvertisedApiVersions(ServerIdentity own, Optional<LocalEngineClient> engine) {
 

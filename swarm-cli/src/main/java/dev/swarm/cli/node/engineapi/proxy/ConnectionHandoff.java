@@ -71,8 +71,8 @@ final class ConnectionHandoff {
   }
 
   /**
-   * Handles the engine's end of output. Returns true if the engine keeps the connection, and false
-   * if the daemon owns it or will once the request's last write returns.
+   * Handles EOF from the engine. Returns true if the engine keeps the client's connection, and
+   * false if it returns to the daemon.
    */
   boolean onEngineEof() {
     synchronized (this) {

@@ -18,8 +18,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Proxies a request by tunnelling the client's connection to the container engine: for one exchange
- * if that has a defined end, otherwise until the connection closes.
+ * Proxies a request by tunnelling the client's connection to the container engine. The tunnel lasts
+ * for one request and response or, if their length is unknown, until the connection closes.
  */
 final class EngineProxyHandler extends Handler.Abstract {
   private final Path socket;

@@ -36,8 +36,8 @@ public record EngineVersionInfo(
   }
 
   /**
-   * Returns the API versions to advertise. The newest is the engine's, so that clients can use all
-   * engine features. Swarm routes treat versions that the daemon does not know as its newest.
+   * Returns {@code own} with the API version range to advertise. The maximum is the engine's, so
+   * that clients can use all engine features.
    */
   ServerIdentity limit(ServerIdentity own) {
     return own.withApi(

@@ -24,9 +24,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 public final class UnixSocketEngineClient implements LocalEngineClient {
   private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(500);
 
-  /**
-   * Longer, because until the first answer the daemon may advertise versions that the engine lacks.
-   */
+  /** The first version query waits longer than a refresh, as no cached answer exists yet. */
   private static final Duration FIRST_QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration CACHE_TTL = Duration.ofSeconds(10);

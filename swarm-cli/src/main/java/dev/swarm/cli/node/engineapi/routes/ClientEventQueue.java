@@ -21,7 +21,7 @@ final class ClientEventQueue {
     }
   }
 
-  /** Ends the stream after the queued lines, or discards them if the queue is full. */
+  /** Queues the end-of-stream marker. If the queue is full, its lines are discarded first. */
   void end() {
     if (!lines.offer(END)) {
       lines.clear();

@@ -48,8 +48,7 @@ final class EventRoutes {
   /**
    * The filters and time range of an {@code /events} request.
    *
-   * @param now the request's time; earlier events come from the engine's and the swarm's history,
-   *     sorted
+   * @param now the request's time, which separates past events from live ones
    */
   private record EventQuery(
       ApiExchange exchange,
@@ -72,7 +71,7 @@ final class EventRoutes {
           && until.filter(event.at()::isAfter).isEmpty();
     }
 
-    /** Returns the engine's path and query for the events before {@code now}. */
+    /** Returns the URL path and query that fetch past events from the engine. */
     String past() {
       Instant end = until.filter(now::isAfter).orElse(now);
       return target(since, Optional.of(end));
@@ -211,10 +210,7 @@ final class EventRoutes {
     }
   }
 
-  /**
-   * Copies the engine's events to the feed, and then ends the feed so that the client misses none
-   * unknowingly.
-   */
+  /** Copies the engine's events to {@code feed}, and ends it when the engine's stream ends. */
   private void copy(LocalEngineClient.StreamingResponse reply, ClientEventQueue feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));

@@ -96,7 +96,7 @@ public interface LocalMembership {
    */
   Optional<ContainerAttachment> attachContainer(AttachmentRequest request);
 
-  /** Releases an unused network attachment. Best effort, because it also expires. */
+  /** Tries to release an unused network attachment. If that fails, the attachment expires later. */
   void releaseAttachment(ContainerAttachment place);
 
   /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  * implements a swarm network on this node.
  */
 final class LocalNetworks {
-  /** Length of the ids that clients print. A shorter prefix could be another network's name. */
+  /** The shortest prefix accepted as a network ID; a shorter one could be a network's name. */
   private static final int SHORT_ID = 12;
 
   private final LocalEngineClient engine;
@@ -27,15 +27,14 @@ final class LocalNetworks {
     this.engine = engine;
   }
 
-  /** Returns the swarm network's ID if {@code local} is a local instance of one. */
+  /** Returns the ID of the swarm network that this engine network implements, if any. */
   static Optional<String> swarmId(JsonNode local) {
     String id = local.path("Labels").path(Network.ID_LABEL).asText();
     return id.isEmpty() ? Optional.empty() : Optional.of(id);
   }
 
   /**
-   * Gives a local instance its swarm network's ID, scope and driver. Returns other networks
-   * unchanged.
+   * If this engine network implements a swarm network, gives it the swarm's ID, scope and driver.
    */
   static JsonNode asSwarmNetwork(JsonNode local) {
     Optional<String> id = swarmId(local);
@@ -70,7 +69,7 @@ final class LocalNetworks {
     return id.equals(text) || (text.length() >= SHORT_ID && id.startsWith(text));
   }
 
-  /** The engine's networks that are instances of swarm networks. */
+  /** Lists the engine networks that implement swarm networks. */
   List<JsonNode> swarmInstances() {
     return labelled(Network.ID_LABEL).valueStream().toList();
   }

@@ -145,8 +145,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Returns the attachment for a connect request. A stopped container's endpoint with another
-   * address is disconnected first, because the engine would keep its old settings.
+   * Returns the attachment for a network connect request. If a stopped container is already
+   * connected with a different address, disconnects it first.
    */
   private Optional<ContainerAttachment> attachmentForConnect(String network, ObjectNode request) {
     LocalNetworks networks = local.orElseThrow();
@@ -236,8 +236,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Points the container's DNS at the swarm's resolvers. The user's name servers are stored in the
-   * endpoints, as upstreams for other names.
+   * Points the container's DNS at the swarm's resolvers. The user's DNS servers are saved in the
+   * endpoint settings, to resolve external names.
    */
   private static void configureDns(ObjectNode request, List<ContainerAttachment> places) {
     List<Ipv4> resolvers =

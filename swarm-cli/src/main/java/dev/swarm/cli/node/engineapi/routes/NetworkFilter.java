@@ -32,7 +32,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
         filters, dangling, isManager && dangling.isPresent() ? used(swarm) : Set.of());
   }
 
-  /** Parses the {@code dangling} filter. Returns empty if it has neither value or both. */
+  /** Parses the {@code dangling} filter. Returns empty if it is unset, or both true and false. */
   private static Optional<Boolean> dangling(List<String> asked) {
     Set<Boolean> wanted = new HashSet<>();
     for (String value : asked) {
@@ -91,12 +91,12 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
                             || label.getValue().equals(labels.get(label.getKey()))));
   }
 
-  /** Whether a filter selects by a field in which a swarm network and its local instance differ. */
+  /** Returns whether the client filters by driver, ID or scope. */
   boolean usesSwarmFields() {
     return SWARM_FIELDS.stream().anyMatch(filters::has);
   }
 
-  /** The filters that the engine can apply to the local instances of swarm networks. */
+  /** Returns the filters other than driver, ID and scope. */
   QueryFilters withoutSwarmFields() {
     QueryFilters rest = filters;
     for (String name : SWARM_FIELDS) {
@@ -105,10 +105,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     return rest;
   }
 
-  /**
-   * Applies the ID, driver and scope filters to a local instance that has the swarm's ID and
-   * driver.
-   */
+  /** Applies only the driver, ID and scope filters. */
   boolean matchesSwarmFields(JsonNode network) {
     return any("id", network.path("Id").asText()::startsWith)
         && any("driver", network.path("Driver").asText()::equals)

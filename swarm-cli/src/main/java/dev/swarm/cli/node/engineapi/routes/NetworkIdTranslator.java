@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Translates network ids between the engine and clients. The engine gives its local instance of a
- * swarm network an id of its own; clients must see only the swarm's id.
+ * Translates network IDs between the container engine and clients. The engine has its own ID for
+ * each swarm network, but clients must see only the swarm's ID.
  */
 final class NetworkIdTranslator {
   static final NetworkIdTranslator NONE = new NetworkIdTranslator(List.of());
@@ -29,7 +29,7 @@ final class NetworkIdTranslator {
     return swarmIds.isEmpty();
   }
 
-  /** Rewrites an inspected or listed container in place. */
+  /** Replaces the engine's network IDs in a container's JSON with swarm IDs. */
   void translate(JsonNode container) {
     for (JsonNode endpoint : container.at("/NetworkSettings/Networks")) {
       if (endpoint instanceof ObjectNode object) {

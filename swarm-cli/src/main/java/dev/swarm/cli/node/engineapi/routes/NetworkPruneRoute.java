@@ -66,8 +66,8 @@ final class NetworkPruneRoute {
   }
 
   /**
-   * Returns the engine's prune path. It excludes the local instances of swarm networks, which are
-   * removed with their last container.
+   * Returns the URL of the engine's prune request. It spares swarm networks, which the engine drops
+   * with their last container.
    */
   private static String target(ApiExchange apiExchange, QueryFilters filters) {
     List<String> excluded = new ArrayList<>(filters.get("label!"));

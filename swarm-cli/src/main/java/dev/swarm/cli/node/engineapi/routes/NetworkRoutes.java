@@ -86,10 +86,7 @@ final class NetworkRoutes {
     apiExchange.reply(200, out);
   }
 
-  /**
-   * Lists the local instances of swarm networks, filtered by swarm ID and driver instead of the
-   * engine's.
-   */
+  /** Lists the engine networks that implement swarm networks and match {@code filter}. */
   private List<JsonNode> swarmInstances(ApiExchange apiExchange, NetworkFilter filter) {
     String path = apiExchange.request().getHttpURI().getPath();
     return engine
@@ -194,7 +191,7 @@ final class NetworkRoutes {
     return network.getSpec().getAnnotations().getName().equals(name);
   }
 
-  /** Finds a swarm network by a unique ID prefix. Engine IDs, unlike swarm IDs, are hexadecimal. */
+  /** Finds a swarm network by ID prefix; empty unless exactly one matches. */
   private static Optional<Network> byPrefix(List<Network> all, String prefix) {
     List<Network> found =
         all.stream().filter(network -> network.getId().startsWith(prefix)).toList();
@@ -236,8 +233,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * Creates a local network. For a global-scope plugin, the engine reports that it is not a swarm
-   * manager; that misleading error is replaced.
+   * Creates a local network. Rewords the engine's misleading "not a swarm manager" error for
+   * global-scope drivers.
    */
   private void createLocal(ApiExchange apiExchange, String driver) throws IOException {
     if (engine.isEmpty()
@@ -259,10 +256,7 @@ final class NetworkRoutes {
     }
   }
 
-  /**
-   * Rejects a name that a swarm network uses or, for a new swarm network, that a local network
-   * uses.
-   */
+  /** Rejects the name of an existing swarm network and, if {@code ours}, of a local network. */
   private void requireUnused(String name, boolean ours) throws ApiRejection {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
       return;

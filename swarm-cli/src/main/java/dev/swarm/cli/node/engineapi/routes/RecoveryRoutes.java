@@ -27,7 +27,7 @@ import java.io.OutputStream;
 final class RecoveryRoutes {
   private static final String KEY = "Swarm-Backup-Key";
 
-  /** Far larger than any running manager's state. */
+  /** The size limit of an uploaded backup. */
   private static final long BACKUP_BYTES_MAX = 4L << 30;
 
   private final LocalMembership node;

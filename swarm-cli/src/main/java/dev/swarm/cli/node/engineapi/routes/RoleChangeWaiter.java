@@ -29,10 +29,9 @@ final class RoleChangeWaiter {
   }
 
   /**
-   * Waits until the node has the role. Returns early if the node is not ready, is removed, gets
-   * another desired role, or is this node and was demoted.
+   * Waits until the node has the role. Returns early if the node is not ready, is removed or gets
+   * another desired role, or if the local node stops being a manager during a demotion.
    *
-   * @param before the node before the update
    * @throws ApiRejection on timeout; the role change continues in the background
    */
   void await(Node before, NodeRole wished) {

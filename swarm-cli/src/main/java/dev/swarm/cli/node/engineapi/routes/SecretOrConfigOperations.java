@@ -30,7 +30,6 @@ interface SecretOrConfigOperations<T extends Message, S extends Message> {
 
   String id(T object);
 
-  /** Returns the new object's id. */
   String create(S spec);
 
   void update(String id, Version version, S spec);

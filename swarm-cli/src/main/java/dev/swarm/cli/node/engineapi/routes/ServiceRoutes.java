@@ -180,8 +180,7 @@ final class ServiceRoutes {
   }
 
   /**
-   * Lists the nodes, or none if the leader fails: the change is committed, so the request must
-   * succeed.
+   * Lists the nodes, or none on error, so that an already committed service change does not fail.
    */
   private List<Node> nodes() {
     try {

@@ -48,7 +48,7 @@ final class SwarmClient {
   }
 
   /**
-   * @throws ApiRejection 503 if this node cannot ask for the swarm's state
+   * @throws ApiRejection 503 if this node is not an available manager
    */
   ControlBlockingStub control() {
     node.requireManager();

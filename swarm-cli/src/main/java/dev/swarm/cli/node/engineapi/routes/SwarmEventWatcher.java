@@ -26,9 +26,7 @@ import org.slf4j.LoggerFactory;
  * leader change are lost, and a {@code resume} event marks the gap.
  */
 public final class SwarmEventWatcher {
-  /**
-   * The size of each buffer. Task events have their own, so that they cannot evict other events.
-   */
+  /** The capacity of each of the two history buffers: one for task events, one for the rest. */
   public static final int HISTORY_SIZE = 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(SwarmEventWatcher.class);
@@ -171,10 +169,9 @@ public final class SwarmEventWatcher {
   }
 
   /**
-   * Subscribes to all events after those returned. The subscriber is called serially and must be
-   * fast.
+   * Subscribes to new events. The subscriber is called serially and must be fast.
    *
-   * @return the buffered events, oldest first
+   * @return the buffered past events, oldest first
    */
   synchronized List<SwarmEvent> subscribe(Consumer<SwarmEvent> follower) {
     subscribers.add(follower);

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Connects the routes to a {@link SwarmNode}, and converts its exceptions to HTTP errors. */
+/**
+ * Implements the Engine API's local node operations with a {@link SwarmNode}, and converts its
+ * exceptions to HTTP errors.
+ */
 public final class SwarmNodeAdapter implements LocalMembership {
   private final SwarmNode node;
 
@@ -24,7 +27,6 @@ public final class SwarmNodeAdapter implements LocalMembership {
     this.node = node;
   }
 
-  /** A channel to the leader's services. */
   public Channel leader() {
     return call(node::channel);
   }

@@ -84,10 +84,7 @@ final class SystemRoutes {
     return state + (status.manager() ? "/manager" : "/worker");
   }
 
-  /**
-   * Returns the engine's version with Swarm added as a component, or only Swarm's without an
-   * engine.
-   */
+  /** Serves the engine's {@code /version} response, if any, with Swarm added as a component. */
   void version(ApiExchange apiExchange) throws IOException {
     ServerIdentity advertised = advertisedApiVersions.advertised();
     ObjectNode out =
