@@ -142,7 +142,7 @@ class DaemonFlagsTest {
 
   /** A minority of the peers could initialize a second swarm. */
   @Test
-  void bootstrapWithMinorityOrShortSecretIsRejected() throws Exception {
+  void bootstrapExpectBelowMajorityOrShortSecretIsRejected() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "too short");
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
     String lines =

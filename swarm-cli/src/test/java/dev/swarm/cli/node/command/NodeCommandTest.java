@@ -70,7 +70,7 @@ class NodeCommandTest {
   }
 
   @Test
-  void clientFlagListsMatchTheDaemonDashboardAndDemoCommands() {
+  void serverCommandFlagsMatchTheClientsCopyOfThem() {
     assertEquals(flags(DaemonCommand.spec(Map.of())), known("daemon"));
     assertEquals(flags(new DashboardCommand()), known("dashboard"));
     assertEquals(flags(new DemoCommand()), known("demo"));

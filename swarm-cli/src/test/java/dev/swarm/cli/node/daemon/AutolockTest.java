@@ -98,7 +98,7 @@ class AutolockTest {
   }
 
   @Test
-  void restartDirectlyAfterInitComesUpLocked() throws Exception {
+  void managerRestartedRightAfterAutolockInitIsLocked() throws Exception {
     TestNode first = lockedManager();
     String key = first.node().unlockKey();
     assertEncrypted(first, key);
@@ -216,7 +216,7 @@ class AutolockTest {
   }
 
   @Test
-  void renewalEncryptsTheKeyOfAManagerThatMissedTheLockChange() throws Exception {
+  void certificateRenewalWithAutolockOnEncryptsAPlaintextKey() throws Exception {
     TestNode node = nodes.initialized("first");
     node.close();
     NodeIdentity identity = directory(node).identity().load().orElseThrow();

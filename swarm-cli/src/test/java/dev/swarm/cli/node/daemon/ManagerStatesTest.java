@@ -81,7 +81,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void managerServesReadsRotationsAndForcedLeave() throws Exception {
+  void managerAcceptsReadsTokenRotationAndForcedLeave() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode testNode = nodes.initialized("manager");
       try (NodeApiFixture node = new NodeApiFixture(testNode)) {

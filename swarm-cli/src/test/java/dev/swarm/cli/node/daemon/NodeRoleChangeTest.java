@@ -54,7 +54,7 @@ class NodeRoleChangeTest {
   }
 
   @Test
-  void restartedManagerServesRequestsOnceControlIsAvailable() throws Exception {
+  void restartedManagerListsNodesOnceItReportsControlAvailable() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode first = nodes.initialized("first");
       TestNode second = nodes.joined("second", first, NodeRole.MANAGER);

@@ -122,7 +122,7 @@ class ApiFuzzProperties {
   }
 
   @Property(tries = 400)
-  void fuzzedBodyIsAcceptedOrRejectedWithACause(@ForAll long seed) throws IOException {
+  void fuzzedBodyIsAcceptedOrGetsAnExplanatoryError(@ForAll long seed) throws IOException {
     FuzzedBody body = FuzzedBody.draw(new Random(seed));
     RawHttpClient.Reply reply =
         CLIENT.send(

@@ -37,7 +37,7 @@ class DockerEngine29CompatibilityTest {
   }
 
   @Test
-  void advertisesAndAcceptsTheEnginesVersion() throws IOException {
+  void daemonAdvertisesAndAcceptsTheEnginesNewestApiVersion() throws IOException {
     assertEquals("1.56", apiServerFixture.client.get("/_ping").headers().get("api-version"));
     assertEquals(
         "1.56", apiServerFixture.client.get("/version").json().path("ApiVersion").textValue());

@@ -512,7 +512,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void nodeUpdateKeepsMembership() throws IOException {
+  void nodeUpdatePreservesTheAcceptedMembershipField() throws IOException {
     Node.Builder worker = Node.newBuilder().setId("w1");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
     leader.nodes.put("w1", worker.build());

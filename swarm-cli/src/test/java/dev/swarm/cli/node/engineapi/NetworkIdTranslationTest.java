@@ -65,14 +65,14 @@ final class NetworkIdTranslationTest {
   }
 
   @Test
-  void inspectedContainerHasTheSwarmId() throws IOException {
+  void containerInspectShowsTheSwarmNetworkId() throws IOException {
     RawHttpClient.Reply reply = apiServerFixture.client.get("/v1.41/containers/c/json?size=1");
     assertEquals(CONTAINER.replace("e1", SWARM_ID), reply.text().strip());
     assertTrue(lastRequest().startsWith("GET /v1.41/containers/c/json?size=1 "), lastRequest());
   }
 
   @Test
-  void listedContainerHasTheIdOfTheNetworkList() throws IOException {
+  void containerListAndNetworkListShowTheSameNetworkId() throws IOException {
     JsonNode networks = apiServerFixture.client.get("/v1.41/networks?filters=").json();
     JsonNode containers = apiServerFixture.client.get("/v1.41/containers/json?all=1").json();
     assertEquals(

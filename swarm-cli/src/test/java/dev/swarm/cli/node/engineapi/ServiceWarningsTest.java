@@ -52,7 +52,7 @@ class ServiceWarningsTest {
   }
 
   @Test
-  void createAndUpdateWarnAboutAnUnpinnedVolume() throws IOException {
+  void serviceWithVolumeButNoNodeConstraintGetsAWarning() throws IOException {
     JsonNode created = client.post("/services/create", database("")).json();
     assertTrue(created.at("/Warnings/0").asText().contains("volume pgdata"), created::toString);
     long version = client.get("/services/db").json().at("/Version/Index").asLong();
@@ -61,7 +61,7 @@ class ServiceWarningsTest {
   }
 
   @Test
-  void pinnedServiceGetsNoWarning() throws IOException {
+  void serviceWithVolumeAndNodeConstraintGetsNoWarning() throws IOException {
     String pinned = database("\"node.id==" + leader.nodeId() + "\"");
     JsonNode created = client.post("/services/create", pinned).json();
     assertTrue(created.path("Warnings").isNull(), created::toString);

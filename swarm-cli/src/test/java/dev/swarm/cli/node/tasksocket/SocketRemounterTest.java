@@ -155,7 +155,7 @@ final class SocketRemounterTest {
   }
 
   @Test
-  void optOutGivesRunningContainersTheEngineSocket() throws Exception {
+  void disablingTheTaskSocketRemountsTheEngineSocket() throws Exception {
     FakeEngine engine = opened(new FakeEngine(socket.engine()));
     listen(socket.path());
     Process container = container(socket.path());
