@@ -308,8 +308,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Returns the slot's newest task that failed in the ongoing update, which is kept for counting
-   * failures.
+   * During an update, returns the slot's newest task that {@link RollingUpdater#failed} counts as a
+   * failure. The update needs that task to count failures.
    */
   private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();

@@ -32,7 +32,7 @@ final class HeartbeatTimeouts {
    * @param extension the time added to a node's timeout
    * @param hears whether this manager is connected to the given manager
    * @param suspect called for a Docker Engine node that has become unresponsive and may be probed
-   * @return the nodes to mark Down
+   * @return the nodes whose heartbeats have timed out, which the caller must still confirm
    */
   static List<NodeId> findTimedOut(
       Collection<AgentSession> sessions,

@@ -89,8 +89,9 @@ public final class RoleKeeper implements CommitListener {
   /**
    * Queues a request to make {@code peer} a voter. Thread-safe.
    *
-   * @return fails with a {@link Rejection.RejectedException} if the node's desired role is not
-   *     manager or this manager is not the leader; otherwise like {@link ReplicatedLog#addPeer}
+   * @return fails with a {@link Rejection.RejectedException} if the node is unknown, its current or
+   *     desired role is not manager, or this manager is not the leader; otherwise like {@link
+   *     ReplicatedLog#addPeer}
    */
   public CompletionStage<Void> enter(Peer peer) {
     CompletableFuture<Void> done = new CompletableFuture<>();
