@@ -149,7 +149,7 @@ public final class Manager implements AutoCloseable {
   private final ThreadEventLoop logEvents = eventLoop("swarm-logs");
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final ExecutorService portCalls = portCallPool();
-  private final ManagerLog log;
+  private final ManagerRaftLog log;
   private final LogVoters voters;
   private final ControlLoop control;
   private final Dispatcher dispatcher;
@@ -176,7 +176,8 @@ public final class Manager implements AutoCloseable {
   private final ManagedChannel localChannel;
   private volatile boolean closed;
 
-  private Manager(ManagerOptions options, ManagerLog log, Measures measures) throws IOException {
+  private Manager(ManagerOptions options, ManagerRaftLog log, Measures measures)
+      throws IOException {
     this.options = options;
     this.log = log;
     measured = new Measured(measures, clock);
@@ -289,7 +290,7 @@ public final class Manager implements AutoCloseable {
   public static Manager start(ManagerOptions options, Measures measures) throws IOException {
     return new Manager(
         options,
-        ManagerLog.open(options, new SecureRandom(), Thread::startVirtualThread),
+        ManagerRaftLog.open(options, new SecureRandom(), Thread::startVirtualThread),
         measures);
   }
 
@@ -300,7 +301,7 @@ public final class Manager implements AutoCloseable {
    * @param directory see {@link ManagerOptions#directory}
    */
   public static Optional<String> dropped(Path directory) throws IOException {
-    return RatisLog.dropped(ManagerLog.entries(directory));
+    return RatisLog.dropped(ManagerRaftLog.entries(directory));
   }
 
   /**

@@ -129,7 +129,7 @@ final class ClusterInitializer {
         lifecycle.forceNewCluster(addresses, managers.factory(ManagerOptions::withForceNewCluster));
     LocalManager.of(alone)
         .running()
-        .ifPresent(manager -> ForcedClusterUpdate.apply(manager, settings, alone.nodeId()));
+        .ifPresent(manager -> ForceNewClusterConfigurer.apply(manager, settings, alone.nodeId()));
     alone.awaitRegistered();
     return alone.nodeId();
   }

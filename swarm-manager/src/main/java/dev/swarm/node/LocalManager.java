@@ -223,7 +223,7 @@ final class LocalManager implements ManagerRole {
 
   @Override
   public String leaveWarning() {
-    return LeaveWarning.of(channel().flatMap(ManagerCount::ask));
+    return ManagerLeaveWarning.of(channel().flatMap(ManagerCount::ask));
   }
 
   @Override

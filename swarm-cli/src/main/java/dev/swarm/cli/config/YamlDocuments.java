@@ -76,7 +76,7 @@ public final class YamlDocuments {
         if (text.indexOf('\t') < 0) {
           throw e;
         }
-        return compose(settings, YamlTabs.separatorsToSpaces(settings, text));
+        return compose(settings, YamlTabNormalizer.separatorsToSpaces(settings, text));
       }
     } catch (NestingTooDeepException e) {
       throw InvalidYaml.at(

@@ -152,7 +152,7 @@ public final class HostDoctor {
    * May block for minutes while it waits for the container engine to start.
    */
   public static void atStartUp(Path engine, Consumer<String> failures, Consumer<String> warnings) {
-    Host host = new SystemHost();
+    Host host = new LocalHostAccess();
     Consumer<Finding> log =
         finding -> {
           if (finding.status() == Finding.Status.FAILED) {

@@ -41,7 +41,7 @@ final class TaskCodec {
             .setRestart(attempt.restart())
             .setFailures(attempt.failures())
             .setLate(create.late());
-    CauseCodec.encode(attempt.cause()).ifPresent(wire::setCause);
+    TaskCauseCodec.encode(attempt.cause()).ifPresent(wire::setCause);
     return wire.build();
   }
 
@@ -52,7 +52,8 @@ final class TaskCodec {
         slot(wire.getReplica(), wire.getNodeId()),
         new NodeId(wire.getNodeId()),
         TaskState.ofNumber(wire.getDesiredValue()),
-        Attempt.after(wire.getRestart(), wire.getFailures(), CauseCodec.decode(wire.getCause())),
+        Attempt.after(
+            wire.getRestart(), wire.getFailures(), TaskCauseCodec.decode(wire.getCause())),
         wire.getLate());
   }
 
@@ -70,14 +71,14 @@ final class TaskCodec {
             .setNodeId(task.node().value())
             .setDesired(ToWire.state(task.desired()))
             .setStatus(ToWire.status(task.status()))
-            .addAllNetworks(AttachmentCodec.encode(task.networks()))
-            .addAllClaims(ClaimCodec.encode(task.claims()))
+            .addAllNetworks(NetworkAttachmentCodec.encode(task.networks()))
+            .addAllClaims(ResourceClaimCodec.encode(task.claims()))
             .setRestart(attempt.restart())
             .setFailures(attempt.failures())
             .setRunningEpochMillis(attempt.runningAtMillis())
             .setEndedEpochMillis(attempt.endedAtMillis())
             .setVolumeLeftOn(attempt.volumeLeftOn().value());
-    CauseCodec.encode(attempt.cause()).ifPresent(wire::setCause);
+    TaskCauseCodec.encode(attempt.cause()).ifPresent(wire::setCause);
     return wire.build();
   }
 
@@ -96,8 +97,8 @@ final class TaskCodec {
           new NodeId(wire.getNodeId()),
           TaskState.ofNumber(wire.getDesiredValue()),
           FromWire.status(wire.getStatus()),
-          AttachmentCodec.decode(wire.getNetworksList()),
-          ClaimCodec.decode(wire.getClaimsList()),
+          NetworkAttachmentCodec.decode(wire.getNetworksList()),
+          ResourceClaimCodec.decode(wire.getClaimsList()),
           attempts.computeIfAbsent(attempt(wire), same -> same));
     }
 
@@ -107,7 +108,7 @@ final class TaskCodec {
           wire.getFailures(),
           wire.getRunningEpochMillis(),
           wire.getEndedEpochMillis(),
-          CauseCodec.decode(wire.getCause()),
+          TaskCauseCodec.decode(wire.getCause()),
           new NodeId(wire.getVolumeLeftOn()));
     }
   }
@@ -119,7 +120,7 @@ final class TaskCodec {
             .setDesired(ToWire.state(advance.desired()))
             .setNodeId(advance.node().value());
     advance.status().ifPresent(status -> wire.setStatus(ToWire.status(status)));
-    CauseCodec.encode(advance.cause()).ifPresent(wire::setCause);
+    TaskCauseCodec.encode(advance.cause()).ifPresent(wire::setCause);
     return wire.build();
   }
 
@@ -129,7 +130,7 @@ final class TaskCodec {
         TaskState.ofNumber(wire.getDesiredValue()),
         new NodeId(wire.getNodeId()),
         wire.hasStatus() ? Optional.of(FromWire.status(wire.getStatus())) : Optional.empty(),
-        CauseCodec.decode(wire.getCause()));
+        TaskCauseCodec.decode(wire.getCause()));
   }
 
   /** Encodes a task assignment, skipping empty lists for speed. */
@@ -140,10 +141,10 @@ final class TaskCodec {
             .setNodeId(assign.node().value())
             .setVolumeLeftOn(assign.volumeLeftOn().value());
     if (!assign.networks().isEmpty()) {
-      wire.addAllNetworks(AttachmentCodec.encode(assign.networks()));
+      wire.addAllNetworks(NetworkAttachmentCodec.encode(assign.networks()));
     }
     if (!assign.claims().isEmpty()) {
-      wire.addAllClaims(ClaimCodec.encode(assign.claims()));
+      wire.addAllClaims(ResourceClaimCodec.encode(assign.claims()));
     }
     return wire.build();
   }
@@ -152,8 +153,8 @@ final class TaskCodec {
     return new Change.AssignTask(
         new TaskId(wire.getId()),
         new NodeId(wire.getNodeId()),
-        AttachmentCodec.decode(wire.getNetworksList()),
-        ClaimCodec.decode(wire.getClaimsList()),
+        NetworkAttachmentCodec.decode(wire.getNetworksList()),
+        ResourceClaimCodec.decode(wire.getClaimsList()),
         new NodeId(wire.getVolumeLeftOn()));
   }
 
@@ -162,7 +163,7 @@ final class TaskCodec {
         .setId(attach.id().value())
         .setNodeId(attach.node().value())
         .setSpec(attach.spec())
-        .addAllNetworks(AttachmentCodec.encode(attach.networks()))
+        .addAllNetworks(NetworkAttachmentCodec.encode(attach.networks()))
         .build();
   }
 
@@ -171,7 +172,7 @@ final class TaskCodec {
         new TaskId(wire.getId()),
         new NodeId(wire.getNodeId()),
         wire.getSpec(),
-        AttachmentCodec.decode(wire.getNetworksList()));
+        NetworkAttachmentCodec.decode(wire.getNetworksList()));
   }
 
   static int replica(Slot slot) {

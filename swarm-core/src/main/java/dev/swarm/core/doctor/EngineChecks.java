@@ -10,9 +10,9 @@ import java.util.Optional;
  */
 public final class EngineChecks {
   public static final String CHECK = "engine";
-  private static final Version OLDEST = new Version(20, 10, 0);
-  private static final Version FIRST_CRASHING = new Version(29, 0, 0);
-  private static final Version FIXED = new Version(29, 0, 3);
+  private static final SoftwareVersion OLDEST = new SoftwareVersion(20, 10, 0);
+  private static final SoftwareVersion FIRST_CRASHING = new SoftwareVersion(29, 0, 0);
+  private static final SoftwareVersion FIXED = new SoftwareVersion(29, 0, 3);
 
   private EngineChecks() {}
 
@@ -34,7 +34,8 @@ public final class EngineChecks {
 
   public static List<Finding> of(Engine engine) {
     String name = (engine.docker() ? "Docker Engine " : "container engine ") + engine.version();
-    Optional<Version> version = engine.docker() ? Version.in(engine.version()) : Optional.empty();
+    Optional<SoftwareVersion> version =
+        engine.docker() ? SoftwareVersion.in(engine.version()) : Optional.empty();
     List<Finding> problems = new ArrayList<>();
     if (version
         .filter(known -> !known.isBefore(FIRST_CRASHING) && known.isBefore(FIXED))

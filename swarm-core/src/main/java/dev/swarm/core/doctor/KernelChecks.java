@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class KernelChecks {
   private static final String CHECK = "kernel";
   private static final String ENCRYPTION = "encryption";
-  private static final Version OLDEST = new Version(5, 4, 0);
+  private static final SoftwareVersion OLDEST = new SoftwareVersion(5, 4, 0);
   private static final String BRIDGE_NETFILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
   /** Uses each kind of expression that load balancing needs. */
@@ -52,7 +52,9 @@ public final class KernelChecks {
 
   public static List<Finding> of(Host host) {
     String release = host.read("/proc/sys/kernel/osrelease").orElse("").strip();
-    if (Version.in(release).filter(version -> !version.isBefore(OLDEST)).isEmpty()) {
+    if (SoftwareVersion.in(release)
+        .filter(softwareVersion -> !softwareVersion.isBefore(OLDEST))
+        .isEmpty()) {
       return List.of(
           Finding.failed(
               CHECK,

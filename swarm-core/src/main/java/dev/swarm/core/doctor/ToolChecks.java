@@ -10,15 +10,16 @@ import java.util.Optional;
  */
 public final class ToolChecks {
   private static final String CHECK = "tools";
-  private static final Version ANY = new Version(0, 0, 0);
+  private static final SoftwareVersion ANY = new SoftwareVersion(0, 0, 0);
 
-  private record Tool(String command, String versionFlag, String debianPackage, Version oldest) {}
+  private record Tool(
+      String command, String versionFlag, String debianPackage, SoftwareVersion oldest) {}
 
   private static final List<Tool> TOOLS =
       List.of(
-          new Tool("ip", "-V", "iproute2", new Version(5, 15, 0)),
-          new Tool("nft", "--version", "nftables", new Version(1, 0, 2)),
-          new Tool("conntrack", "--version", "conntrack", new Version(1, 4, 6)),
+          new Tool("ip", "-V", "iproute2", new SoftwareVersion(5, 15, 0)),
+          new Tool("nft", "--version", "nftables", new SoftwareVersion(1, 0, 2)),
+          new Tool("conntrack", "--version", "conntrack", new SoftwareVersion(1, 4, 6)),
           new Tool("sysctl", "--version", "procps", ANY),
           new Tool("nsenter", "--version", "util-linux", ANY));
 
@@ -29,8 +30,8 @@ public final class ToolChecks {
     List<String> found = new ArrayList<>();
     for (Tool tool : TOOLS) {
       Optional<Host.Output> output = host.run(List.of(tool.command(), tool.versionFlag()), "");
-      Optional<Version> version =
-          output.flatMap(said -> Version.in(said.text().split(", libbpf", 2)[0]));
+      Optional<SoftwareVersion> version =
+          output.flatMap(said -> SoftwareVersion.in(said.text().split(", libbpf", 2)[0]));
       found.add(tool.command() + version.map(known -> " " + known).orElse(""));
       problem(tool, output, version).ifPresent(problems::add);
     }
@@ -38,7 +39,7 @@ public final class ToolChecks {
   }
 
   private static Optional<Finding> problem(
-      Tool tool, Optional<Host.Output> output, Optional<Version> version) {
+      Tool tool, Optional<Host.Output> output, Optional<SoftwareVersion> version) {
     if (output.isEmpty()) {
       return Optional.of(
           Finding.failed(

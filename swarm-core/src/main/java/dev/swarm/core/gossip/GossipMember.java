@@ -36,7 +36,7 @@ public final class GossipMember {
   private final String name;
   private final Outbox out = new Outbox();
   private final SwimMembership swimMembership;
-  private final NetworkTables tables;
+  private final NetworkDbTables tables;
   private final Map<MemberAddress, JoinRetry> sought = new TreeMap<>();
   private long nextExchange;
   private long now;
@@ -62,7 +62,7 @@ public final class GossipMember {
     this.name = name;
     this.now = now;
     swimMembership = new SwimMembership(name, address, random, out, this::went);
-    tables = new NetworkTables(name, swimMembership, random, out);
+    tables = new NetworkDbTables(name, swimMembership, random, out);
     nextExchange = now + random.nextInt(EXCHANGE_EVERY);
   }
 

@@ -36,7 +36,9 @@ public final class HealthRules {
               + HumanUnits.time(Duration.between(facts.at(), facts.tasksStayUntil()))
               + " unless the nodes return");
     }
-    facts.managers().forEach(manager -> ManagerRules.judge(manager, facts, changes, problems));
+    facts
+        .managers()
+        .forEach(manager -> ManagerHealthRules.judge(manager, facts, changes, problems));
     if (changes && quorum.managers() == 2) {
       problems.add(
           "the swarm has two managers and loses its quorum if either fails, so it is no safer than"
@@ -45,8 +47,8 @@ public final class HealthRules {
     judgeNodes(facts, problems);
     facts.setAside().forEach(what -> problems.add(setAside(what)));
     judgeServices(facts, problems);
-    facts.pending().forEach(tasks -> PendingTaskRules.judge(tasks, facts.at(), problems));
-    facts.networks().forEach(network -> NetworkRules.judge(network, problems));
+    facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
+    facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
     Status status =
         changes ? problems.isEmpty() ? Status.HEALTHY : Status.DEGRADED : Status.NO_QUORUM;
     return new HealthReport(status, quorum, problems, facts);
@@ -59,11 +61,11 @@ public final class HealthRules {
     BiFunction<String, NodeId, String> uniqueName =
         (name, id) -> nodesByName.getOrDefault(name, 0L) > 1 ? id.value() : name;
     for (NodeHealth node : facts.nodes()) {
-      NodeRules.judge(node, uniqueName.apply(node.name(), node.id()), facts.at(), problems);
+      NodeHealthRules.judge(node, uniqueName.apply(node.name(), node.id()), facts.at(), problems);
     }
     for (NodeWaits.Wait wait : facts.waits()) {
       problems.add(
-          DownNodeWaitRules.describe(
+          DownNodeWaitMessage.describe(
               wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
     }
   }

@@ -60,7 +60,7 @@ final class OverlayNamespace {
     if (portMtu(shape) > mtu(shape) && members.own().isPresent()) {
       into.tables.put(
           KernelNames.BRIDGE_TABLE,
-          OversizedPackets.table(mtu(shape), portMtu(shape), MacAddress.of(members.own().get())));
+          FragmentationRules.table(mtu(shape), portMtu(shape), MacAddress.of(members.own().get())));
     }
   }
 

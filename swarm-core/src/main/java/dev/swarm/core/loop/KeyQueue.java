@@ -17,7 +17,7 @@ public final class KeyQueue {
   private final Rules rules;
   private final KeyEvents events;
   private final PendingKeys pending = new PendingKeys();
-  private final Timers timers = new Timers();
+  private final ReconcileTimers reconcileTimers = new ReconcileTimers();
   private final QuarantinedKeys quarantined = new QuarantinedKeys();
 
   public KeyQueue(Rules rules, KeyEvents events) {
@@ -28,7 +28,7 @@ public final class KeyQueue {
   /** Drops all keys and timers, for when this manager loses leadership. */
   public void clear() {
     pending.clear();
-    timers.clear();
+    reconcileTimers.clear();
     quarantined.clear();
   }
 
@@ -49,7 +49,7 @@ public final class KeyQueue {
 
   /** Returns the time of the next timer, or {@link Instant#MAX}. */
   public Instant next() {
-    return timers.next();
+    return reconcileTimers.next();
   }
 
   /** Returns the keys that are quarantined because their controller throws. */
@@ -59,7 +59,7 @@ public final class KeyQueue {
 
   /** Reconciles at least one queued key, and more until the Raft entry reaches {@code bytesMax}. */
   public void reconcile(Draft draft, int bytesMax) {
-    timers.due(draft.now()).forEach(pending::add);
+    reconcileTimers.due(draft.now()).forEach(pending::add);
     for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {
       if (looked > 0 && draft.bytes() >= bytesMax) {
         return;
@@ -71,7 +71,7 @@ public final class KeyQueue {
         }
       } catch (RuntimeException | Error fault) {
         events.failed(key, fault);
-        timers.set(key, quarantined.retryAt(key, draft.now()));
+        reconcileTimers.set(key, quarantined.retryAt(key, draft.now()));
       }
     }
   }
@@ -85,7 +85,7 @@ public final class KeyQueue {
     if (plan.more() || !whole) {
       pending.add(key);
     }
-    timers.set(key, plan.wakeAt());
+    reconcileTimers.set(key, plan.wakeAt());
     if (quarantined.succeeded(key)) {
       events.recovered(key);
     }

@@ -201,7 +201,8 @@ final class RollingUpdater {
             VirtualIps.assign(
                 snapshot,
                 service.previous().orElseThrow(),
-                RollbackPorts.forSpec(service.endpoint(), service.previous().orElseThrow())),
+                RollbackEndpointBuilder.forSpec(
+                    service.endpoint(), service.previous().orElseThrow())),
             snapshot.index() + 1,
             Optional.empty());
     UpdateStatus status =

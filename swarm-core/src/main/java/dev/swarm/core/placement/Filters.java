@@ -20,7 +20,7 @@ public final class Filters {
   private static final List<Filter.OfNode> OF_NODE =
       List.of(
           new ReadyFilter(),
-          new EngineFilter(),
+          new ResponsiveEngineFilter(),
           new RuntimeFilter(),
           new PluginFilter(),
           new ConstraintFilter(),

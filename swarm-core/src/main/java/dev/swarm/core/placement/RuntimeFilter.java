@@ -16,7 +16,8 @@ final class RuntimeFilter implements Filter.Selecting {
   }
 
   /**
-   * Ignores engine outages, so that the node keeps its tasks; {@link EngineFilter} blocks new ones.
+   * Ignores engine outages, so that the node keeps its tasks; {@link ResponsiveEngineFilter} blocks
+   * new ones.
    */
   @Override
   public boolean selects(Node node, TaskPolicy policy) {

@@ -92,7 +92,7 @@ public final class Scheduler {
    */
   public static Plan dryRun(Snapshot snapshot, Service service, List<Task> proposed, Instant now) {
     Plan.Builder plan = Plan.builder();
-    BatchPlacement.place(snapshot, service, proposed, now, plan);
+    BatchScheduler.place(snapshot, service, proposed, now, plan);
     return plan.build();
   }
 
@@ -236,7 +236,7 @@ public final class Scheduler {
         plan.more();
         return;
       }
-      placed = BatchPlacement.place(snapshot, service, alike, now, plan);
+      placed = BatchScheduler.place(snapshot, service, alike, now, plan);
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.swarm.core.template;
 
-import dev.swarm.core.template.Expression.Part;
+import dev.swarm.core.template.GoTemplateExpression.Part;
 import java.util.List;
 import java.util.Map;
 
@@ -50,7 +50,8 @@ public final class Template {
    */
   public static Template parse(String source, Map<String, Function> more) {
     TemplateFunctions templateFunctions = new TemplateFunctions(more);
-    return new Template(source, Parser.parse(source, templateFunctions), templateFunctions);
+    return new Template(
+        source, GoTemplateParser.parse(source, templateFunctions), templateFunctions);
   }
 
   /**

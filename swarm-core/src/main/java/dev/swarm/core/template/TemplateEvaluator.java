@@ -1,6 +1,6 @@
 package dev.swarm.core.template;
 
-import dev.swarm.core.template.Expression.Part;
+import dev.swarm.core.template.GoTemplateExpression.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -69,14 +69,14 @@ final class TemplateEvaluator {
     }
   }
 
-  void with(Expression.With with, Object dot) {
+  void with(GoTemplateExpression.With with, Object dot) {
     Object value = with.value().value(this, dot);
     boolean taken = TemplateFunctions.truth(value);
     List<Part> block = taken ? with.then() : with.otherwise();
     scoped(with.variable(), value, () -> write(block, taken ? value : dot));
   }
 
-  void range(Expression.Range range, Object dot) {
+  void range(GoTemplateExpression.Range range, Object dot) {
     Object values = range.values().value(this, dot);
     if (!(values instanceof Map || values instanceof List || values instanceof Nothing)) {
       throw error(range.values(), "range can't iterate over " + TemplateFunctions.show(values));
@@ -94,7 +94,7 @@ final class TemplateEvaluator {
     }
   }
 
-  private void item(Expression.Range range, Object key, Object item) {
+  private void item(GoTemplateExpression.Range range, Object key, Object item) {
     scoped(range.key(), key, () -> scoped(range.item(), item, () -> write(range.body(), item)));
   }
 
@@ -104,7 +104,7 @@ final class TemplateEvaluator {
     variable.ifPresent(name -> bindings.pop());
   }
 
-  void assign(Expression.Assign assign, Object dot) {
+  void assign(GoTemplateExpression.Assign assign, Object dot) {
     Object value = assign.value().value(this, dot);
     if (assign.declares()) {
       bindings.push(new Binding(assign.variable(), value));
@@ -113,11 +113,11 @@ final class TemplateEvaluator {
     }
   }
 
-  Object variable(Expression.Variable variable) {
+  Object variable(GoTemplateExpression.Variable variable) {
     return variable.name().isEmpty() ? root : bound(variable.name(), variable).value;
   }
 
-  private Binding bound(String name, Expression at) {
+  private Binding bound(String name, GoTemplateExpression at) {
     for (Binding binding : bindings) {
       if (binding.name.equals(name)) {
         return binding;
@@ -126,9 +126,9 @@ final class TemplateEvaluator {
     throw error(at, "undefined variable \"$" + name + "\"");
   }
 
-  Object call(Expression.Call call, Object dot) {
+  Object call(GoTemplateExpression.Call call, Object dot) {
     List<Object> arguments = new ArrayList<>();
-    for (Expression argument : call.arguments()) {
+    for (GoTemplateExpression argument : call.arguments()) {
       arguments.add(argument.value(this, dot));
     }
     try {
@@ -140,7 +140,7 @@ final class TemplateEvaluator {
     }
   }
 
-  Object field(Expression.Field field, Object of) {
+  Object field(GoTemplateExpression.Field field, Object of) {
     Object value = of instanceof Map<?, ?> map ? map.get(field.name()) : null;
     if (value == null) {
       value = absent.value(field.name(), of instanceof Map);
@@ -163,7 +163,7 @@ final class TemplateEvaluator {
     return String.join(", ", of.keySet().stream().map(String::valueOf).toList());
   }
 
-  private TemplateError error(Expression at, String why) {
+  private TemplateError error(GoTemplateExpression at, String why) {
     return TemplateError.at(source, at.offset(), why);
   }
 }

@@ -37,7 +37,7 @@ class HostSubnetsTest {
   private List<String> problems() {
     List<String> problems = new ArrayList<>();
     NetworkHealth.of(clusterFixture.snapshot())
-        .forEach(network -> NetworkRules.judge(network, problems));
+        .forEach(network -> NetworkHealthRules.judge(network, problems));
     return problems;
   }
 

@@ -44,7 +44,7 @@ class NodeConditionsTest {
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {
     report(new NodeCondition(kind, detail).toPlugin());
     List<String> problems = new ArrayList<>();
-    NodeRules.judge(health(), "w1", clusterFixture.now(), problems);
+    NodeHealthRules.judge(health(), "w1", clusterFixture.now(), problems);
     assertEquals(1, problems.size(), problems::toString);
     assertTrue(problems.getFirst().contains(problem), problems::toString);
     assertTrue(problems.getFirst().contains(remedy), problems::toString);

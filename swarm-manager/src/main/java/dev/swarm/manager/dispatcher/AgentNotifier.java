@@ -75,8 +75,9 @@ final class AgentNotifier {
       return;
     }
     SessionMessage built =
-        SessionMessages.of(snapshot, node, session.id, managers.get(), session.advertisesPeers);
-    if (!always && SessionMessages.sameForAgent(session.lastSent, built)) {
+        SessionMessageBuilder.of(
+            snapshot, node, session.id, managers.get(), session.advertisesPeers);
+    if (!always && SessionMessageBuilder.sameForAgent(session.lastSent, built)) {
       return;
     }
     var problem = AgentMessageValidator.problem(built);
@@ -99,7 +100,7 @@ final class AgentNotifier {
   }
 
   private static void buildAssignments(AgentSession session, Snapshot snapshot, Set<TaskId> tasks) {
-    SentAssignments set = session.assigned();
+    SentAssignmentsTracker set = session.assigned();
     StreamReceiver<AssignmentsMessage> receiver = session.assignments();
     if (set != null && receiver != null) {
       set.incremental(snapshot, tasks).ifPresent(receiver::next);

@@ -40,7 +40,7 @@ final class AgentSession {
   private Duration heartbeatAge = Duration.ZERO;
   private Duration overdueAfter = Duration.ZERO;
   private volatile boolean open = true;
-  private @Nullable SentAssignments assigned;
+  private @Nullable SentAssignmentsTracker assigned;
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
   SessionMessage lastSent = SessionMessage.getDefaultInstance();
 
@@ -155,7 +155,7 @@ final class AgentSession {
     return hostAnswers;
   }
 
-  @Nullable SentAssignments assigned() {
+  @Nullable SentAssignmentsTracker assigned() {
     return assigned;
   }
 
@@ -164,7 +164,7 @@ final class AgentSession {
   }
 
   /** Starts an assignments stream and closes the previous one, if any. */
-  void startAssignments(SentAssignments set, StreamReceiver<AssignmentsMessage> receiver) {
+  void startAssignments(SentAssignmentsTracker set, StreamReceiver<AssignmentsMessage> receiver) {
     if (assignments != null && assignments != receiver) {
       assignments.closed(
           "this task assignment stream was closed because the node opened a newer stream");

@@ -85,7 +85,7 @@ public final class Dispatcher implements CommitListener {
   private final AgentSessions sessions = new AgentSessions();
   private final AgentChangeBuffer changes = new AgentChangeBuffer(sessions);
   private final AgentNotifier notifier;
-  private final NativeNodeUpdater nativeUpdates;
+  private final DaemonNodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
   private final HeardBeats heard;
@@ -114,7 +114,7 @@ public final class Dispatcher implements CommitListener {
     registrations = new RegistrationRateLimiter(clock::nanoTime);
     heard = new HeardBeats(clock);
     notifier = new AgentNotifier(control, sessions, managers);
-    nativeUpdates = new NativeNodeUpdater(events);
+    nativeUpdates = new DaemonNodeUpdateSender(events);
     failureDetector =
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
@@ -323,7 +323,8 @@ public final class Dispatcher implements CommitListener {
           if (seen.holdsStill()) {
             return; // During a restore the node keeps its tasks, so no assignments are sent.
           }
-          SentAssignments set = new SentAssignments(node, (task, why) -> refuse(node, task, why));
+          SentAssignmentsTracker set =
+              new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
           session.startAssignments(set, receiver);
           notifier.sendOrDrop(session, () -> receiver.next(set.complete(seen)));
         });
@@ -356,7 +357,8 @@ public final class Dispatcher implements CommitListener {
             receiver.closed(SESSION_INVALID);
             return;
           }
-          SentAssignments set = new SentAssignments(node, (task, why) -> refuse(node, task, why));
+          SentAssignmentsTracker set =
+              new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
           flush();
           if (seen.holdsStill()) {
             return;

@@ -26,7 +26,7 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTim
    * over 1 s, as an agent may notice the leader change only at its next heartbeat.
    */
   Duration registerWithin() {
-    Duration reconnect = HeartbeatTimeouts.REGISTER_WITHIN.plus(ifLong(period));
+    Duration reconnect = HeartbeatTimeoutChecker.REGISTER_WITHIN.plus(ifLong(period));
     return timeout.compareTo(reconnect) > 0 ? timeout : reconnect;
   }
 

@@ -33,7 +33,7 @@ final class NodeFailureDetector {
   private static final Logger LOG = LoggerFactory.getLogger(NodeFailureDetector.class);
 
   /** A new leader waits this long for nodes to register. */
-  static final Duration REGISTER_WITHIN = HeartbeatTimeouts.REGISTER_WITHIN;
+  static final Duration REGISTER_WITHIN = HeartbeatTimeoutChecker.REGISTER_WITHIN;
 
   /** The longest wait for the receive backlog to drain before nodes are marked Down anyway. */
   static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(5);
@@ -90,7 +90,8 @@ final class NodeFailureDetector {
     this.probes = probes;
     this.backlog = backlog;
     disconnected = new DisconnectedNodes(events, probe, probes);
-    pauses = new PauseDetector(HeartbeatTimeouts.CHECK_INTERVAL, clock.nanoTime(), clock.now());
+    pauses =
+        new PauseDetector(HeartbeatTimeoutChecker.CHECK_INTERVAL, clock.nanoTime(), clock.now());
   }
 
   void stop() {
@@ -129,7 +130,7 @@ final class NodeFailureDetector {
     if (!watching) {
       return;
     }
-    ticks = events.schedule(HeartbeatTimeouts.CHECK_INTERVAL, this::tick);
+    ticks = events.schedule(HeartbeatTimeoutChecker.CHECK_INTERVAL, this::tick);
     PauseDetector.ElapsedTime elapsedTime = pauses.measure(clock.nanoTime(), clock.now());
     if (elapsedTime.paused()) {
       LOG.warn(
@@ -144,7 +145,7 @@ final class NodeFailureDetector {
       return;
     }
     confirmTimeouts(
-        HeartbeatTimeouts.findTimedOut(
+        HeartbeatTimeoutChecker.findTimedOut(
             sessions.all(), timeouts::extension, elapsedTime, control::hears, this::probe));
     if (elapsedTime.paused() && !pendingRegistrations.isOver()) {
       pendingRegistrations.restart();
@@ -262,7 +263,7 @@ final class NodeFailureDetector {
     }
     Map<NodeId, Duration> silences = pendingRegistrations.silences(awaitedExtension());
     silences.putAll(
-        HeartbeatTimeouts.agesForNextLeader(sessions.all(), plan.get(), timeouts::extension));
+        HeartbeatTimeoutChecker.agesForNextLeader(sessions.all(), plan.get(), timeouts::extension));
     return silences;
   }
 
@@ -334,7 +335,7 @@ final class NodeFailureDetector {
   /** The nodes that may be about to fail, each with the time left until it is marked Down. */
   private Map<NodeId, Duration> suspects() {
     Map<NodeId, Duration> suspects =
-        new HashMap<>(HeartbeatTimeouts.suspects(sessions.all(), timeouts::extension));
+        new HashMap<>(HeartbeatTimeoutChecker.suspects(sessions.all(), timeouts::extension));
     if (!pendingRegistrations.isOver()) {
       Duration timeout = plan.get().timeout().plus(awaitedExtension());
       Duration registerWithin = plan.get().registerWithin().plus(awaitedExtension());

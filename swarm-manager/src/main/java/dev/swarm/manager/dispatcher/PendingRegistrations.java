@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. The
- * default is {@link HeartbeatTimeouts#REGISTER_WITHIN}. Swarm daemon nodes reconnect faster, so
- * their timeouts continue from the last heartbeat that the previous leader reported, if any.
+ * default is {@link HeartbeatTimeoutChecker#REGISTER_WITHIN}. Swarm daemon nodes reconnect faster,
+ * so their timeouts continue from the last heartbeat that the previous leader reported, if any.
  */
 final class PendingRegistrations {
   /** Swarm daemon nodes find a new leader within this time. */
@@ -92,7 +92,7 @@ final class PendingRegistrations {
   /** Returns the time left for {@code node} to register. */
   Duration left(NodeId node, Duration timeout, Duration registerWithin) {
     Duration before = heartbeatAges.get(node);
-    return HeartbeatTimeouts.less(
+    return HeartbeatTimeoutChecker.less(
         before == null ? registerWithin : timeout.plus(RECONNECT_WITHIN).minus(before), time);
   }
 
@@ -102,7 +102,8 @@ final class PendingRegistrations {
    */
   Map<NodeId, Duration> silences(Duration extension) {
     Map<NodeId, Duration> silences = new HashMap<>(heartbeatAges);
-    silences.replaceAll((node, before) -> HeartbeatTimeouts.less(before.plus(time), extension));
+    silences.replaceAll(
+        (node, before) -> HeartbeatTimeoutChecker.less(before.plus(time), extension));
     return silences;
   }
 }

@@ -84,8 +84,8 @@ public final class Edge {
   }
 
   /**
-   * A server channel that adds a {@link ConnectionGuard} to the front of each accepted connection's
-   * pipeline.
+   * A server channel that adds a {@link ConnectionAdmissionHandler} to the front of each accepted
+   * connection's pipeline.
    */
   private final class GuardedServerChannel extends NioServerSocketChannel {
     @Override
@@ -95,7 +95,8 @@ public final class Edge {
       for (Object connection : accepted.subList(before, accepted.size())) {
         ((Channel) connection)
             .pipeline()
-            .addFirst(new ConnectionGuard(connectionLimiter, connectionLimits, clock, log));
+            .addFirst(
+                new ConnectionAdmissionHandler(connectionLimiter, connectionLimits, clock, log));
       }
       return read;
     }

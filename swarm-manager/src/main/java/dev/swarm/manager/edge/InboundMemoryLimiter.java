@@ -44,7 +44,7 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
 
   private static Optional<String> worker(@Nullable SSLSession session) {
     return Optional.ofNullable(session)
-        .flatMap(ConnectionGuard::peer)
+        .flatMap(ConnectionAdmissionHandler::peer)
         .filter(peer -> peer.role() != NodeRole.MANAGER)
         .map(PeerIdentity::nodeId);
   }

@@ -272,20 +272,21 @@ public final class ControlLoop implements Requests {
       return;
     }
     Instant now = time.now(snapshot().at()).truncatedTo(ChronoUnit.MILLIS);
-    LoopIteration loopIteration = new LoopIteration(new Draft(rules, snapshot(), now, ids), faults);
+    ControlLoopIteration controlLoopIteration =
+        new ControlLoopIteration(new Draft(rules, snapshot(), now, ids), faults);
     try {
-      intake.decide(loopIteration, REPORTS_BYTES);
-      requests.decide(loopIteration, REQUESTS_UNTIL_BYTES);
-      keys.reconcile(loopIteration.draft(), KEYS_UNTIL_BYTES);
+      intake.decide(controlLoopIteration, REPORTS_BYTES);
+      requests.decide(controlLoopIteration, REQUESTS_UNTIL_BYTES);
+      keys.reconcile(controlLoopIteration.draft(), KEYS_UNTIL_BYTES);
       setAside = keys.failing();
-      if (loopIteration.draft().isEmpty()) {
-        replyWithoutCommit(loopIteration);
+      if (controlLoopIteration.draft().isEmpty()) {
+        replyWithoutCommit(controlLoopIteration);
         scheduleNextIteration(now);
       } else {
-        propose(loopIteration);
+        propose(controlLoopIteration);
       }
     } catch (RuntimeException | Error fault) {
-      loopIteration.failed(new Decision.FaultException(fault));
+      controlLoopIteration.failed(new Decision.FaultException(fault));
       faults.contain(
           "an iteration of the manager's control loop failed; discarding that iteration's changes"
               + " and rechecking all services, tasks and nodes",
@@ -298,9 +299,9 @@ public final class ControlLoop implements Requests {
    * Replies to requests that changed nothing, after a majority has confirmed that this manager is
    * still the leader.
    */
-  private void replyWithoutCommit(LoopIteration loopIteration) {
-    if (!loopIteration.hasRequests()) {
-      loopIteration.done();
+  private void replyWithoutCommit(ControlLoopIteration controlLoopIteration) {
+    if (!controlLoopIteration.hasRequests()) {
+      controlLoopIteration.done();
       return;
     }
     confirmed()
@@ -309,24 +310,28 @@ public final class ControlLoop implements Requests {
                 events.execute(
                     () -> {
                       if (failure == null) {
-                        loopIteration.done();
+                        controlLoopIteration.done();
                       } else {
-                        loopIteration.failed(unconfirmed());
+                        controlLoopIteration.failed(unconfirmed());
                       }
                     }));
   }
 
-  private void propose(LoopIteration loopIteration) {
-    Draft draft = loopIteration.draft();
+  private void propose(ControlLoopIteration controlLoopIteration) {
+    Draft draft = controlLoopIteration.draft();
     byte[] entry = draft.encode();
     CommittedState.Proposal proposal =
         new CommittedState.Proposal(
-            entry, draft.snapshot(), draft.deltas(), () -> events.execute(loopIteration::done));
+            entry,
+            draft.snapshot(),
+            draft.deltas(),
+            () -> events.execute(controlLoopIteration::done));
     replica.expect(proposal);
     inFlight = proposal;
     committed(entry)
         .whenComplete(
-            (done, failure) -> events.execute(() -> proposed(proposal, failure, loopIteration)));
+            (done, failure) ->
+                events.execute(() -> proposed(proposal, failure, controlLoopIteration)));
   }
 
   private CompletionStage<Void> confirmed() {
@@ -349,7 +354,9 @@ public final class ControlLoop implements Requests {
   }
 
   private void proposed(
-      CommittedState.Proposal proposal, @Nullable Throwable failure, LoopIteration loopIteration) {
+      CommittedState.Proposal proposal,
+      @Nullable Throwable failure,
+      ControlLoopIteration controlLoopIteration) {
     if (proposal == inFlight) {
       inFlight = null;
       replica.expect(null);
@@ -363,7 +370,7 @@ public final class ControlLoop implements Requests {
     LOG.warn(
         "a Raft entry was not committed: {}",
         failure == null ? "the entry reached the Raft log out of order" : Reason.of(failure));
-    loopIteration.failed(
+    controlLoopIteration.failed(
         unavailable(
             "the managers could not confirm that the change was committed; check whether the change"
                 + " took effect, then try again"));

@@ -75,21 +75,23 @@ final class RequestQueue {
   }
 
   /** Processes requests in order until the entry reaches {@code bytesMax}. */
-  void decide(LoopIteration loopIteration, int bytesMax) {
-    while (!waiting.isEmpty() && loopIteration.draft().bytes() < bytesMax) {
+  void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
+    while (!waiting.isEmpty() && controlLoopIteration.draft().bytes() < bytesMax) {
       PendingRequest<?> pendingRequest = waiting.poll();
       count.decrementAndGet();
-      decide(pendingRequest, loopIteration);
+      decide(pendingRequest, controlLoopIteration);
     }
   }
 
-  private <R> void decide(PendingRequest<R> pendingRequest, LoopIteration loopIteration) {
+  private <R> void decide(
+      PendingRequest<R> pendingRequest, ControlLoopIteration controlLoopIteration) {
     try {
-      Verdict<R> verdict = loopIteration.draft().decide(pendingRequest.decision);
+      Verdict<R> verdict = controlLoopIteration.draft().decide(pendingRequest.decision);
       switch (verdict) {
         case Verdict.Rejected<R> rejected ->
-            loopIteration.refuse(pendingRequest.reply, new RejectedException(rejected.rejection()));
-        case Verdict.Accepted<R> accepted -> accept(pendingRequest, accepted, loopIteration);
+            controlLoopIteration.refuse(
+                pendingRequest.reply, new RejectedException(rejected.rejection()));
+        case Verdict.Accepted<R> accepted -> accept(pendingRequest, accepted, controlLoopIteration);
       }
     } catch (RuntimeException | Error fault) {
       // The draft is unchanged, so the internal error fails only this request.
@@ -99,17 +101,20 @@ final class RequestQueue {
   }
 
   private <R> void accept(
-      PendingRequest<R> pendingRequest, Verdict.Accepted<R> accepted, LoopIteration loopIteration) {
-    EntryCodec.Encoded encoded = loopIteration.draft().encode(accepted.changes());
+      PendingRequest<R> pendingRequest,
+      Verdict.Accepted<R> accepted,
+      ControlLoopIteration controlLoopIteration) {
+    EntryCodec.Encoded encoded = controlLoopIteration.draft().encode(accepted.changes());
     if (encoded.bytes() > BYTES_MAX) {
       pendingRequest.reply.completeExceptionally(new RejectedException(tooLarge(encoded.bytes())));
       return;
     }
     if (!accepted.changes().isEmpty()) {
       EntryCodec.verify(encoded);
-      loopIteration.draft().add(accepted.changes(), encoded, effects);
+      controlLoopIteration.draft().add(accepted.changes(), encoded, effects);
     }
-    loopIteration.answer(pendingRequest.reply, () -> accepted.reply().apply(committed.get()));
+    controlLoopIteration.answer(
+        pendingRequest.reply, () -> accepted.reply().apply(committed.get()));
   }
 
   private static Rejection tooLarge(int bytes) {

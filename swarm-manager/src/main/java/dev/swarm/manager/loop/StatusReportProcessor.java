@@ -29,29 +29,31 @@ final class StatusReportProcessor {
   }
 
   /** Adds the oldest reports to the entry, up to {@code bytesMax}. */
-  void decide(LoopIteration loopIteration, int bytesMax) {
+  void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
     List<StatusReportQueue.Report> taken = statusReportQueue.take(bytesMax);
     try {
-      add(taken, loopIteration);
+      add(taken, controlLoopIteration);
     } catch (RuntimeException | Error fault) {
       faults.contain("cannot apply the task status updates that nodes sent", fault);
-      taken.forEach(report -> addAlone(report, loopIteration));
+      taken.forEach(report -> addAlone(report, controlLoopIteration));
     }
   }
 
-  private void addAlone(StatusReportQueue.Report report, LoopIteration loopIteration) {
+  private void addAlone(
+      StatusReportQueue.Report report, ControlLoopIteration controlLoopIteration) {
     try {
-      add(List.of(report), loopIteration);
+      add(List.of(report), controlLoopIteration);
     } catch (RuntimeException | Error fault) {
       StatusReportQueue.fail(report, new Decision.FaultException(fault));
       faults.contain("the status report of task " + report.task() + " was dropped", fault);
     }
   }
 
-  private void add(List<StatusReportQueue.Report> taken, LoopIteration loopIteration) {
+  private void add(
+      List<StatusReportQueue.Report> taken, ControlLoopIteration controlLoopIteration) {
     List<Change> changes = new ArrayList<>();
     for (StatusReportQueue.Report report : taken) {
-      Task task = loopIteration.draft().snapshot().tasks().get(report.task());
+      Task task = controlLoopIteration.draft().snapshot().tasks().get(report.task());
       if (task != null
           && task.node().equals(report.node())
           && !task.status().after(report.status()).equals(task.status())) {
@@ -59,8 +61,10 @@ final class StatusReportProcessor {
       }
     }
     if (!changes.isEmpty()) {
-      loopIteration.draft().add(changes, loopIteration.draft().encode(changes), effects);
+      controlLoopIteration
+          .draft()
+          .add(changes, controlLoopIteration.draft().encode(changes), effects);
     }
-    loopIteration.answer(taken);
+    controlLoopIteration.answer(taken);
   }
 }

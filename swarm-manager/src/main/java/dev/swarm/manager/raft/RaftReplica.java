@@ -41,7 +41,7 @@ final class RaftReplica implements AutoCloseable {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RatisRequestTracker ratisRequestTracker;
-  private final RaftPeers members;
+  private final RaftMembershipAdmin members;
   private final ScheduledExecutorService timer;
   private final AtomicBoolean yielding = new AtomicBoolean();
 
@@ -69,7 +69,7 @@ final class RaftReplica implements AutoCloseable {
     this.ratisRequestTracker =
         new RatisRequestTracker(server, group, executors.timer(), executors.bulk());
     this.members =
-        new RaftPeers(
+        new RaftMembershipAdmin(
             server,
             division,
             ratisRequestTracker,
@@ -148,7 +148,7 @@ final class RaftReplica implements AutoCloseable {
   private static RaftGroup group(RaftOptions options, RaftLogDirectory directory) {
     RaftGroupId id = RaftGroupId.valueOf(directory.group());
     return options.start().isNewLog()
-        ? RaftGroup.valueOf(id, RaftPeers.raftPeer(options.self()))
+        ? RaftGroup.valueOf(id, RaftMembershipAdmin.raftPeer(options.self()))
         : RaftGroup.valueOf(id);
   }
 
@@ -180,7 +180,7 @@ final class RaftReplica implements AutoCloseable {
     return server;
   }
 
-  RaftPeers members() {
+  RaftMembershipAdmin members() {
     return members;
   }
 

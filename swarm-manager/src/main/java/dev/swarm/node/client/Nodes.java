@@ -165,7 +165,9 @@ public final class Nodes extends SwarmObjects<Node> {
           List<Task> left =
               new Tasks(poll)
                   .matching(filters -> filters.addNodeIds(id)).stream()
-                      .filter(task -> !task.getServiceId().isEmpty() && !TaskReport.hasEnded(task))
+                      .filter(
+                          task ->
+                              !task.getServiceId().isEmpty() && !TaskErrorFormatter.hasEnded(task))
                       .toList();
           if (left.isEmpty()) {
             return Optional.empty();
@@ -174,9 +176,9 @@ public final class Nodes extends SwarmObjects<Node> {
           return Optional.of(
               "its availability is %s, its state is %s, and it still has these tasks:%s"
                   .formatted(
-                      TaskReport.lowerCase(node.getSpec().getAvailability()),
-                      TaskReport.lowerCase(node.getStatus().getState()),
-                      TaskReport.lines(left)));
+                      TaskErrorFormatter.lowerCase(node.getSpec().getAvailability()),
+                      TaskErrorFormatter.lowerCase(node.getStatus().getState()),
+                      TaskErrorFormatter.lines(left)));
         });
   }
 
@@ -185,11 +187,11 @@ public final class Nodes extends SwarmObjects<Node> {
     if (status.getState() != NodeStatus.State.READY) {
       return Optional.of(
           "its state is "
-              + TaskReport.lowerCase(status.getState())
+              + TaskErrorFormatter.lowerCase(status.getState())
               + (status.getMessage().isEmpty() ? "" : " (" + status.getMessage() + ")"));
     }
     if (node.getRole() != node.getSpec().getDesiredRole()) {
-      return Optional.of("it is still a " + TaskReport.lowerCase(node.getRole()));
+      return Optional.of("it is still a " + TaskErrorFormatter.lowerCase(node.getRole()));
     }
     boolean reachable =
         node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE;

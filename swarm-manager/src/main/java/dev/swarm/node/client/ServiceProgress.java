@@ -72,17 +72,18 @@ record ServiceProgress(
     if (updateFailed) {
       return Optional.of(
           update.getMessage()
-              + TaskReport.lines(
+              + TaskErrorFormatter.lines(
                   tasks.stream().filter(t -> update.getMessage().contains(t.getId())).toList()));
     }
     TaskSpec spec = service.getSpec().getTask();
     boolean restarts =
         !spec.hasRestart()
             || spec.getRestart().getCondition() != RestartPolicy.RestartCondition.NONE;
-    List<Task> failed = newestPerSlot().stream().filter(TaskReport::hasFailed).toList();
+    List<Task> failed = newestPerSlot().stream().filter(TaskErrorFormatter::hasFailed).toList();
     return restarts || failed.isEmpty() || isUpdating()
         ? Optional.empty()
-        : Optional.of("tasks failed, and the restart policy is none" + TaskReport.lines(failed));
+        : Optional.of(
+            "tasks failed, and the restart policy is none" + TaskErrorFormatter.lines(failed));
   }
 
   /** Returns why the service has not converged, or empty if it has. */
@@ -94,7 +95,7 @@ record ServiceProgress(
           case ServiceMode.Replicated(int replicas) -> replicas;
           case ServiceMode.ReplicatedJob job -> job.completions();
           case ServiceMode.Global _, ServiceMode.GlobalJob _ ->
-              Math.max(1, (int) active.stream().map(TaskReport::name).distinct().count());
+              Math.max(1, (int) active.stream().map(TaskErrorFormatter::name).distinct().count());
         };
     List<Task> pending = active.stream().filter(task -> !hasConverged(task)).toList();
     boolean done =
@@ -114,7 +115,7 @@ record ServiceProgress(
     if (active.isEmpty() && isGlobal()) {
       reason.append(": no node is eligible");
     }
-    return Optional.of(reason + TaskReport.lines(explanation(converged, pending)));
+    return Optional.of(reason + TaskErrorFormatter.lines(explanation(converged, pending)));
   }
 
   List<Task> convergedTasks() {
@@ -123,10 +124,11 @@ record ServiceProgress(
 
   /** The pending tasks, and the last task that ended in each slot that has not converged. */
   private List<Task> explanation(List<Task> converged, List<Task> pending) {
-    Set<String> healthy = converged.stream().map(TaskReport::name).collect(Collectors.toSet());
+    Set<String> healthy =
+        converged.stream().map(TaskErrorFormatter::name).collect(Collectors.toSet());
     Stream<Task> ended =
-        newestPerSlot(TaskReport::hasEnded).stream()
-            .filter(task -> !healthy.contains(TaskReport.name(task)));
+        newestPerSlot(TaskErrorFormatter::hasEnded).stream()
+            .filter(task -> !healthy.contains(TaskErrorFormatter.name(task)));
     return Stream.concat(ended, pending.stream()).distinct().toList();
   }
 
@@ -140,7 +142,7 @@ record ServiceProgress(
         .filter(task -> isCurrent(task) && task.getDesiredState() != TaskState.REMOVE)
         .filter(filter)
         .sorted(Comparator.comparing(task -> Durations.toJava(task.getMeta().getCreatedAt())))
-        .forEach(task -> newest.put(TaskReport.name(task), task));
+        .forEach(task -> newest.put(TaskErrorFormatter.name(task), task));
     return List.copyOf(newest.values());
   }
 
@@ -157,7 +159,9 @@ record ServiceProgress(
   private boolean isActive(Task task) {
     // A global service's task cannot move to another node, so waiting for it is pointless.
     boolean stranded =
-        isGlobal() && unavailableNodes.contains(task.getNodeId()) && !TaskReport.hasEnded(task);
+        isGlobal()
+            && unavailableNodes.contains(task.getNodeId())
+            && !TaskErrorFormatter.hasEnded(task);
     return task.getDesiredStateValue() < TaskState.SHUTDOWN_VALUE
         && !stranded
         && (!isJob() || isCurrent(task));

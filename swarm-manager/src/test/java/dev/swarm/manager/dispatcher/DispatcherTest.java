@@ -606,7 +606,7 @@ class DispatcherTest {
   private void sendLateHeartbeat(String session) {
     time.pass(Duration.ofMillis(2200));
     result(beat(NODE, session));
-    time.pass(HeartbeatTimeouts.CHECK_INTERVAL);
+    time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL);
   }
 
   @Test
@@ -639,7 +639,7 @@ class DispatcherTest {
     for (int i = 0; i < 6; i++) {
       time.pause(Duration.ofMillis(450));
       result(beat(NODE, session));
-      time.pass(HeartbeatTimeouts.CHECK_INTERVAL);
+      time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL);
     }
   }
 

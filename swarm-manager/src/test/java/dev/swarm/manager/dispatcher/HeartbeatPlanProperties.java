@@ -84,6 +84,7 @@ class HeartbeatPlanProperties {
     HeartbeatPlan plan = adapted(100);
     assertEquals(Duration.ofMillis(300), plan.period());
     assertTrue(
-        plan.timeout().plus(HeartbeatTimeouts.CHECK_INTERVAL).compareTo(Duration.ofSeconds(3)) < 0);
+        plan.timeout().plus(HeartbeatTimeoutChecker.CHECK_INTERVAL).compareTo(Duration.ofSeconds(3))
+            < 0);
   }
 }

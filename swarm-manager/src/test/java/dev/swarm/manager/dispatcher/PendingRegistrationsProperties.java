@@ -21,9 +21,9 @@ class PendingRegistrationsProperties {
   private static Duration awaited(PendingRegistrations pendingRegistrations) {
     Duration time = Duration.ZERO;
     while (pendingRegistrations.takeTimedOut(TIMEOUT).isEmpty()
-        && !pendingRegistrations.ends(HeartbeatTimeouts.REGISTER_WITHIN)) {
-      pendingRegistrations.advance(HeartbeatTimeouts.CHECK_INTERVAL);
-      time = time.plus(HeartbeatTimeouts.CHECK_INTERVAL);
+        && !pendingRegistrations.ends(HeartbeatTimeoutChecker.REGISTER_WITHIN)) {
+      pendingRegistrations.advance(HeartbeatTimeoutChecker.CHECK_INTERVAL);
+      time = time.plus(HeartbeatTimeoutChecker.CHECK_INTERVAL);
     }
     return time;
   }
@@ -50,7 +50,8 @@ class PendingRegistrationsProperties {
     old.storeLeaderReport(Map.of(NODE, TIMEOUT), 0);
     old.begin(Duration.ofMillis(age).toNanos());
     for (PendingRegistrations pendingRegistrations : List.of(unheard, old)) {
-      assertTrue(awaited(pendingRegistrations).compareTo(HeartbeatTimeouts.REGISTER_WITHIN) > 0);
+      assertTrue(
+          awaited(pendingRegistrations).compareTo(HeartbeatTimeoutChecker.REGISTER_WITHIN) > 0);
       assertTrue(pendingRegistrations.isOver());
     }
   }

@@ -136,7 +136,7 @@ class SessionMessageTest {
   }
 
   private List<String> peers(String id) {
-    return GossipPeers.of(snapshot(), new NodeId(id), MANAGERS).stream()
+    return GossipPeerSelector.of(snapshot(), new NodeId(id), MANAGERS).stream()
         .map(
             peer ->
                 peer.getPeer().getNodeId()

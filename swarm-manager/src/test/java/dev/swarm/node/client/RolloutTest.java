@@ -80,7 +80,7 @@ class RolloutTest {
     assertEquals(
         List.of(second, second), web.awaitRunning(TIMEOUT).stream().map(Task::getNodeId).toList());
     client.nodes().awaitDrained("first", TIMEOUT);
-    assertTrue(client.tasks().onNode(first).stream().allMatch(TaskReport::hasEnded));
+    assertTrue(client.tasks().onNode(first).stream().allMatch(TaskErrorFormatter::hasEnded));
   }
 
   @Test
@@ -114,7 +114,9 @@ class RolloutTest {
       assertTrue(
           events.stream()
               .anyMatch(
-                  e -> e instanceof Event.Updated<Task> u && TaskReport.hasFailed(u.after())));
+                  e ->
+                      e instanceof Event.Updated<Task> u
+                          && TaskErrorFormatter.hasFailed(u.after())));
 
       explanation(
           web,
@@ -125,7 +127,7 @@ class RolloutTest {
   @Test
   void pausedOrRolledBackUpdateFailsTheWait() {
     for (FailureAction action : List.of(FailureAction.PAUSE, FailureAction.ROLLBACK)) {
-      String name = TaskReport.lowerCase(action);
+      String name = TaskErrorFormatter.lowerCase(action);
       ServiceBuilder service = container(name, "nginx");
       monitor(service, Duration.ofHours(1), action);
       client.services().create(service).awaitRunning(TIMEOUT);

@@ -28,13 +28,13 @@ final class JoinAttempt {
   /** Makes one blocking request to the managers for a certificate. */
   @FunctionalInterface
   interface CertificateRequester {
-    TokenExchange.IssuedIdentity ask() throws JoinException, InterruptedException;
+    JoinTokenExchange.IssuedIdentity ask() throws JoinException, InterruptedException;
   }
 
   /** Starts this node's membership with the issued certificate. Blocks. */
   @FunctionalInterface
   interface MembershipStarter {
-    void enter(TokenExchange.IssuedIdentity issuedIdentity) throws InterruptedException;
+    void enter(JoinTokenExchange.IssuedIdentity issuedIdentity) throws InterruptedException;
   }
 
   private final CertificateRequester certificateRequester;
@@ -69,7 +69,7 @@ final class JoinAttempt {
       membershipStarter.enter(granted());
       entered.complete(null);
     } catch (JoinException e) {
-      failed(TokenExchange.rejection(e));
+      failed(JoinTokenExchange.rejection(e));
     } catch (SwarmException e) {
       failed(e);
     } catch (InterruptedException e) {
@@ -90,7 +90,7 @@ final class JoinAttempt {
     entered.completeExceptionally(why);
   }
 
-  private TokenExchange.IssuedIdentity granted() throws JoinException, InterruptedException {
+  private JoinTokenExchange.IssuedIdentity granted() throws JoinException, InterruptedException {
     Duration wait = PAUSES.first();
     while (true) {
       try {

@@ -77,7 +77,7 @@ public final class Membership implements AutoCloseable {
   private final NodeEngines engines;
   private final Optional<FormerIdentities> former;
   private final ManagerRole manager;
-  private final NodeCertificate certificate;
+  private final NodeCertificateUpdater certificate;
   private final NetworkAttachments attachments;
   private final Worker worker;
   private volatile NodeDirectory.State state;
@@ -113,7 +113,7 @@ public final class Membership implements AutoCloseable {
             this::renewCertificate);
     manager = startup.manager().create(context);
     certificate =
-        new NodeCertificate(
+        new NodeCertificateUpdater(
             context, channels, clock, random, manager::reconcile, this::reconnectAgent);
     attachments = new NetworkAttachments(engines.attachments(), context, channels);
     Worker.Builder agent =

@@ -49,7 +49,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private final NodeRuntime runtime;
   private final NodeDirectory directory;
   private final MembershipController membershipController;
-  private final Joiner joiner;
+  private final SwarmJoiner swarmJoiner;
   private volatile AddressDefaults defaults;
 
   /** Locks the data directory and opens the runtime. The node is then {@link NodePhase#OPENED}. */
@@ -68,8 +68,8 @@ public final class NodeLifecycle implements AutoCloseable {
     Membership.Host host =
         new Membership.Host(directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname));
     membershipController = new MembershipController(machine, host, managers, clock);
-    joiner =
-        new Joiner(
+    swarmJoiner =
+        new SwarmJoiner(
             machine, membershipController, directory, this::defaults, clock, random, blocking);
   }
 
@@ -96,7 +96,8 @@ public final class NodeLifecycle implements AutoCloseable {
     if (!membershipController.resumeStored(unlock)) {
       directory
           .join()
-          .ifPresentOrElse(joiner::startAttempt, () -> machine.changeTo(new NodeState.Inactive()));
+          .ifPresentOrElse(
+              swarmJoiner::startAttempt, () -> machine.changeTo(new NodeState.Inactive()));
     }
   }
 
@@ -214,15 +215,15 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public void join(JoinRequest request) {
-    joiner.join(request);
+    swarmJoiner.join(request);
   }
 
   /** Reconnects to this node's swarm. A non-empty readmission token also gets a new certificate. */
   public void rejoin(List<String> addresses, String token) {
     machine.run(
         token.isEmpty()
-            ? () -> joiner.reconnect(addresses)
-            : () -> joiner.readmit(addresses, token));
+            ? () -> swarmJoiner.reconnect(addresses)
+            : () -> swarmJoiner.readmit(addresses, token));
   }
 
   /** Restarts the node at a new address. An empty {@code listen} keeps the listen address. */
@@ -267,7 +268,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   public void leave(boolean force) {
     if (machine.current() instanceof NodeState.Joining(JoinAttempt attempt)) {
-      joiner.cancel(attempt);
+      swarmJoiner.cancel(attempt);
       if (phase() == NodePhase.INACTIVE) {
         return;
       }

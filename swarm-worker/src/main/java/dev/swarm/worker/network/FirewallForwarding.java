@@ -17,14 +17,14 @@ final class FirewallForwarding {
   private static final String IP_FORWARD = "net.ipv4.ip_forward";
 
   private final KernelPrograms programs;
-  private final FilterTable table;
+  private final IptablesFilterTable table;
   private final FirewalldZone zone;
   private boolean owesDropPolicy;
   private List<String> lastFailures = List.of();
 
   FirewallForwarding(KernelPrograms programs) {
     this.programs = programs;
-    this.table = new FilterTable(programs, "iptables");
+    this.table = new IptablesFilterTable(programs, "iptables");
     this.zone = new FirewalldZone(programs);
   }
 
@@ -63,7 +63,7 @@ final class FirewallForwarding {
   }
 
   private void installRules() throws KernelException {
-    Optional<ForwardRules> rules = table.list().map(ForwardRules::new);
+    Optional<IptablesForwardRules> rules = table.list().map(IptablesForwardRules::new);
     if (rules.isEmpty()) {
       return;
     }
@@ -78,7 +78,12 @@ final class FirewallForwarding {
   /** Removes the firewall rules and the firewalld zone assignment. */
   void forbid() {
     try {
-      table.apply(table.list().map(ForwardRules::new).map(ForwardRules::remove).orElse(List.of()));
+      table.apply(
+          table
+              .list()
+              .map(IptablesForwardRules::new)
+              .map(IptablesForwardRules::remove)
+              .orElse(List.of()));
       zone.release();
     } catch (KernelException e) {
       LOG.debug(

@@ -24,7 +24,7 @@ final class FirewalldZone {
   /** Adds the interface to the zone, unless firewalld is absent or the interface has a zone. */
   void assign() throws KernelException {
     // firewall-cmd takes too long to run at every audit. With its iptables backend firewalld has no
-    // such table, and needs no zone, because ForwardRules precede its rules.
+    // such table, and needs no zone, because IptablesForwardRules run first.
     ProcessResult rules =
         programs.run(List.of("nft", "--terse", "list", "table", "inet", "firewalld"), "");
     if (!rules.succeeded() || rules.out().contains('"' + INTERFACE + '"')) {

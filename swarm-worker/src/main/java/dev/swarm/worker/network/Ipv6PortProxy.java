@@ -28,7 +28,7 @@ final class Ipv6PortProxy implements AutoCloseable {
   private static final int MAX_UDP_CLIENTS_PER_PORT = 1024;
   private static final int BACKLOG = 1024;
 
-  private final FilterTable table;
+  private final IptablesFilterTable table;
   private final Executor threads;
   private final Semaphore connections = new Semaphore(MAX_CONNECTIONS);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -36,7 +36,7 @@ final class Ipv6PortProxy implements AutoCloseable {
   private String lastFailure = "";
 
   private Ipv6PortProxy(KernelPrograms programs) {
-    table = new FilterTable(programs, "ip6tables");
+    table = new IptablesFilterTable(programs, "ip6tables");
     threads =
         task -> {
           var _ =

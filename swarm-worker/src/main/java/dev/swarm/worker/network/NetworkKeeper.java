@@ -43,7 +43,7 @@ public final class NetworkKeeper implements AutoCloseable {
 
   private final EventLoop loop;
   private final Kernel kernel;
-  private final KernelAvailability availability;
+  private final OverlayAvailability availability;
   private final DesiredKernel desired = new DesiredKernel();
 
   private final List<DesiredState> open = new ArrayList<>();
@@ -101,10 +101,10 @@ public final class NetworkKeeper implements AutoCloseable {
   public NetworkKeeper(EventLoop loop, Kernel kernel) {
     this.loop = loop;
     this.kernel = kernel;
-    availability = new KernelAvailability(loop, kernel::probe);
+    availability = new OverlayAvailability(loop, kernel::probe);
   }
 
-  KernelAvailability availability() {
+  OverlayAvailability availability() {
     return availability;
   }
 

@@ -98,7 +98,7 @@ final class PortReserver implements AutoCloseable {
         lacksAddress(key)
             ? "cannot publish port %s: this node does not have that address".formatted(key)
             : "port %s of this node is held by %s"
-                .formatted(key, PortOwner.of(key.transport(), key.port())));
+                .formatted(key, PortOwnerLookup.of(key.transport(), key.port())));
   }
 
   private boolean take(PublishedPort port, boolean filtered) {
@@ -134,7 +134,7 @@ final class PortReserver implements AutoCloseable {
           "port {} is published, but {} already uses that port on this node; the service is"
               + " reachable through the other nodes",
           key,
-          PortOwner.of(key.transport(), key.port()));
+          PortOwnerLookup.of(key.transport(), key.port()));
     }
   }
 

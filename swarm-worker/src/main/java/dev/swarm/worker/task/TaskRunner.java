@@ -59,7 +59,7 @@ final class TaskRunner {
   private final ManagerContactTracker managerContactTracker;
   private final RunnerListener runnerListener;
   private final List<Instant> restarts;
-  private final WrittenVolumes volumes;
+  private final WritableMounts volumes;
   private Optional<Runnable> withheldReport = Optional.empty();
   private Task task;
   private TaskState desired;
@@ -95,7 +95,7 @@ final class TaskRunner {
     this.status = record.getStatus();
     this.removed = record.getRemoved();
     this.desired = Step.desired(task);
-    this.volumes = WrittenVolumes.of(task);
+    this.volumes = WritableMounts.of(task);
     this.held = held;
     this.engine = engine;
     this.loop = loop;
@@ -115,7 +115,7 @@ final class TaskRunner {
     return status;
   }
 
-  WrittenVolumes volumes() {
+  WritableMounts volumes() {
     return volumes;
   }
 

@@ -172,7 +172,7 @@ public final class TaskSet {
     }
     for (TaskRunner other : runners.values()) {
       if (other != starting && other.isStopping()) {
-        Optional<WrittenVolumes.Location> shared = starting.volumes().sharedWith(other.volumes());
+        Optional<WritableMounts.Location> shared = starting.volumes().sharedWith(other.volumes());
         if (shared.isPresent()) {
           return Optional.of(
               "waiting for task %s to stop: that task writes to %s"

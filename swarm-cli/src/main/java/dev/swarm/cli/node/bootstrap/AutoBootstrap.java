@@ -44,7 +44,7 @@ public final class AutoBootstrap implements Closeable {
 
   private final BootstrapOptions options;
   private final ElectionStateFile memory;
-  private final BootstrapTarget node;
+  private final BootstrapNodeOperations node;
   private final ExecutorService blocking;
   private final Pause pause;
   private final RandomGenerator random;
@@ -55,7 +55,7 @@ public final class AutoBootstrap implements Closeable {
   private AutoBootstrap(
       BootstrapOptions options,
       ElectionStateFile memory,
-      BootstrapTarget node,
+      BootstrapNodeOperations node,
       ExecutorService blocking,
       Pause pause,
       RandomGenerator random,
@@ -79,13 +79,14 @@ public final class AutoBootstrap implements Closeable {
       BootstrapOptions options,
       Path file,
       String fresh,
-      BootstrapTarget node,
+      BootstrapNodeOperations node,
       ExecutorService blocking,
       Pause pause,
       RandomGenerator random)
       throws IOException {
     ElectionStateFile memory = ElectionStateFile.open(file, fresh);
-    if (memory.isSettled() && node.membershipState() == BootstrapTarget.MembershipState.OUTSIDE) {
+    if (memory.isSettled()
+        && node.membershipState() == BootstrapNodeOperations.MembershipState.OUTSIDE) {
       LOG.info(
           "skipping automatic swarm bootstrap because this node has left its swarm: run 'swarm"
               + " join', or delete {} and restart the daemon",

@@ -31,7 +31,7 @@ final class BootstrapServer implements Closeable {
 
   private final BootstrapOptions options;
   private final ElectionStateFile memory;
-  private final BootstrapTarget node;
+  private final BootstrapNodeOperations node;
   private final RandomGenerator random;
   private final ServerSocket socket;
   private final Semaphore calls = new Semaphore(CALLS_MAX);
@@ -39,7 +39,7 @@ final class BootstrapServer implements Closeable {
   private BootstrapServer(
       BootstrapOptions options,
       ElectionStateFile memory,
-      BootstrapTarget node,
+      BootstrapNodeOperations node,
       RandomGenerator random,
       ServerSocket socket) {
     this.options = options;
@@ -56,7 +56,7 @@ final class BootstrapServer implements Closeable {
   static BootstrapServer start(
       BootstrapOptions options,
       ElectionStateFile memory,
-      BootstrapTarget node,
+      BootstrapNodeOperations node,
       Executor blocking,
       Pause pause,
       RandomGenerator random)
@@ -114,7 +114,7 @@ final class BootstrapServer implements Closeable {
       if (asked.hasPromote()) {
         node.promote(asked.getPromote(), options.peers().size());
       }
-      if (node.membershipState() == BootstrapTarget.MembershipState.INSIDE) {
+      if (node.membershipState() == BootstrapNodeOperations.MembershipState.INSIDE) {
         memory.settle(); // a manual init or join may have just completed
       }
       Answer answer =

@@ -36,7 +36,7 @@ public final class DaemonCommand {
   private static final Logger LOG = LoggerFactory.getLogger(DaemonCommand.class);
 
   private final CommandSpec spec =
-      NodeCommand.spec(
+      ServerCommandRunner.spec(
           "swarm daemon",
           "Run a node of a swarm: it serves clients on its socket and runs tasks.",
           DaemonOption.flags(),
@@ -56,7 +56,7 @@ public final class DaemonCommand {
   public static int run(String[] arguments) {
     Optional<EnginePlugin> handedIn = InheritedPluginSocket.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
-    int code = NodeCommand.run(new DaemonCommand(environment, handedIn).spec, arguments);
+    int code = ServerCommandRunner.run(new DaemonCommand(environment, handedIn).spec, arguments);
     if (code != 0) {
       handedIn.ifPresent(InheritedPluginSocket::serveAfterFailedStart);
     }
@@ -64,7 +64,7 @@ public final class DaemonCommand {
   }
 
   static int run(String[] arguments, Map<String, String> environment) {
-    return NodeCommand.run(spec(environment), arguments);
+    return ServerCommandRunner.run(spec(environment), arguments);
   }
 
   static CommandSpec spec(Map<String, String> environment) {

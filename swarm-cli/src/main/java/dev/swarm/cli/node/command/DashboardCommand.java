@@ -59,7 +59,7 @@ public final class DashboardCommand implements Callable<Integer> {
 
   /** Called by the launcher's main class. */
   public static int run(String[] arguments) {
-    return NodeCommand.run(new DashboardCommand(), arguments);
+    return ServerCommandRunner.run(new DashboardCommand(), arguments);
   }
 
   @Override

@@ -50,7 +50,7 @@ public final class DemoCommand implements Callable<Integer> {
 
   /** Called by the launcher's main class. */
   public static int run(String[] arguments) {
-    return NodeCommand.run(new DemoCommand(), arguments);
+    return ServerCommandRunner.run(new DemoCommand(), arguments);
   }
 
   @Override

@@ -67,7 +67,7 @@ final class ApiServers implements AutoCloseable {
                 .map(TaskSocket::path)
                 .map(options.listen()::withTaskSocket)
                 .orElse(options.listen()),
-            HostFacts.identity(options.hostname()),
+            HostInfoReader.identity(options.hostname()),
             adapter,
             adapter::leader,
             ids,

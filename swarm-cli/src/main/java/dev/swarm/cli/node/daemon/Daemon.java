@@ -2,7 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.doctor.HostDoctor;
 import dev.swarm.cli.node.bootstrap.AutoBootstrap;
-import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapTarget;
+import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapAdapter;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.options.DaemonOptions;
@@ -57,7 +57,7 @@ public final class Daemon implements AutoCloseable {
    */
   public static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn)
       throws IOException {
-    SwarmNode node = NodeSetup.builder(options, handedIn).open();
+    SwarmNode node = NodeBuilderFactory.builder(options, handedIn).open();
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
     Optional<AutoBootstrap> bootstrap = Optional.empty();
@@ -128,7 +128,7 @@ public final class Daemon implements AutoCloseable {
             options.bootstrap().get(),
             options.dataDir().resolve("bootstrap"),
             new RandomIds(random).next(),
-            new SwarmNodeBootstrapTarget(node, options.defaultAdvertiseAddr()),
+            new SwarmNodeBootstrapAdapter(node, options.defaultAdvertiseAddr()),
             Executors.newVirtualThreadPerTaskExecutor(),
             Thread::sleep,
             random));

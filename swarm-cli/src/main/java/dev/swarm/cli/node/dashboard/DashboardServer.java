@@ -77,7 +77,7 @@ public final class DashboardServer implements AutoCloseable {
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
     // Only signed-in users may keep an idle connection open.
     Handler inside =
-        new IdleTimeoutDisabler(new AuthenticatedHandler(files, new DashboardApiProxy(daemon)));
+        new IdleTimeoutDisabler(new DashboardContentHandler(files, new DashboardApiProxy(daemon)));
     LoginHandler loginHandler =
         new LoginHandler(authMethod, new LoginSessions(ids, clock), files, inside);
     server.setHandler(new SecurityFilter(ownNames, loginHandler));

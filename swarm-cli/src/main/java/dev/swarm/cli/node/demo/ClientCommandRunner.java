@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 final class ClientCommandRunner {
   private static final long SECONDS_MAX = 180;
 
-  private final SwarmCommandLines program;
+  private final SwarmProcessCommandBuilder program;
   private final DemoPrinter demoPrinter;
   private final List<Process> running = new ArrayList<>();
   private boolean closed;
 
-  ClientCommandRunner(SwarmCommandLines program, DemoPrinter demoPrinter) {
+  ClientCommandRunner(SwarmProcessCommandBuilder program, DemoPrinter demoPrinter) {
     this.program = program;
     this.demoPrinter = demoPrinter;
   }

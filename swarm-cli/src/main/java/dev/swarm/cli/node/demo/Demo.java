@@ -58,7 +58,7 @@ public final class Demo {
       demoPrinter.printAndMute("The demo needs a temporary directory: " + e.getMessage() + "\n");
       return 1;
     }
-    SwarmCommandLines program = SwarmCommandLines.current();
+    SwarmProcessCommandBuilder program = SwarmProcessCommandBuilder.current();
     ClientCommandRunner clientCommandRunner = new ClientCommandRunner(program, demoPrinter);
     Thread hook = new Thread(() -> signalled(clientCommandRunner, directory), "swarm-demo-signal");
     Runtime.getRuntime().addShutdownHook(hook);
@@ -87,7 +87,7 @@ public final class Demo {
   }
 
   private void play(
-      SwarmCommandLines program,
+      SwarmProcessCommandBuilder program,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
@@ -108,7 +108,7 @@ public final class Demo {
   }
 
   private void playWithProcesses(
-      SwarmCommandLines program,
+      SwarmProcessCommandBuilder program,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
@@ -137,8 +137,8 @@ public final class Demo {
       DemoCluster demoCluster =
           new DemoCluster(
               manager, workers, address, clientCommandRunner, clusterPoller, demoPrinter, sleeper);
-      ProcessScenario processScenario =
-          new ProcessScenario(
+      ProcessDemoScenario processDemoScenario =
+          new ProcessDemoScenario(
               manager,
               workers,
               demoCluster,
@@ -148,16 +148,16 @@ public final class Demo {
               clusterPoller,
               demoPrinter,
               sleeper);
-      processScenario.run();
+      processDemoScenario.run();
       if (keep) {
         waitForSignal(demoPageClient.url(), manager);
       }
-      processScenario.removeService();
+      processDemoScenario.removeService();
     }
   }
 
   private void playWithContainers(
-      SwarmCommandLines program,
+      SwarmProcessCommandBuilder program,
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
@@ -206,7 +206,7 @@ public final class Demo {
               clusterPoller,
               demoPrinter,
               sleeper);
-      new ContainerScenario(
+      new ContainerDemoScenario(
               all,
               demoCluster,
               machines,

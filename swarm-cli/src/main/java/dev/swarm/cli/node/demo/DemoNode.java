@@ -36,7 +36,7 @@ final class DemoNode {
       String listen,
       List<String> engine,
       UnaryOperator<List<String>> place,
-      SwarmCommandLines program) {
+      SwarmProcessCommandBuilder program) {
     this.name = name;
     this.directory = directory;
     List<String> arguments = new ArrayList<>();

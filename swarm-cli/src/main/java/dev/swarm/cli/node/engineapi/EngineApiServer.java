@@ -9,7 +9,7 @@ import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.cli.node.engineapi.proxy.NoEngineHandler;
-import dev.swarm.cli.node.engineapi.routes.LocalMembership;
+import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventConverter;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
@@ -147,7 +147,7 @@ public final class EngineApiServer implements AutoCloseable {
   public static EngineApiServer start(
       ListenAddresses listenAddresses,
       ServerIdentity identity,
-      LocalMembership node,
+      LocalSwarmOperations node,
       Supplier<Channel> leader,
       IdSource ids,
       Clock clock,

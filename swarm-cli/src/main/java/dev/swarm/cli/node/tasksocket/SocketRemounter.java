@@ -111,7 +111,7 @@ public final class SocketRemounter implements AutoCloseable {
     String target = mount.path("Destination").asText();
     boolean readOnly = !mount.path("RW").asBoolean();
     try {
-      if (ContainerMounts.replaceDeletedSocket(pid, target, socket, readOnly, threads)) {
+      if (ContainerSocketMounter.replaceDeletedSocket(pid, target, socket, readOnly, threads)) {
         LOG.info(
             "remounted the recreated Docker API socket {} at {} in container {}",
             socket,

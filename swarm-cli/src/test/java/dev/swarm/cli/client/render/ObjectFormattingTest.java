@@ -238,7 +238,7 @@ class ObjectFormattingTest {
           PublishMode = ingress
         """
             .replace("~", "");
-    assertEquals(expected, ServicePage.render(service, id -> "overlay-" + id, NOW));
+    assertEquals(expected, ServiceInspectFormatter.render(service, id -> "overlay-" + id, NOW));
   }
 
   @Test
@@ -278,7 +278,7 @@ class ObjectFormattingTest {
          Volume:		local
         Engine Version:		1
         """,
-        NodePage.render(node));
+        NodeInspectFormatter.render(node));
   }
 
   @Test

@@ -81,7 +81,7 @@ final class NodeApiFixture implements AutoCloseable {
     server =
         EngineApiServer.start(
             new ListenAddresses(List.of(socket), List.of()),
-            HostFacts.identity("here"),
+            HostInfoReader.identity("here"),
             node,
             node::leader,
             new RandomIds(new SecureRandom()),

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.routes.LocalMembership;
+import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
@@ -21,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /**
  * A fake local swarm node that reports a status set by the test and records the calls it receives.
  */
-final class FakeNode implements LocalMembership {
+final class FakeNode implements LocalSwarmOperations {
   static final LocalNodeStatus MANAGER =
       new LocalNodeStatus(
           LocalNodeStatus.State.ACTIVE,

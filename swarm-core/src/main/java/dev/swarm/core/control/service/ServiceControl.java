@@ -43,7 +43,7 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    ServiceSpec spec = HostAddressRules.withStoredAddresses(List.of(), request.getSpec());
+    ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceRules.check(request.hasSpec(), spec),
         () -> (draft, context) -> create(spec, draft, context));
@@ -100,7 +100,7 @@ public final class ServiceControl {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
       ServiceSpec spec =
-          HostAddressRules.withStoredAddresses(
+          HostAddressValidator.withStoredAddresses(
               stored.map(old -> old.getEndpoint().getPortsList()).orElse(List.of()),
               request.getSpec());
       boolean checked =
@@ -233,8 +233,8 @@ public final class ServiceControl {
     Optional<List<PortConfig>> ports = taken.assign(wanted, before);
     return new PortAllocation(
         ports.orElse(List.of()),
-        HostAddressRules.supported(wanted, draft)
-            .or(() -> HostAddressRules.notOnHostNetwork(spec, draft))
+        HostAddressValidator.supported(wanted, draft)
+            .or(() -> HostAddressValidator.notOnHostNetwork(spec, draft))
             .or(() -> taken.conflict(spec.getEndpoint()))
             .or(
                 () ->

@@ -42,8 +42,8 @@ final class ServiceRules {
         .or(() -> spec.check(ServiceSpec::getUpdate, config -> update("update", config)))
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
-        .or(() -> HostAddressRules.check(spec))
-        .or(() -> ProcessRules.check(spec));
+        .or(() -> HostAddressValidator.check(spec))
+        .or(() -> ProcessServiceValidator.check(spec));
   }
 
   private record TemplateInputs(ContainerSpec container, Annotations service) {

@@ -42,10 +42,10 @@ public final class AttachmentEngine implements Engine {
       "{\"type\":[\"container\",\"network\"],\"event\":[\"destroy\",\"connect\",\"disconnect\"]}";
 
   private final EngineApi api;
-  private final NodeNetworks networks;
+  private final EngineNetworkManager networks;
   private final Optional<Latecomers> latecomers;
   private final ExecutorService executor;
-  private final EventStream events;
+  private final EngineEventReader events;
   private final ConcurrentHashMap<String, AttachmentState> held = new ConcurrentHashMap<>();
   private volatile List<String> legacyBridges = List.of();
 
@@ -59,14 +59,14 @@ public final class AttachmentEngine implements Engine {
 
   AttachmentEngine(
       EngineApi api,
-      NodeNetworks networks,
+      EngineNetworkManager networks,
       Optional<Latecomers> latecomers,
       ExecutorService executor) {
     this.api = api;
     this.networks = networks;
     this.latecomers = latecomers;
     this.executor = executor;
-    events = new EventStream(api, FILTERS, this::checkAll, () -> {}, this::onEvent);
+    events = new EngineEventReader(api, FILTERS, this::checkAll, () -> {}, this::onEvent);
     events.start(executor);
   }
 
@@ -155,7 +155,9 @@ public final class AttachmentEngine implements Engine {
           async(() -> inspect(about.path("container").asText()))
               .thenAccept(
                   container -> {
-                    if (!container.at("/Config/Labels").has(ContainerRequest.LABEL + "task.id")) {
+                    if (!container
+                        .at("/Config/Labels")
+                        .has(ContainerCreateRequest.LABEL + "task.id")) {
                       checkAll();
                     }
                   });

@@ -87,7 +87,7 @@ public record ContainerNetwork(
       endpoint.putObject("IPAMConfig").put("IPv4Address", address);
     }
     if (!driverOptions.isEmpty()) {
-      endpoint.set("DriverOpts", ContainerRequest.object(driverOptions));
+      endpoint.set("DriverOpts", ContainerCreateRequest.object(driverOptions));
     }
     if (gateway) {
       endpoint.put("GwPriority", 1);

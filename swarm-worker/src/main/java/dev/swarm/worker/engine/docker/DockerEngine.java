@@ -53,16 +53,16 @@ public final class DockerEngine implements Engine {
 
   private final EngineApi api;
   private final Supplier<String> nodeId;
-  private final TaskFiles files;
+  private final SecretMountPreparer files;
   private final VolumeOptionsCheck volumes;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
   private final EngineCallRunner engineCallRunner;
   private final EngineAvailability availability;
-  private final TaskContainers containers;
-  private final NodeNetworks networks;
+  private final TaskContainerClient containers;
+  private final EngineNetworkManager networks;
   private final boolean spansNodes;
-  private final ContainerWatch watch;
+  private final ContainerStateWatcher watch;
   private final ImagePuller puller;
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
@@ -120,16 +120,17 @@ public final class DockerEngine implements Engine {
       Optional<NodeCredentials> nodeCredentials) {
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
-    this.files = new TaskFiles(api, secrets);
+    this.files = new SecretMountPreparer(api, secrets);
     this.volumes = new VolumeOptionsCheck(api);
     this.executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("docker-engine-", 0).factory());
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
-    this.containers = new TaskContainers(api);
+    this.containers = new TaskContainerClient(api);
     this.spansNodes = addresses.isPresent();
-    this.networks = new NodeNetworks(api, nodeId, addresses.orElse(network -> Optional.empty()));
-    this.watch = new ContainerWatch(api, containers, availability, executor);
+    this.networks =
+        new EngineNetworkManager(api, nodeId, addresses.orElse(network -> Optional.empty()));
+    this.watch = new ContainerStateWatcher(api, containers, availability, executor);
     this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls, nodeCredentials);
     watch.start();
   }
@@ -157,7 +158,8 @@ public final class DockerEngine implements Engine {
     JsonNode info = api.get("/info");
     // Podman has no managed plugins and answers 404.
     JsonNode plugins = api.find("/plugins").orElseGet(EngineApi.JSON::missingNode);
-    return EngineInfo.of(info, plugins, spansNodes).withConditions(disk.conditions(info));
+    return EngineDescriptionMapper.of(info, plugins, spansNodes)
+        .withConditions(disk.conditions(info));
   }
 
   /** Returns {@code offer}, or during an engine outage the last description, marked unavailable. */
@@ -193,13 +195,13 @@ public final class DockerEngine implements Engine {
     return async(
         () -> {
           // Reject an invalid spec before pulling any image.
-          ContainerRequest.of(task, List.of(), TaskNetworkMapper.of(task));
+          ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
           CompletableFuture<TaskImages> pulled = puller.pull(task);
           CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
           TaskImages images = pulled.getNow(TaskImages.AS_SPECIFIED);
           List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
           warnings.addAll(networks.warnings(task));
-          TaskFiles.WrittenFiles writtenFiles =
+          SecretMountPreparer.WrittenFiles writtenFiles =
               create(images.applyTo(task), dependencies, taskHandle);
           String id = need(task);
           files.relabel(writtenFiles, id).ifPresent(warnings::add);
@@ -212,14 +214,14 @@ public final class DockerEngine implements Engine {
         });
   }
 
-  private TaskFiles.WrittenFiles create(
+  private SecretMountPreparer.WrittenFiles create(
       Task task, Dependencies dependencies, TaskHandle taskHandle) {
     taskHandle.lock.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
       }
-      TaskFiles.WrittenFiles writtenFiles = files.write(task, dependencies);
+      SecretMountPreparer.WrittenFiles writtenFiles = files.write(task, dependencies);
       createOrAdopt(task, writtenFiles.mounts(), taskHandle);
       return writtenFiles;
     } finally {

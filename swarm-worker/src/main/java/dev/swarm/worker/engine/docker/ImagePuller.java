@@ -43,7 +43,7 @@ final class ImagePuller {
 
   private record Fallback(Image image, long sinceNanos) {}
 
-  private final ImageDownloads downloads;
+  private final ImagePullClient downloads;
   private final LocalImages local;
   private final Executor executor;
   private final Clock clock;
@@ -60,7 +60,7 @@ final class ImagePuller {
       boolean preferLocal,
       ImagePulls pulls,
       Optional<NodeCredentials> nodeCredentials) {
-    this.downloads = new ImageDownloads(api, executor, clock);
+    this.downloads = new ImagePullClient(api, executor, clock);
     this.local = new LocalImages(api);
     this.executor = executor;
     this.clock = clock;

@@ -16,16 +16,17 @@ final class LocalNetworkConfig {
   static ObjectNode of(NetworkSpec spec) {
     ObjectNode body = EngineApi.JSON.createObjectNode();
     body.put("EnableIPv6", spec.getIpv6Enabled());
-    body.set("Options", ContainerRequest.object(spec.getDriverConfig().getOptionsMap()));
+    body.set("Options", ContainerCreateRequest.object(spec.getDriverConfig().getOptionsMap()));
     ObjectNode ipam = body.putObject("IPAM").put("Driver", "default");
     if (spec.getIpam().getDriver().getOptionsCount() > 0) {
-      ipam.set("Options", ContainerRequest.object(spec.getIpam().getDriver().getOptionsMap()));
+      ipam.set(
+          "Options", ContainerCreateRequest.object(spec.getIpam().getDriver().getOptionsMap()));
     }
     ArrayNode subnets = ipam.putArray("Config");
     for (IPAMConfig config : spec.getIpam().getConfigsList()) {
       ObjectNode subnet = subnet(config);
       if (config.getReservedCount() > 0) {
-        subnet.set("AuxiliaryAddresses", ContainerRequest.object(config.getReservedMap()));
+        subnet.set("AuxiliaryAddresses", ContainerCreateRequest.object(config.getReservedMap()));
       }
       subnets.add(subnet);
     }
@@ -45,8 +46,8 @@ final class LocalNetworkConfig {
   static ObjectNode subnet(IPAMConfig config) {
     ObjectNode subnet = EngineApi.JSON.createObjectNode();
     subnet.put("Subnet", config.getSubnet());
-    ContainerRequest.text(subnet, "Gateway", config.getGateway());
-    ContainerRequest.text(subnet, "IPRange", config.getRange());
+    ContainerCreateRequest.text(subnet, "Gateway", config.getGateway());
+    ContainerCreateRequest.text(subnet, "IPRange", config.getRange());
     return subnet;
   }
 }

@@ -35,9 +35,9 @@ final class MountConverter {
     }
     ObjectNode node = JsonNodeFactory.instance.objectNode();
     node.put("Type", type(mount));
-    ContainerRequest.text(node, "Source", mount.getSource());
+    ContainerCreateRequest.text(node, "Source", mount.getSource());
     node.put("Target", mount.getTarget());
-    ContainerRequest.flag(node, "ReadOnly", mount.getReadonly());
+    ContainerCreateRequest.flag(node, "ReadOnly", mount.getReadonly());
     switch (mount.getConsistency()) {
       case CONSISTENT, CACHED, DELEGATED ->
           node.put("Consistency", mount.getConsistency().name().toLowerCase(Locale.ROOT));
@@ -87,25 +87,27 @@ final class MountConverter {
     if (options.getPropagation() != Mount.BindOptions.Propagation.UNRECOGNIZED) {
       node.put("Propagation", options.getPropagation().name().toLowerCase(Locale.ROOT));
     }
-    ContainerRequest.flag(node, "NonRecursive", options.getNonrecursive());
-    ContainerRequest.flag(node, "CreateMountpoint", options.getCreatemountpoint());
-    ContainerRequest.flag(node, "ReadOnlyNonRecursive", options.getReadonlynonrecursive());
-    ContainerRequest.flag(node, "ReadOnlyForceRecursive", options.getReadonlyforcerecursive());
+    ContainerCreateRequest.flag(node, "NonRecursive", options.getNonrecursive());
+    ContainerCreateRequest.flag(node, "CreateMountpoint", options.getCreatemountpoint());
+    ContainerCreateRequest.flag(node, "ReadOnlyNonRecursive", options.getReadonlynonrecursive());
+    ContainerCreateRequest.flag(
+        node, "ReadOnlyForceRecursive", options.getReadonlyforcerecursive());
     return node;
   }
 
   private static ObjectNode volume(Mount.VolumeOptions options) {
     ObjectNode node = JsonNodeFactory.instance.objectNode();
-    ContainerRequest.flag(node, "NoCopy", options.getNocopy());
-    ContainerRequest.text(node, "Subpath", options.getSubpath());
+    ContainerCreateRequest.flag(node, "NoCopy", options.getNocopy());
+    ContainerCreateRequest.text(node, "Subpath", options.getSubpath());
     if (options.getLabelsCount() > 0) {
-      node.set("Labels", ContainerRequest.object(options.getLabelsMap()));
+      node.set("Labels", ContainerCreateRequest.object(options.getLabelsMap()));
     }
     if (options.hasDriverConfig()) {
       ObjectNode driver = node.putObject("DriverConfig");
-      ContainerRequest.text(driver, "Name", options.getDriverConfig().getName());
+      ContainerCreateRequest.text(driver, "Name", options.getDriverConfig().getName());
       if (options.getDriverConfig().getOptionsCount() > 0) {
-        driver.set("Options", ContainerRequest.object(options.getDriverConfig().getOptionsMap()));
+        driver.set(
+            "Options", ContainerCreateRequest.object(options.getDriverConfig().getOptionsMap()));
       }
     }
     return node;

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
  * volumes and standalone containers are kept. Calls block and throw {@link ApiException}.
  */
 public final class NodeLeftovers implements AutoCloseable {
-  private static final String TASK_NODE = ContainerRequest.LABEL + "node.id";
-  private static final String TASK_ID = ContainerRequest.LABEL + "task.id";
+  private static final String TASK_NODE = ContainerCreateRequest.LABEL + "node.id";
+  private static final String TASK_ID = ContainerCreateRequest.LABEL + "task.id";
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
   /** The grace period for leftover containers, whose task specs are no longer available. */
@@ -43,7 +43,7 @@ public final class NodeLeftovers implements AutoCloseable {
   public SortedSet<String> overlayOwners() {
     SortedSet<String> owners = new TreeSet<>();
     for (JsonNode network : networks(Network.NODE_LABEL)) {
-      if (NodeNetworks.hasSwarmDriver(network)) {
+      if (EngineNetworkManager.hasSwarmDriver(network)) {
         owners.add(network.path("Labels").path(Network.NODE_LABEL).asText());
       }
     }
@@ -101,7 +101,7 @@ public final class NodeLeftovers implements AutoCloseable {
     List<JsonNode> users =
         containers("network", network.path("Name").asText()).valueStream().toList();
     if (users.stream().anyMatch(user -> user.path("Labels").has(TASK_ID))
-        || (!users.isEmpty() && !NodeNetworks.hasSwarmDriver(network))) {
+        || (!users.isEmpty() && !EngineNetworkManager.hasSwarmDriver(network))) {
       return;
     }
     String path = "/networks/" + network.path("Id").asText();
@@ -124,11 +124,11 @@ public final class NodeLeftovers implements AutoCloseable {
   }
 
   private JsonNode containers(String key, String value) {
-    return api.get("/containers/json?all=1&filters=" + NodeNetworks.filter(key, value));
+    return api.get("/containers/json?all=1&filters=" + EngineNetworkManager.filter(key, value));
   }
 
   private JsonNode networks(String label) {
-    return api.get("/networks?filters=" + NodeNetworks.filter("label", label));
+    return api.get("/networks?filters=" + EngineNetworkManager.filter("label", label));
   }
 
   @Override

@@ -35,7 +35,7 @@ final class PortBindings {
       exposed.putObject(key(port));
       // One port of the container may be published more than once.
       ObjectNode binding = bindings.withArray("/" + key(port).replace("/", "~1")).addObject();
-      ContainerRequest.text(binding, "HostIp", port.getHostIp());
+      ContainerCreateRequest.text(binding, "HostIp", port.getHostIp());
       binding.put(
           "HostPort",
           port.getPublishedPort() == 0 ? "" : Integer.toString(port.getPublishedPort()));

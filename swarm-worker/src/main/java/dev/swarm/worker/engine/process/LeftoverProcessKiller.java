@@ -40,7 +40,7 @@ final class LeftoverProcessKiller {
 
   private void endUser(TaskUser user) throws IOException, InterruptedException {
     for (int round = 0; round < ROUNDS_MAX; round++) {
-      if (!HostUsers.running().contains(user.uid())) {
+      if (!HostUidScanner.running().contains(user.uid())) {
         return;
       }
       supervisor.killAll(user);

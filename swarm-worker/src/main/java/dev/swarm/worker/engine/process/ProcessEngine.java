@@ -43,7 +43,7 @@ public final class ProcessEngine implements Engine {
   private static final long TEND_BUSY_MILLIS = 50;
 
   private final ProcessSettings settings;
-  private final ProcessHost host;
+  private final ProcessEngineContext host;
   private final ExecutorService executor =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("process-engine-", 0).factory());
   private final ConcurrentHashMap<String, TaskProcess> processes = new ConcurrentHashMap<>();
@@ -53,12 +53,12 @@ public final class ProcessEngine implements Engine {
    * @throws IllegalArgumentException if the daemon is root and no task user is configured
    */
   public ProcessEngine(ProcessSettings settings, Clock clock) throws IOException {
-    this(settings, clock, CgroupMounts.hierarchies(ProcessHost.isRoot()));
+    this(settings, clock, CgroupMounts.hierarchies(ProcessEngineContext.isRoot()));
   }
 
   ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
     this.settings = settings;
-    this.host = ProcessHost.open(settings, clock, hierarchies);
+    this.host = ProcessEngineContext.open(settings, clock, hierarchies);
     executor.execute(this::runMaintenanceLoop);
   }
 
@@ -286,7 +286,8 @@ public final class ProcessEngine implements Engine {
             throw new EngineException(String.valueOf(e.getMessage()), e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while starting, stopping or removing the task's process", e);
+            throw new EngineException(
+                "interrupted while starting, stopping or removing the task's process", e);
           } finally {
             process.lock().unlock();
           }

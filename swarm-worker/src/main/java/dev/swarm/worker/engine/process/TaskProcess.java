@@ -24,14 +24,14 @@ final class TaskProcess {
   private static final int KILLED = 137;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final ProcessHost host;
+  private final ProcessEngineContext host;
   private final TaskDirectory directory;
   private final ProcessLog log;
-  private final CleanupSchedule cleanupSchedule = new CleanupSchedule();
+  private final ProcessCleanupBackoff processCleanupBackoff = new ProcessCleanupBackoff();
   private volatile boolean cancelled;
   private volatile boolean finished;
 
-  TaskProcess(ProcessHost host, TaskDirectory directory, ProcessLog log) {
+  TaskProcess(ProcessEngineContext host, TaskDirectory directory, ProcessLog log) {
     this.host = host;
     this.directory = directory;
     this.log = log;
@@ -104,7 +104,7 @@ final class TaskProcess {
   boolean beginSweep() {
     return !finished
         && directory.exitCode().isPresent()
-        && cleanupSchedule.begin(host.clock().nanoTime());
+        && processCleanupBackoff.begin(host.clock().nanoTime());
   }
 
   /**
@@ -116,7 +116,7 @@ final class TaskProcess {
       host.leftoverKiller().end(directory);
       killStuckSupervisor();
     } catch (IOException e) {
-      if (cleanupSchedule.failed(host.clock().nanoTime())) {
+      if (processCleanupBackoff.failed(host.clock().nanoTime())) {
         LOG.warn(
             "cannot clean up the processes left behind by the task in directory {}, retrying: {}",
             directory,

@@ -17,7 +17,7 @@ public final class DnsDefaults {
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
   /** The engine reads its DNS settings only when it starts, so they are cached per process. */
-  private record Engine(EngineProcess process, DnsSettings settings) {}
+  private record Engine(DockerdProcess process, DnsSettings settings) {}
 
   private final Path proc;
   private final ResolvConf host;
@@ -75,12 +75,12 @@ public final class DnsDefaults {
   private synchronized Optional<Engine> search() {
     if (clock.nanoTime() - nextSearchNanos >= 0) {
       nextSearchNanos = clock.nanoTime() + SEARCH_INTERVAL.toNanos();
-      engine = EngineProcess.find(proc).flatMap(DnsDefaults::read).or(() -> engine);
+      engine = DockerdProcess.find(proc).flatMap(DnsDefaults::read).or(() -> engine);
     }
     return engine;
   }
 
-  private static Optional<Engine> read(EngineProcess process) {
+  private static Optional<Engine> read(DockerdProcess process) {
     try {
       return Optional.of(new Engine(process, process.dnsSettings()));
     } catch (IOException exited) {

@@ -215,10 +215,10 @@ class EngineFeaturesTest {
     replies.put("/info", "{'SecurityOptions':['name=selinux']}");
     try (EngineApi api = new EngineApi(docker.address())) {
       Map<String, String> environment = Map.of("PATH", directory.toString());
-      TaskFiles files =
-          new TaskFiles(
+      SecretMountPreparer files =
+          new SecretMountPreparer(
               api, secrets, new ExternalCommand("chcon", environment, Duration.ofMinutes(1)));
-      TaskFiles.WrittenFiles writtenFiles = files.write(taskWithFiles(), FILES);
+      SecretMountPreparer.WrittenFiles writtenFiles = files.write(taskWithFiles(), FILES);
 
       replies.put("/containers/c1/json", "{'MountLabel':''}");
       assertEquals(Optional.empty(), files.relabel(writtenFiles, "c1"));

@@ -239,7 +239,7 @@ class ImagePullerTest {
         ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         EngineApi api = new EngineApi(URI.create("unix://" + socket))) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      ImageDownloads downloads = new ImageDownloads(api, threads, new ManualClock());
+      ImagePullClient downloads = new ImagePullClient(api, threads, new ManualClock());
       CompletableFuture<Optional<PullFailure>> pull =
           CompletableFuture.supplyAsync(() -> downloads.pull(IMAGE, ""), threads);
       try (InputStream request = Channels.newInputStream(server.accept())) {

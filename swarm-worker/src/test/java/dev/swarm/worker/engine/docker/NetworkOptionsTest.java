@@ -37,7 +37,7 @@ class NetworkOptionsTest {
   @TempDir Path directory;
   private FakeDocker docker;
   private EngineApi api;
-  private NodeNetworks networks;
+  private EngineNetworkManager networks;
   private volatile String version = "28.5.2";
 
   @BeforeEach
@@ -45,7 +45,7 @@ class NetworkOptionsTest {
     docker = new FakeDocker(directory);
     docker.answer = request -> Optional.of(Reply.ok(answer(request)));
     api = new EngineApi(docker.address());
-    networks = new NodeNetworks(api, () -> "n1", _ -> Ipv4.parse("10.0.0.2"));
+    networks = new EngineNetworkManager(api, () -> "n1", _ -> Ipv4.parse("10.0.0.2"));
     task.getSpecBuilder().getContainerBuilder().setImage("busybox");
   }
 
@@ -89,7 +89,8 @@ class NetworkOptionsTest {
   private JsonNode create() {
     Task built = task.build();
     var _ =
-        networks.joining(built, places -> new TaskContainers(api).create(built, List.of(), places));
+        networks.joining(
+            built, places -> new TaskContainerClient(api).create(built, List.of(), places));
     return posted("/containers/create").getLast();
   }
 

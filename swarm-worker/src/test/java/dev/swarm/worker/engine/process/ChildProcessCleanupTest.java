@@ -125,7 +125,8 @@ final class ChildProcessCleanupTest {
     for (Path hierarchy : trackingMethod.hierarchies()) {
       try (Stream<Path> groups = Files.list(hierarchy)) {
         assertFalse(
-            groups.anyMatch(group -> group.endsWith(ProcessHost.name(directory.resolve("tasks")))));
+            groups.anyMatch(
+                group -> group.endsWith(ProcessEngineContext.name(directory.resolve("tasks")))));
       }
     }
   }

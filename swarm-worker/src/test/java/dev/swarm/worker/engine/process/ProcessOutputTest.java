@@ -39,7 +39,7 @@ final class ProcessOutputTest {
         new ProcessEngine(
             new ProcessSettings(
                 directory.resolve("tasks"),
-                ProcessHost.isRoot()
+                ProcessEngineContext.isRoot()
                     ? new TaskUsers.Shared("nobody", new TaskUser(65534, 65534))
                     : new TaskUsers.Own(),
                 SystemPrograms.find(),

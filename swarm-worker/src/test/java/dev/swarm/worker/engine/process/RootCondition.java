@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class RootCondition implements ExecutionCondition {
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    if (System.getProperty("os.name", "").equals("Linux") && ProcessHost.isRoot()) {
+    if (System.getProperty("os.name", "").equals("Linux") && ProcessEngineContext.isRoot()) {
       return ConditionEvaluationResult.enabled("root, on Linux");
     }
     String why = "tests of what a root daemon's processes may do need root, on Linux";

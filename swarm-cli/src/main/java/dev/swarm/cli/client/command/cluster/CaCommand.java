@@ -8,7 +8,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.render.ConvergenceProgress.Line;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -85,7 +85,7 @@ public final class CaCommand {
   private static void edit(
       ParsedFlags parsedFlags, String certificate, String key, ObjectNode spec) {
     SwarmSpecFlags.applyCa(parsedFlags, spec, certificate);
-    ObjectNode config = JsonEdits.child(spec, "CAConfig");
+    ObjectNode config = JsonFieldEditor.child(spec, "CAConfig");
     if (certificate.isEmpty() && key.isEmpty()) {
       config.put("ForceRotate", config.path("ForceRotate").asLong() + 1);
     } else {

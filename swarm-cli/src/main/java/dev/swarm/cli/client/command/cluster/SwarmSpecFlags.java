@@ -8,7 +8,7 @@ import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.config.TextFiles;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
@@ -60,18 +60,20 @@ public final class SwarmSpecFlags {
   static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
     parsedFlags
         .value("task-history-limit", SwarmSpecFlags::historyLimit)
-        .ifPresent(n -> JsonEdits.child(spec, "Orchestration").put("TaskHistoryRetentionLimit", n));
+        .ifPresent(
+            n -> JsonFieldEditor.child(spec, "Orchestration").put("TaskHistoryRetentionLimit", n));
     parsedFlags
         .value("dispatcher-heartbeat", DurationParser::parseNanos)
-        .ifPresent(n -> JsonEdits.child(spec, "Dispatcher").put("HeartbeatPeriod", n));
+        .ifPresent(n -> JsonFieldEditor.child(spec, "Dispatcher").put("HeartbeatPeriod", n));
     parsedFlags
         .value("max-snapshots", NumberParser::uint)
-        .ifPresent(n -> JsonEdits.child(spec, "Raft").put("KeepOldSnapshots", n));
+        .ifPresent(n -> JsonFieldEditor.child(spec, "Raft").put("KeepOldSnapshots", n));
     parsedFlags
         .value("snapshot-interval", NumberParser::uint)
-        .ifPresent(n -> JsonEdits.child(spec, "Raft").put("SnapshotInterval", n));
+        .ifPresent(n -> JsonFieldEditor.child(spec, "Raft").put("SnapshotInterval", n));
     if (parsedFlags.has("autolock")) {
-      JsonEdits.child(spec, "EncryptionConfig").put("AutoLockManagers", parsedFlags.on("autolock"));
+      JsonFieldEditor.child(spec, "EncryptionConfig")
+          .put("AutoLockManagers", parsedFlags.on("autolock"));
     }
     applyCa(parsedFlags, spec, "");
   }
@@ -100,9 +102,9 @@ public final class SwarmSpecFlags {
   static void applyCa(ParsedFlags parsedFlags, ObjectNode spec, String caCert) {
     parsedFlags
         .value("cert-expiry", DurationParser::parseNanos)
-        .ifPresent(n -> JsonEdits.child(spec, "CAConfig").put("NodeCertExpiry", n));
+        .ifPresent(n -> JsonFieldEditor.child(spec, "CAConfig").put("NodeCertExpiry", n));
     if (parsedFlags.has("external-ca")) {
-      ArrayNode all = JsonEdits.child(spec, "CAConfig").putArray("ExternalCAs");
+      ArrayNode all = JsonFieldEditor.child(spec, "CAConfig").putArray("ExternalCAs");
       for (ObjectNode ca : parsedFlags.values("external-ca", SwarmSpecFlags::externalCa)) {
         if (!ca.has("CACert") && !caCert.isEmpty()) {
           ca.put("CACert", caCert);

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.compose;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.compose.YamlValue.Sequence;
-import dev.swarm.cli.client.command.spec.PublishedPorts;
+import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,7 +47,8 @@ final class ComposePortSchema {
     port.scalar("target").ifPresent(target -> range(target, 1));
     port.scalar("published").ifPresent(published -> range(published, 0));
     try {
-      return on(port.without("host_ip"), PublishedPorts.address(port.text("host_ip").orElse("")));
+      return on(
+          port.without("host_ip"), PublishedPortParser.address(port.text("host_ip").orElse("")));
     } catch (IllegalArgumentException e) {
       throw port.place().error("\"host_ip:\": " + e.getMessage());
     }
@@ -77,13 +78,13 @@ final class ComposePortSchema {
     List<Mapping> all = new ArrayList<>();
     try {
       SourcePosition sourcePosition = scalar.place();
-      for (var port : PublishedPorts.parse(text)) {
+      for (var port : PublishedPortParser.parse(text)) {
         Mapping mapping =
             Mapping.empty(sourcePosition)
                 .with("mode", Scalar.text(sourcePosition, port.path("PublishMode").asText()))
                 .with("protocol", Scalar.text(sourcePosition, port.path("Protocol").asText()))
                 .with("target", Scalar.integer(sourcePosition, port.path("TargetPort").asLong()));
-        mapping = on(mapping, port.path(PublishedPorts.HOST_IP).asText());
+        mapping = on(mapping, port.path(PublishedPortParser.HOST_IP).asText());
         long number = port.path("PublishedPort").asLong();
         all.add(
             number == 0

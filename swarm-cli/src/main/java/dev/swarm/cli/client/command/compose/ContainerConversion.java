@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +31,9 @@ final class ContainerConversion {
     ObjectNode container = Json.object();
     container.put("Image", service.text("image").orElse(""));
     stackNamespace.label(container, service.map("labels"));
-    JsonEdits.setStrings(container, "Command", service.texts("entrypoint"));
-    JsonEdits.setStrings(container, "Args", service.texts("command"));
-    JsonEdits.setStrings(container, "Env", environment(service.child("environment")));
+    JsonFieldEditor.setStrings(container, "Command", service.texts("entrypoint"));
+    JsonFieldEditor.setStrings(container, "Args", service.texts("command"));
+    JsonFieldEditor.setStrings(container, "Env", environment(service.child("environment")));
     new TreeMap<>(TEXTS)
         .forEach((key, field) -> service.text(key).ifPresent(t -> container.put(field, t)));
     new TreeMap<>(SWITCHES)
@@ -43,21 +43,21 @@ final class ContainerConversion {
                 container.put(field, true);
               }
             });
-    JsonEdits.setStrings(container, "Groups", service.texts("group_add"));
+    JsonFieldEditor.setStrings(container, "Groups", service.texts("group_add"));
     service.get("init").ifPresent(init -> container.put("Init", service.on("init")));
     service.number("oom_score_adj").ifPresent(score -> container.put("OomScoreAdj", score));
     DeployConversion.duration(service, "stop_grace_period", container, "StopGracePeriod");
     health(service, container);
-    JsonEdits.setStrings(
+    JsonFieldEditor.setStrings(
         container,
         "Hosts",
         service.texts("extra_hosts").stream().map(ContainerConversion::host).toList());
     dns(service, container);
     // Always write Privileges, with explicit nulls for the unset fields.
     container.putObject("Privileges").putNull("CredentialSpec").putNull("SELinuxContext");
-    JsonEdits.setMap(container, "Sysctls", service.map("sysctls"));
+    JsonFieldEditor.setMap(container, "Sysctls", service.map("sysctls"));
     capabilities(service, container);
-    JsonEdits.setItems(container, "Ulimits", ulimits(service.child("ulimits")));
+    JsonFieldEditor.setItems(container, "Ulimits", ulimits(service.child("ulimits")));
     return container;
   }
 
@@ -81,9 +81,9 @@ final class ContainerConversion {
 
   private static void dns(Mapping service, ObjectNode container) {
     ObjectNode dns = Json.object();
-    JsonEdits.setStrings(dns, "Nameservers", service.texts("dns"));
-    JsonEdits.setStrings(dns, "Search", service.texts("dns_search"));
-    JsonEdits.setStrings(dns, "Options", service.texts("dns_opt"));
+    JsonFieldEditor.setStrings(dns, "Nameservers", service.texts("dns"));
+    JsonFieldEditor.setStrings(dns, "Search", service.texts("dns_search"));
+    JsonFieldEditor.setStrings(dns, "Options", service.texts("dns_opt"));
     if (!dns.isEmpty()) {
       container.set("DNSConfig", dns);
     }
@@ -102,7 +102,7 @@ final class ContainerConversion {
       health.putArray("Test").add("NONE");
       return;
     }
-    JsonEdits.setStrings(health, "Test", check.texts("test"));
+    JsonFieldEditor.setStrings(health, "Test", check.texts("test"));
     DeployConversion.duration(check, "interval", health, "Interval");
     DeployConversion.duration(check, "timeout", health, "Timeout");
     DeployConversion.duration(check, "start_period", health, "StartPeriod");
@@ -114,8 +114,8 @@ final class ContainerConversion {
     NavigableSet<String> added = FlagValueParsers.capabilities(service.texts("cap_add"));
     NavigableSet<String> dropped = FlagValueParsers.capabilities(service.texts("cap_drop"));
     dropped.removeIf(added::contains);
-    JsonEdits.setStrings(container, "CapabilityAdd", allOr(added));
-    JsonEdits.setStrings(container, "CapabilityDrop", allOr(dropped));
+    JsonFieldEditor.setStrings(container, "CapabilityAdd", allOr(added));
+    JsonFieldEditor.setStrings(container, "CapabilityDrop", allOr(dropped));
   }
 
   private static List<String> allOr(NavigableSet<String> capabilities) {

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.flag.DurationParser;
 import dev.swarm.cli.client.command.flag.NumberParser;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ final class DeployConversion {
             yamlValue -> {
               Mapping reservations = (Mapping) yamlValue;
               ObjectNode out = amounts(reservations);
-              JsonEdits.setItems(out, "GenericResources", generic(reservations));
+              JsonFieldEditor.setItems(out, "GenericResources", generic(reservations));
               node.set("Reservations", out);
             });
     return node;
@@ -165,7 +165,7 @@ final class DeployConversion {
 
   static ObjectNode placement(Mapping placement) {
     ObjectNode node = Json.object();
-    JsonEdits.setStrings(node, "Constraints", placement.texts("constraints"));
+    JsonFieldEditor.setStrings(node, "Constraints", placement.texts("constraints"));
     List<ObjectNode> preferences = new ArrayList<>();
     for (YamlValue item : placement.items("preferences")) {
       ObjectNode preference = Json.object();
@@ -174,7 +174,7 @@ final class DeployConversion {
           .put("SpreadDescriptor", ((Mapping) item).text("spread").orElse(""));
       preferences.add(preference);
     }
-    JsonEdits.setItems(node, "Preferences", preferences);
+    JsonFieldEditor.setItems(node, "Preferences", preferences);
     placement.scalar("max_replicas_per_node").ifPresent(DeployConversion::natural);
     placement.number("max_replicas_per_node").ifPresent(n -> node.put("MaxReplicas", n));
     return node;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.flag.NumberParser;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +39,8 @@ final class MountConversion {
     }
     ObjectNode mount = Json.object().put("Type", type);
     String source = volume.text("source").orElse("");
-    JsonEdits.setText(mount, "Source", source);
-    JsonEdits.setText(mount, "Target", volume.text("target").orElse(""));
+    JsonFieldEditor.setText(mount, "Source", source);
+    JsonFieldEditor.setText(mount, "Target", volume.text("target").orElse(""));
     if (volume.on("read_only")) {
       mount.put("ReadOnly", true);
     }
@@ -84,7 +84,7 @@ final class MountConversion {
     if (declared.get("driver").isPresent() || declared.get("driver_opts").isPresent()) {
       ObjectNode driver = options.putObject("DriverConfig");
       declared.text("driver").ifPresent(driverName -> driver.put("Name", driverName));
-      JsonEdits.setMap(driver, "Options", declared.map("driver_opts"));
+      JsonFieldEditor.setMap(driver, "Options", declared.map("driver_opts"));
     }
   }
 
@@ -152,10 +152,11 @@ final class MountConversion {
 
   private static void tmpfs(String option, ObjectNode mount) {
     if (option.startsWith("size=")) {
-      JsonEdits.child(mount, "TmpfsOptions")
+      JsonFieldEditor.child(mount, "TmpfsOptions")
           .put("SizeBytes", NumberParser.bytes(option.substring(5)));
     } else if (option.matches("mode=0?[0-7]{1,4}")) {
-      JsonEdits.child(mount, "TmpfsOptions").put("Mode", Integer.parseInt(option.substring(5), 8));
+      JsonFieldEditor.child(mount, "TmpfsOptions")
+          .put("Mode", Integer.parseInt(option.substring(5), 8));
     } else if (option.equals("ro")) {
       mount.put("ReadOnly", true);
     } else if (!option.equals("rw")) {

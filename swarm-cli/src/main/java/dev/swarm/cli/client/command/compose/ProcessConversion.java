@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,8 @@ final class ProcessConversion {
 
   static ObjectNode process(Mapping service) {
     ObjectNode process = Json.object();
-    JsonEdits.setStrings(process, "Command", command(service));
-    JsonEdits.setStrings(
+    JsonFieldEditor.setStrings(process, "Command", command(service));
+    JsonFieldEditor.setStrings(
         process, "Env", ContainerConversion.environment(service.child("environment")));
     service.text("working_dir").ifPresent(directory -> process.put("Dir", directory));
     service.text("stop_signal").ifPresent(signal -> process.put("StopSignal", signal));

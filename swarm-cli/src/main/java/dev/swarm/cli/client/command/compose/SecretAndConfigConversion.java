@@ -3,10 +3,10 @@ package dev.swarm.cli.client.command.compose;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.command.spec.ObjectIdResolver;
-import dev.swarm.cli.client.command.spec.SecretAndConfigReferences;
-import dev.swarm.cli.client.command.spec.SecretAndConfigReferences.Kind;
+import dev.swarm.cli.client.command.spec.SecretAndConfigReferenceParser;
+import dev.swarm.cli.client.command.spec.SecretAndConfigReferenceParser.Kind;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,8 +39,8 @@ final class SecretAndConfigConversion {
     List<ObjectNode> secrets = references(service, Kind.SECRET, "secrets");
     if (!secrets.isEmpty()) {
       Map<String, String> ids =
-          cluster.secretIds(SecretAndConfigReferences.names(Kind.SECRET, secrets));
-      JsonEdits.setItems(container, "Secrets", resolved(service, Kind.SECRET, secrets, ids));
+          cluster.secretIds(SecretAndConfigReferenceParser.names(Kind.SECRET, secrets));
+      JsonFieldEditor.setItems(container, "Secrets", resolved(service, Kind.SECRET, secrets, ids));
     }
     List<ObjectNode> configs = references(service, Kind.CONFIG, "configs");
     String credential = credentialConfig(service);
@@ -51,8 +51,8 @@ final class SecretAndConfigConversion {
     }
     Map<String, String> ids = Map.of();
     if (!configs.isEmpty()) {
-      ids = cluster.configIds(SecretAndConfigReferences.names(Kind.CONFIG, configs));
-      JsonEdits.setItems(container, "Configs", resolved(service, Kind.CONFIG, configs, ids));
+      ids = cluster.configIds(SecretAndConfigReferenceParser.names(Kind.CONFIG, configs));
+      JsonFieldEditor.setItems(container, "Configs", resolved(service, Kind.CONFIG, configs, ids));
     }
     credentialSpec(service, container, ids.getOrDefault(credential, credential));
   }
@@ -95,7 +95,7 @@ final class SecretAndConfigConversion {
   private static List<ObjectNode> resolved(
       Mapping service, Kind kind, List<ObjectNode> references, Map<String, String> ids) {
     try {
-      List<ObjectNode> all = SecretAndConfigReferences.resolve(kind, references, ids);
+      List<ObjectNode> all = SecretAndConfigReferenceParser.resolve(kind, references, ids);
       // Sort them, because a different order would change the spec and replace every task.
       all.sort(Comparator.comparing(reference -> reference.path(kind.nameField()).asText()));
       return all;
@@ -118,8 +118,8 @@ final class SecretAndConfigConversion {
     if (given.entries().isEmpty()) {
       return;
     }
-    ObjectNode spec = JsonEdits.child(container, "Privileges").putObject("CredentialSpec");
-    JsonEdits.setText(spec, "Config", configId);
+    ObjectNode spec = JsonFieldEditor.child(container, "Privileges").putObject("CredentialSpec");
+    JsonFieldEditor.setText(spec, "Config", configId);
     given.text("file").ifPresent(file -> spec.put("File", file));
     given.text("registry").ifPresent(key -> spec.put("Registry", key));
   }

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -59,6 +59,6 @@ public record StackNamespace(String name) {
   }
 
   static void setMap(ObjectNode node, String field, Map<String, String> values) {
-    JsonEdits.setMap(node, field, values);
+    JsonFieldEditor.setMap(node, field, values);
   }
 }

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.compose;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +80,7 @@ public final class StackResourceRequests {
   private ObjectNode network(String name, Mapping network) {
     ObjectNode request = Json.object().put("Name", name).put("CheckDuplicate", true);
     request.put("Driver", network.text("driver").orElse("overlay"));
-    JsonEdits.setMap(request, "Options", network.map("driver_opts"));
+    JsonFieldEditor.setMap(request, "Options", network.map("driver_opts"));
     request.put("Internal", network.on("internal")).put("Attachable", network.on("attachable"));
     if (network.get("enable_ipv4").isPresent()) {
       request.put("EnableIPv4", network.on("enable_ipv4"));
@@ -93,8 +93,8 @@ public final class StackResourceRequests {
     if (!ipam.entries().isEmpty()) {
       ObjectNode node = request.putObject("IPAM");
       ipam.text("driver").ifPresent(driver -> node.put("Driver", driver));
-      JsonEdits.setMap(node, "Options", ipam.map("options"));
-      JsonEdits.setItems(
+      JsonFieldEditor.setMap(node, "Options", ipam.map("options"));
+      JsonFieldEditor.setItems(
           node, "Config", ipam.items("config").stream().map(c -> pool((Mapping) c)).toList());
     }
     return request;
@@ -105,7 +105,7 @@ public final class StackResourceRequests {
     config.text("subnet").ifPresent(subnet -> pool.put("Subnet", subnet));
     config.text("ip_range").ifPresent(range -> pool.put("IPRange", range));
     config.text("gateway").ifPresent(gateway -> pool.put("Gateway", gateway));
-    JsonEdits.setMap(pool, "AuxiliaryAddresses", config.map("aux_addresses"));
+    JsonFieldEditor.setMap(pool, "AuxiliaryAddresses", config.map("aux_addresses"));
     return pool;
   }
 
@@ -139,7 +139,7 @@ public final class StackResourceRequests {
         throw object.place().error("\"driver\" and \"file\" conflict; only use \"driver\"");
       }
       ObjectNode driver = spec.putObject("Driver").put("Name", object.text("driver").orElse(""));
-      JsonEdits.setMap(driver, "Options", object.map("driver_opts"));
+      JsonFieldEditor.setMap(driver, "Options", object.map("driver_opts"));
     } else {
       byte[] data = data(object, kibibytesMax);
       if (data.length > kibibytesMax * 1024) {

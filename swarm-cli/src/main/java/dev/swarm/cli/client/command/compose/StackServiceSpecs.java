@@ -2,9 +2,9 @@ package dev.swarm.cli.client.command.compose;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.command.spec.ObjectIdResolver;
-import dev.swarm.cli.client.command.spec.PublishedPorts;
+import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class StackServiceSpecs {
     Mapping deploy = service.child("deploy");
     ObjectNode spec = Json.object().put("Name", stackNamespace.scope(name));
     stackNamespace.label(spec, deploy.map("labels"));
-    JsonEdits.child(spec, "Labels")
+    JsonFieldEditor.child(spec, "Labels")
         .put(StackNamespace.IMAGE_LABEL, service.text("image").orElse(""));
     ObjectNode task = spec.putObject("TaskTemplate");
     boolean process = ProcessConversion.isProcess(service);
@@ -84,7 +84,7 @@ public final class StackServiceSpecs {
     task.set("Resources", DeployConversion.resources(deploy.child("resources")));
     DeployConversion.restartPolicy(service).ifPresent(p -> task.set("RestartPolicy", p));
     task.set("Placement", DeployConversion.placement(deploy.child("placement")));
-    JsonEdits.setItems(task, "Networks", process ? List.of() : networks(name, service));
+    JsonFieldEditor.setItems(task, "Networks", process ? List.of() : networks(name, service));
     service.get("logging").ifPresent(logging -> logging(task, (Mapping) logging));
     task.put("ForceUpdate", 0);
     spec.set("Mode", DeployConversion.mode(service));
@@ -101,7 +101,7 @@ public final class StackServiceSpecs {
   private ObjectNode container(Mapping service, ObjectIdResolver objectIdResolver)
       throws IOException {
     ObjectNode container = ContainerConversion.container(service, stackNamespace);
-    JsonEdits.setItems(
+    JsonFieldEditor.setItems(
         container, "Mounts", new MountConversion(composeProject, stackNamespace).mounts(service));
     new SecretAndConfigConversion(composeProject, stackNamespace)
         .attach(service, container, objectIdResolver);
@@ -110,8 +110,8 @@ public final class StackServiceSpecs {
 
   private static void logging(ObjectNode task, Mapping logging) {
     ObjectNode driver = task.putObject("LogDriver");
-    JsonEdits.setText(driver, "Name", logging.text("driver").orElse(""));
-    JsonEdits.setMap(driver, "Options", logging.map("options"));
+    JsonFieldEditor.setText(driver, "Name", logging.text("driver").orElse(""));
+    JsonFieldEditor.setMap(driver, "Options", logging.map("options"));
   }
 
   private List<ObjectNode> networks(String name, Mapping service) {
@@ -142,8 +142,8 @@ public final class StackServiceSpecs {
     if (!PREDEFINED.contains(target)) {
       aliases.add(service);
     }
-    JsonEdits.setStrings(network, "Aliases", aliases);
-    JsonEdits.setMap(network, "DriverOpts", options.map("driver_opts"));
+    JsonFieldEditor.setStrings(network, "Aliases", aliases);
+    JsonFieldEditor.setMap(network, "DriverOpts", options.map("driver_opts"));
     return network;
   }
 
@@ -159,14 +159,14 @@ public final class StackServiceSpecs {
       port.number("published")
           .filter(published -> published > 0)
           .ifPresent(published -> node.put("PublishedPort", published));
-      port.text("host_ip").ifPresent(address -> node.put(PublishedPorts.HOST_IP, address));
+      port.text("host_ip").ifPresent(address -> node.put(PublishedPortParser.HOST_IP, address));
       ports.add(node.put("PublishMode", port.text("mode").orElse("ingress")));
     }
     ports.sort(
         Comparator.comparingLong((ObjectNode port) -> port.path("PublishedPort").asLong())
             .thenComparingLong(port -> port.path("TargetPort").asLong())
             .thenComparing(port -> port.path("Protocol").asText()));
-    JsonEdits.setItems(endpoint, "Ports", ports);
+    JsonFieldEditor.setItems(endpoint, "Ports", ports);
     return endpoint;
   }
 }

@@ -163,7 +163,7 @@ final class YamlReader {
           new Scalar(sourcePosition, scalarType, text.toLowerCase(java.util.Locale.ROOT), false);
       case INTEGER -> number(sourcePosition, scalarType, text, integer(text));
       case DECIMAL ->
-          YamlFloats.canonical(text)
+          YamlFloatNormalizer.canonical(text)
               .map(canonical -> number(sourcePosition, scalarType, text, canonical))
               .orElseGet(() -> Scalar.text(sourcePosition, text));
       case TEXT -> new Scalar(sourcePosition, scalarType, text, false);

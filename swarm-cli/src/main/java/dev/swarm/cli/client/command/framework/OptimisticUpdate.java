@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.DaemonErrorException;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public record OptimisticUpdate(String what, Reader reader, Edit edit, Sender sen
       throws IOException {
     JsonNode object = first;
     for (int tries = 1; ; tries++) {
-      ObjectNode spec = JsonEdits.child((ObjectNode) object, "Spec");
+      ObjectNode spec = JsonFieldEditor.child((ObjectNode) object, "Spec");
       JsonNode before = spec.deepCopy();
       edit.apply(spec);
       try {
@@ -105,7 +105,7 @@ public record OptimisticUpdate(String what, Reader reader, Edit edit, Sender sen
   }
 
   private void rejectConflict(JsonNode before, JsonNode ours, JsonNode theirs) throws IOException {
-    Optional<String> clash = EditConflicts.first(before, ours, theirs);
+    Optional<String> clash = EditConflictDetector.first(before, ours, theirs);
     if (clash.isPresent()) {
       throw new IOException(
           what

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.InspectSupport;
+import dev.swarm.cli.client.command.framework.InspectCommandRunner;
 import dev.swarm.cli.client.render.InspectOutput;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -31,7 +31,7 @@ public final class NetworkInspectCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    return InspectSupport.run(
+    return InspectCommandRunner.run(
         commandContext,
         parsedFlags,
         operands,

@@ -9,7 +9,7 @@ import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.DoctorPage;
+import dev.swarm.cli.client.render.DoctorReportFormatter;
 import dev.swarm.cli.doctor.DaemonReport;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
@@ -140,11 +140,11 @@ public final class NodeAddCommand {
    * warnings.
    */
   private void requireChecksPassed(JsonNode report) throws IOException {
-    List<String> failures = DoctorPage.lines(report, Finding.Status.FAILED);
+    List<String> failures = DoctorReportFormatter.lines(report, Finding.Status.FAILED);
     if (!failures.isEmpty()) {
       throw new IOException(target + ": " + String.join("; ", failures));
     }
-    DoctorPage.lines(report, Finding.Status.WARNING)
+    DoctorReportFormatter.lines(report, Finding.Status.WARNING)
         .forEach(line -> commandContext.warn("WARNING: " + target + ": " + line));
   }
 

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.framework.InspectSupport;
-import dev.swarm.cli.client.render.NodePage;
+import dev.swarm.cli.client.command.framework.InspectCommandRunner;
+import dev.swarm.cli.client.render.NodeInspectFormatter;
 
 /** Implements {@code swarm node inspect}. */
 public final class NodeInspectCommand {
@@ -15,14 +15,14 @@ public final class NodeInspectCommand {
         1,
         Command.ANY,
         "Display detailed information on one or more nodes",
-        InspectSupport.flags(),
+        InspectCommandRunner.flags(),
         (commandContext, parsedFlags, operands) ->
-            InspectSupport.run(
+            InspectCommandRunner.run(
                 commandContext,
                 parsedFlags,
                 operands,
                 "node",
                 reference -> commandContext.node(commandContext.nodeReference(reference)),
-                NodePage::render));
+                NodeInspectFormatter::render));
   }
 }

@@ -8,7 +8,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticUpdate;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -76,7 +76,7 @@ public final class NodeUpdateCommand {
     if (parsedFlags.has("availability")) {
       spec.put("Availability", parsedFlags.text("availability"));
     }
-    ObjectNode labels = JsonEdits.child(spec, "Labels");
+    ObjectNode labels = JsonFieldEditor.child(spec, "Labels");
     TextSplitter.map(parsedFlags.all("label-add")).forEach(labels::put);
     for (String key : parsedFlags.all("label-rm")) {
       if (labels.remove(key) == null) {

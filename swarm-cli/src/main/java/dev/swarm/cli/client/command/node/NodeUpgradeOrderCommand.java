@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.node;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.UpgradeOrderPage;
+import dev.swarm.cli.client.render.UpgradeOrderFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class NodeUpgradeOrderCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     commandContext.print(
-        UpgradeOrderPage.render(commandContext.api().get(RequestTarget.of("nodes"))));
+        UpgradeOrderFormatter.render(commandContext.api().get(RequestTarget.of("nodes"))));
     return 0;
   }
 }

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.secret;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.framework.InspectSupport;
-import dev.swarm.cli.client.render.SecretAndConfigPage;
+import dev.swarm.cli.client.command.framework.InspectCommandRunner;
+import dev.swarm.cli.client.render.SecretAndConfigInspectFormatter;
 
 /** Implements {@code swarm secret inspect} and {@code swarm config inspect}. */
 public final class SecretOrConfigInspectCommand {
@@ -15,16 +15,16 @@ public final class SecretOrConfigInspectCommand {
         1,
         Command.ANY,
         "Display detailed information on one or more " + kind.noun() + "s",
-        InspectSupport.flags(),
+        InspectCommandRunner.flags(),
         (commandContext, parsedFlags, operands) ->
-            InspectSupport.run(
+            InspectCommandRunner.run(
                 commandContext,
                 parsedFlags,
                 operands,
                 kind.noun(),
                 reference -> commandContext.api().get(kind.one(reference)),
                 kind == SecretOrConfig.SECRET
-                    ? SecretAndConfigPage::secret
-                    : SecretAndConfigPage::config));
+                    ? SecretAndConfigInspectFormatter::secret
+                    : SecretAndConfigInspectFormatter::config));
   }
 }

@@ -121,7 +121,7 @@ public final class ConvergenceWaiter {
     try (InterruptHook _ = InterruptHook.install(commandContext.out(), waits::interruptMessage)) {
       int code = 0;
       while (true) {
-        ActiveNodes nodes = new ActiveNodes(commandContext);
+        ActiveNodeCache nodes = new ActiveNodeCache(commandContext);
         for (ConvergenceWaiter each : List.copyOf(open)) {
           OptionalInt ended = each.step(nodes);
           if (ended.isPresent()) {
@@ -142,7 +142,7 @@ public final class ConvergenceWaiter {
   }
 
   /** Polls the service once. Returns the exit code if the wait is over. */
-  private OptionalInt step(ActiveNodes nodes) throws IOException {
+  private OptionalInt step(ActiveNodeCache nodes) throws IOException {
     JsonNode now = commandContext.service(service.id());
     if (!now.path("Spec").equals(spec)) {
       spec = now.path("Spec");
@@ -254,7 +254,7 @@ public final class ConvergenceWaiter {
    * Polls the tasks and shows progress. Returns the exit code if all have ended or a job is
    * complete.
    */
-  private OptionalInt pollTasks(JsonNode now, ActiveNodes nodes) throws IOException {
+  private OptionalInt pollTasks(JsonNode now, ActiveNodeCache nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);
     warnings.print(tasks);
     ConvergenceProgress view = ConvergenceProgress.of(now, tasks, nodes.ids(), rollingBack);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.spec.JsonEdits;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.docker.ImageReference;
@@ -56,7 +56,7 @@ public final class ImageDigestResolver {
     }
     ((ObjectNode) container).put("Image", image + "@" + digest);
     if (!found.path("Platforms").isEmpty()) {
-      JsonEdits.child(JsonEdits.child(spec, "TaskTemplate"), "Placement")
+      JsonFieldEditor.child(JsonFieldEditor.child(spec, "TaskTemplate"), "Placement")
           .set("Platforms", platforms(found.path("Platforms")));
     }
     return Optional.empty();

@@ -36,7 +36,7 @@ public final class ServiceCreateCommand {
     ObjectNode spec =
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
-    HostAddressSupport.require(commandContext, spec);
+    PortHostAddressCheck.require(commandContext, spec);
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")
             ? RegistryAuth.header(operands.getFirst(), environment)

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.InspectSupport;
+import dev.swarm.cli.client.command.framework.InspectCommandRunner;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
-import dev.swarm.cli.client.render.ServicePage;
+import dev.swarm.cli.client.render.ServiceInspectFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.time.Instant;
@@ -23,7 +23,7 @@ public final class ServiceInspectCommand {
         1,
         Command.ANY,
         "Display detailed information on one or more services",
-        InspectSupport.flags(),
+        InspectCommandRunner.flags(),
         ServiceInspectCommand::run);
   }
 
@@ -32,13 +32,13 @@ public final class ServiceInspectCommand {
       throws IOException {
     ObjectNameCache objectNameCache = new ObjectNameCache(commandContext, true);
     Instant now = commandContext.clientEnvironment().clock().instant();
-    return InspectSupport.run(
+    return InspectCommandRunner.run(
         commandContext,
         parsedFlags,
         operands,
         "service",
         reference -> read(commandContext, reference),
-        service -> ServicePage.render(service, objectNameCache::network, now));
+        service -> ServiceInspectFormatter.render(service, objectNameCache::network, now));
   }
 
   private static JsonNode read(CommandContext commandContext, String reference) throws IOException {

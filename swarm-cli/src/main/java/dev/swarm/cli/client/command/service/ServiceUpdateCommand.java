@@ -54,7 +54,7 @@ public final class ServiceUpdateCommand {
             spec -> {
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
-              HostAddressSupport.require(commandContext, spec);
+              PortHostAddressCheck.require(commandContext, spec);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
                 ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))

@@ -15,16 +15,16 @@ final class CapabilityEditor {
 
   static void edit(ObjectNode container, List<String> add, List<String> drop) {
     NavigableSet<String> added =
-        FlagValueParsers.capabilities(JsonEdits.strings(container, "CapabilityAdd"));
+        FlagValueParsers.capabilities(JsonFieldEditor.strings(container, "CapabilityAdd"));
     NavigableSet<String> dropped =
-        FlagValueParsers.capabilities(JsonEdits.strings(container, "CapabilityDrop"));
+        FlagValueParsers.capabilities(JsonFieldEditor.strings(container, "CapabilityDrop"));
     NavigableSet<String> toAdd = wanted(add, added);
     NavigableSet<String> toDrop = wanted(drop, dropped);
     toDrop.removeAll(toAdd);
     move(toDrop, added, dropped);
     move(toAdd, dropped, added);
-    JsonEdits.setStrings(container, "CapabilityAdd", ServiceSpecBuilder.allOr(added));
-    JsonEdits.setStrings(container, "CapabilityDrop", ServiceSpecBuilder.allOr(dropped));
+    JsonFieldEditor.setStrings(container, "CapabilityAdd", ServiceSpecBuilder.allOr(added));
+    JsonFieldEditor.setStrings(container, "CapabilityDrop", ServiceSpecBuilder.allOr(dropped));
   }
 
   private static NavigableSet<String> wanted(List<String> names, NavigableSet<String> current) {

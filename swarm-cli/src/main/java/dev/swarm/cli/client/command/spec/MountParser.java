@@ -52,9 +52,9 @@ final class MountParser {
       case "volume-subpath" -> options("VolumeOptions").put("Subpath", value);
       case "image-subpath" -> options("ImageOptions").put("Subpath", value);
       case "volume-nocopy" -> options("VolumeOptions").put("NoCopy", flag(key, pair));
-      case "volume-label" -> add(JsonEdits.child(options("VolumeOptions"), "Labels"), value);
+      case "volume-label" -> add(JsonFieldEditor.child(options("VolumeOptions"), "Labels"), value);
       case "volume-driver" -> driver().put("Name", value);
-      case "volume-opt" -> add(JsonEdits.child(driver(), "Options"), value);
+      case "volume-opt" -> add(JsonFieldEditor.child(driver(), "Options"), value);
       case "tmpfs-size" -> options("TmpfsOptions").put("SizeBytes", size(value));
       case "tmpfs-mode" -> options("TmpfsOptions").put("Mode", octal(value));
       default ->
@@ -70,11 +70,11 @@ final class MountParser {
   }
 
   private ObjectNode options(String name) {
-    return JsonEdits.child(mount, name);
+    return JsonFieldEditor.child(mount, name);
   }
 
   private ObjectNode driver() {
-    return JsonEdits.child(options("VolumeOptions"), "DriverConfig");
+    return JsonFieldEditor.child(options("VolumeOptions"), "DriverConfig");
   }
 
   private static void add(ObjectNode map, String text) {

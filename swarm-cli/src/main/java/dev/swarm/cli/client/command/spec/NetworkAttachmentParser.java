@@ -25,9 +25,9 @@ final class NetworkAttachmentParser {
       switch (pair.key()) {
         case "name" -> network.put("Target", pair.value());
         case "alias" -> {
-          List<String> aliases = JsonEdits.strings(network, "Aliases");
+          List<String> aliases = JsonFieldEditor.strings(network, "Aliases");
           aliases.add(pair.value());
-          JsonEdits.setStrings(network, "Aliases", aliases);
+          JsonFieldEditor.setStrings(network, "Aliases", aliases);
         }
         case "driver-opt" -> {
           TextSplitter.Pair option = TextSplitter.pair(pair.value());
@@ -35,7 +35,7 @@ final class NetworkAttachmentParser {
             throw new IllegalArgumentException(
                 "driver-opt must be KEY=VALUE, not " + TextSplitter.quoted(pair.value()));
           }
-          JsonEdits.child(network, "DriverOpts").put(option.key(), option.value());
+          JsonFieldEditor.child(network, "DriverOpts").put(option.key(), option.value());
         }
         default ->
             throw new IllegalArgumentException(

@@ -60,7 +60,7 @@ public final class NetworkRequestBuilder {
     ObjectNode spec = Json.object().put("Name", name).put("CheckDuplicate", true);
     String driver = parsedFlags.text("driver");
     spec.put("Driver", driver.isEmpty() ? defaultDriver(parsedFlags) : driver);
-    JsonEdits.setText(spec, "Scope", parsedFlags.text("scope"));
+    JsonFieldEditor.setText(spec, "Scope", parsedFlags.text("scope"));
     if (parsedFlags.has("ipv4")) {
       spec.put("EnableIPv4", parsedFlags.on("ipv4"));
     }
@@ -182,7 +182,7 @@ public final class NetworkRequestBuilder {
 
   private static void auxiliary(List<IpamPool> pools, String name, String text) {
     IpamPool ipamPool = matching(pools, address(text), "aux-address");
-    JsonEdits.child(ipamPool.config, "AuxiliaryAddresses").put(name, text);
+    JsonFieldEditor.child(ipamPool.config, "AuxiliaryAddresses").put(name, text);
   }
 
   private static IpamPool matching(List<IpamPool> pools, Subnet value, String noun) {

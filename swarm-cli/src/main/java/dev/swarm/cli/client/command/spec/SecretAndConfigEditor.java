@@ -14,10 +14,10 @@ import java.util.Optional;
  * spec.
  */
 final class SecretAndConfigEditor {
-  private static final SecretAndConfigReferences.Kind SECRET =
-      SecretAndConfigReferences.Kind.SECRET;
-  private static final SecretAndConfigReferences.Kind CONFIG =
-      SecretAndConfigReferences.Kind.CONFIG;
+  private static final SecretAndConfigReferenceParser.Kind SECRET =
+      SecretAndConfigReferenceParser.Kind.SECRET;
+  private static final SecretAndConfigReferenceParser.Kind CONFIG =
+      SecretAndConfigReferenceParser.Kind.CONFIG;
 
   private final ParsedFlags parsedFlags;
   private final ObjectNode container;
@@ -33,23 +33,24 @@ final class SecretAndConfigEditor {
   void apply() throws IOException {
     if (parsedFlags.hasAny("secret-add", "secret-rm")) {
       List<ObjectNode> added =
-          parsedFlags.values("secret-add", t -> SecretAndConfigReferences.parse(SECRET, t));
+          parsedFlags.values("secret-add", t -> SecretAndConfigReferenceParser.parse(SECRET, t));
       Map<String, String> ids =
           added.isEmpty()
               ? Map.of()
-              : objectIdResolver.secretIds(SecretAndConfigReferences.names(SECRET, added));
+              : objectIdResolver.secretIds(SecretAndConfigReferenceParser.names(SECRET, added));
       List<JsonNode> secrets = kept(SECRET, parsedFlags.all("secret-rm"));
       secrets.addAll(ServiceSpecBuilder.resolved(SECRET, added, ids));
-      JsonEdits.setItems(container, "Secrets", secrets);
+      JsonFieldEditor.setItems(container, "Secrets", secrets);
     }
     if (parsedFlags.hasAny("config-add", "config-rm", "credential-spec")) {
       configs();
     }
   }
 
-  private List<JsonNode> kept(SecretAndConfigReferences.Kind kind, List<String> removed) {
+  private List<JsonNode> kept(SecretAndConfigReferenceParser.Kind kind, List<String> removed) {
     List<JsonNode> kept = new ArrayList<>();
-    for (JsonNode reference : JsonEdits.items(container, kind == SECRET ? "Secrets" : "Configs")) {
+    for (JsonNode reference :
+        JsonFieldEditor.items(container, kind == SECRET ? "Secrets" : "Configs")) {
       boolean isFile = !reference.has("Runtime");
       if (!isFile || !removed.contains(reference.path(kind.nameField()).asText())) {
         kept.add(reference);
@@ -62,7 +63,7 @@ final class SecretAndConfigEditor {
     List<JsonNode> configs = kept(CONFIG, parsedFlags.all("config-rm"));
     List<ObjectNode> added =
         new ArrayList<>(
-            parsedFlags.values("config-add", t -> SecretAndConfigReferences.parse(CONFIG, t)));
+            parsedFlags.values("config-add", t -> SecretAndConfigReferenceParser.parse(CONFIG, t)));
     Optional<ObjectNode> credential =
         parsedFlags.value("credential-spec", FlagValueParsers::credentialSpec);
     String wanted = credential.map(spec -> spec.path("Config").asText()).orElse("");
@@ -75,9 +76,9 @@ final class SecretAndConfigEditor {
     Map<String, String> ids =
         added.isEmpty()
             ? Map.of()
-            : objectIdResolver.configIds(SecretAndConfigReferences.names(CONFIG, added));
+            : objectIdResolver.configIds(SecretAndConfigReferenceParser.names(CONFIG, added));
     configs.addAll(ServiceSpecBuilder.resolved(CONFIG, added, ids));
-    JsonEdits.setItems(container, "Configs", configs);
+    JsonFieldEditor.setItems(container, "Configs", configs);
     credential.ifPresent(spec -> credential(spec, ids));
   }
 
@@ -92,6 +93,6 @@ final class SecretAndConfigEditor {
       String name = spec.path("Config").asText();
       spec.put("Config", ids.getOrDefault(name, name));
     }
-    JsonEdits.child(container, "Privileges").set("CredentialSpec", spec);
+    JsonFieldEditor.child(container, "Privileges").set("CredentialSpec", spec);
   }
 }

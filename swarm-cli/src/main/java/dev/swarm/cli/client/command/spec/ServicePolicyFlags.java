@@ -40,7 +40,7 @@ final class ServicePolicyFlags {
       return;
     }
     boolean fresh = !spec.path(field).isObject();
-    ObjectNode config = JsonEdits.child(spec, field);
+    ObjectNode config = JsonFieldEditor.child(spec, field);
     if (fresh) {
       config
           .put("Parallelism", Defaults.UPDATE_PARALLELISM)
@@ -71,7 +71,7 @@ final class ServicePolicyFlags {
       return;
     }
     boolean fresh = !template.path("RestartPolicy").isObject();
-    ObjectNode policy = JsonEdits.child(template, "RestartPolicy");
+    ObjectNode policy = JsonFieldEditor.child(template, "RestartPolicy");
     if (fresh) {
       policy
           .put("Condition", "any")
@@ -109,7 +109,7 @@ final class ServicePolicyFlags {
     if (!some && !parsedFlags.has("no-healthcheck")) {
       return;
     }
-    ObjectNode health = JsonEdits.child(container, "Healthcheck");
+    ObjectNode health = JsonFieldEditor.child(container, "Healthcheck");
     if (health.path("Test").path(0).asText().equals("NONE")) {
       health.remove("Test");
     }
@@ -131,7 +131,8 @@ final class ServicePolicyFlags {
 
   void resources(ObjectNode template) {
     if (parsedFlags.hasAny("limit-cpu", "limit-memory", "limit-pids")) {
-      ObjectNode limits = JsonEdits.child(JsonEdits.child(template, "Resources"), "Limits");
+      ObjectNode limits =
+          JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Limits");
       parsedFlags
           .value("limit-cpu", NumberParser::nanoCpus)
           .ifPresent(n -> limits.put("NanoCPUs", n));
@@ -141,7 +142,8 @@ final class ServicePolicyFlags {
       parsedFlags.value("limit-pids", NumberParser::uint).ifPresent(n -> limits.put("Pids", n));
     }
     if (parsedFlags.hasAny("reserve-cpu", "reserve-memory")) {
-      ObjectNode reserved = JsonEdits.child(JsonEdits.child(template, "Resources"), "Reservations");
+      ObjectNode reserved =
+          JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Reservations");
       parsedFlags
           .value("reserve-cpu", NumberParser::nanoCpus)
           .ifPresent(n -> reserved.put("NanoCPUs", n));
@@ -151,10 +153,10 @@ final class ServicePolicyFlags {
     }
     parsedFlags
         .value("memory-swap", NumberParser::bytesOrUnlimited)
-        .ifPresent(n -> JsonEdits.child(template, "Resources").put("SwapBytes", n));
+        .ifPresent(n -> JsonFieldEditor.child(template, "Resources").put("SwapBytes", n));
     parsedFlags
         .value("memory-swappiness", NumberParser::signed)
-        .ifPresent(n -> JsonEdits.child(template, "Resources").put("MemorySwappiness", n));
+        .ifPresent(n -> JsonFieldEditor.child(template, "Resources").put("MemorySwappiness", n));
   }
 
   private void duration(String flag, ObjectNode node, String field) {
@@ -174,8 +176,8 @@ final class ServicePolicyFlags {
   static void onDisconnect(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags.text("on-disconnect")) {
       case "" -> {}
-      case "run" -> JsonEdits.editMap(spec, "Labels", List.of(OnDisconnect.LABEL), Map.of());
-      case String stop -> JsonEdits.setMap(spec, "Labels", Map.of(OnDisconnect.LABEL, stop));
+      case "run" -> JsonFieldEditor.editMap(spec, "Labels", List.of(OnDisconnect.LABEL), Map.of());
+      case String stop -> JsonFieldEditor.setMap(spec, "Labels", Map.of(OnDisconnect.LABEL, stop));
     }
   }
 
@@ -186,8 +188,10 @@ final class ServicePolicyFlags {
   static void rescheduleAfter(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags.value("reschedule-after", ServicePolicyFlags::rescheduleDelay).orElse("")) {
       case "" -> {}
-      case "default" -> JsonEdits.editMap(spec, "Labels", List.of(RescheduleDelay.LABEL), Map.of());
-      case String delay -> JsonEdits.setMap(spec, "Labels", Map.of(RescheduleDelay.LABEL, delay));
+      case "default" ->
+          JsonFieldEditor.editMap(spec, "Labels", List.of(RescheduleDelay.LABEL), Map.of());
+      case String delay ->
+          JsonFieldEditor.setMap(spec, "Labels", Map.of(RescheduleDelay.LABEL, delay));
     }
   }
 

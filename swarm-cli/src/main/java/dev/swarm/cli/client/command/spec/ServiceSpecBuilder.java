@@ -57,8 +57,8 @@ public final class ServiceSpecBuilder {
 
   private ObjectNode spec() throws IOException {
     ObjectNode spec = Json.object();
-    JsonEdits.setText(spec, "Name", parsedFlags.text("name"));
-    JsonEdits.setMap(
+    JsonFieldEditor.setText(spec, "Name", parsedFlags.text("name"));
+    JsonFieldEditor.setMap(
         spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
     ServicePolicyFlags.onDisconnect(parsedFlags, spec);
     ServicePolicyFlags.rescheduleAfter(parsedFlags, spec);
@@ -95,30 +95,30 @@ public final class ServiceSpecBuilder {
 
   private void container(ObjectNode container) throws IOException {
     container.put("Image", ImageReference.normalized(operands.getFirst()));
-    JsonEdits.setStrings(container, "Args", operands.subList(1, operands.size()));
-    JsonEdits.setStrings(
+    JsonFieldEditor.setStrings(container, "Args", operands.subList(1, operands.size()));
+    JsonFieldEditor.setStrings(
         container,
         "Command",
         parsedFlags.value("entrypoint", TextSplitter::shell).orElse(List.of()));
-    JsonEdits.setStrings(container, "Env", variables());
-    JsonEdits.setText(container, "Hostname", parsedFlags.text("hostname"));
-    JsonEdits.setMap(
+    JsonFieldEditor.setStrings(container, "Env", variables());
+    JsonFieldEditor.setText(container, "Hostname", parsedFlags.text("hostname"));
+    JsonFieldEditor.setMap(
         container,
         "Labels",
         TextSplitter.map(parsedFlags.values("container-label", FlagValueParsers::label)));
-    JsonEdits.setText(container, "Dir", parsedFlags.text("workdir"));
-    JsonEdits.setText(container, "User", parsedFlags.text("user"));
-    JsonEdits.setStrings(container, "Groups", parsedFlags.all("group"));
-    JsonEdits.setText(container, "StopSignal", parsedFlags.text("stop-signal"));
+    JsonFieldEditor.setText(container, "Dir", parsedFlags.text("workdir"));
+    JsonFieldEditor.setText(container, "User", parsedFlags.text("user"));
+    JsonFieldEditor.setStrings(container, "Groups", parsedFlags.all("group"));
+    JsonFieldEditor.setText(container, "StopSignal", parsedFlags.text("stop-signal"));
     graceNanos().ifPresent(nanos -> container.put("StopGracePeriod", nanos));
     setIfOn(container, "TTY", "tty");
     setIfOn(container, "ReadOnly", "read-only");
     container.put("Init", parsedFlags.on("init"));
-    JsonEdits.setText(container, "Isolation", parsedFlags.text("isolation"));
+    JsonFieldEditor.setText(container, "Isolation", parsedFlags.text("isolation"));
     parsedFlags
         .value("oom-score-adj", NumberParser::signed)
         .ifPresent(n -> container.put("OomScoreAdj", n));
-    JsonEdits.setItems(container, "Mounts", parsedFlags.values("mount", MountParser::parse));
+    JsonFieldEditor.setItems(container, "Mounts", parsedFlags.values("mount", MountParser::parse));
     names(container);
     kernel(container);
     servicePolicyFlags.health(container);
@@ -127,25 +127,25 @@ public final class ServiceSpecBuilder {
 
   private void names(ObjectNode container) {
     ObjectNode dns = container.putObject("DNSConfig");
-    JsonEdits.setStrings(dns, "Nameservers", parsedFlags.values("dns", FlagValueParsers::ip));
-    JsonEdits.setStrings(
+    JsonFieldEditor.setStrings(dns, "Nameservers", parsedFlags.values("dns", FlagValueParsers::ip));
+    JsonFieldEditor.setStrings(
         dns, "Search", parsedFlags.values("dns-search", FlagValueParsers::dnsSearch));
-    JsonEdits.setStrings(dns, "Options", parsedFlags.all("dns-option"));
-    JsonEdits.setStrings(
+    JsonFieldEditor.setStrings(dns, "Options", parsedFlags.all("dns-option"));
+    JsonFieldEditor.setStrings(
         container, "Hosts", parsedFlags.values("host", FlagValueParsers::extraHost));
   }
 
   private void kernel(ObjectNode container) {
-    JsonEdits.setMap(container, "Sysctls", TextSplitter.map(parsedFlags.all("sysctl")));
+    JsonFieldEditor.setMap(container, "Sysctls", TextSplitter.map(parsedFlags.all("sysctl")));
     List<ObjectNode> ulimits =
         new ArrayList<>(parsedFlags.values("ulimit", FlagValueParsers::ulimit));
     ulimits.sort(Comparator.comparing(limit -> limit.path("Name").asText()));
-    JsonEdits.setItems(container, "Ulimits", ulimits);
+    JsonFieldEditor.setItems(container, "Ulimits", ulimits);
     NavigableSet<String> added = FlagValueParsers.capabilities(parsedFlags.all("cap-add"));
     NavigableSet<String> dropped = FlagValueParsers.capabilities(parsedFlags.all("cap-drop"));
     dropped.removeIf(added::contains);
-    JsonEdits.setStrings(container, "CapabilityAdd", allOr(added));
-    JsonEdits.setStrings(container, "CapabilityDrop", allOr(dropped));
+    JsonFieldEditor.setStrings(container, "CapabilityAdd", allOr(added));
+    JsonFieldEditor.setStrings(container, "CapabilityDrop", allOr(dropped));
   }
 
   static List<String> allOr(NavigableSet<String> capabilities) {
@@ -153,18 +153,19 @@ public final class ServiceSpecBuilder {
   }
 
   private void files(ObjectNode container) throws IOException {
-    var secret = SecretAndConfigReferences.Kind.SECRET;
+    var secret = SecretAndConfigReferenceParser.Kind.SECRET;
     List<ObjectNode> secrets =
-        parsedFlags.values("secret", text -> SecretAndConfigReferences.parse(secret, text));
+        parsedFlags.values("secret", text -> SecretAndConfigReferenceParser.parse(secret, text));
     if (!secrets.isEmpty()) {
       Map<String, String> ids =
-          objectIdResolver.secretIds(SecretAndConfigReferences.names(secret, secrets));
-      JsonEdits.setItems(container, "Secrets", resolved(secret, secrets, ids));
+          objectIdResolver.secretIds(SecretAndConfigReferenceParser.names(secret, secrets));
+      JsonFieldEditor.setItems(container, "Secrets", resolved(secret, secrets, ids));
     }
-    var config = SecretAndConfigReferences.Kind.CONFIG;
+    var config = SecretAndConfigReferenceParser.Kind.CONFIG;
     List<ObjectNode> configs =
         new ArrayList<>(
-            parsedFlags.values("config", text -> SecretAndConfigReferences.parse(config, text)));
+            parsedFlags.values(
+                "config", text -> SecretAndConfigReferenceParser.parse(config, text)));
     Optional<ObjectNode> credential =
         parsedFlags
             .value("credential-spec", FlagValueParsers::credentialSpec)
@@ -175,8 +176,8 @@ public final class ServiceSpecBuilder {
         .ifPresent(name -> configs.add(runtimeConfig(name)));
     Map<String, String> ids = Map.of();
     if (!configs.isEmpty()) {
-      ids = objectIdResolver.configIds(SecretAndConfigReferences.names(config, configs));
-      JsonEdits.setItems(container, "Configs", resolved(config, configs, ids));
+      ids = objectIdResolver.configIds(SecretAndConfigReferenceParser.names(config, configs));
+      JsonFieldEditor.setItems(container, "Configs", resolved(config, configs, ids));
     }
     if (credential.isPresent()) {
       ObjectNode spec = credential.get();
@@ -194,13 +195,15 @@ public final class ServiceSpecBuilder {
   static ObjectNode runtimeConfig(String name) {
     ObjectNode reference = Json.object();
     reference.putObject("Runtime");
-    return reference.put(SecretAndConfigReferences.Kind.CONFIG.nameField(), name);
+    return reference.put(SecretAndConfigReferenceParser.Kind.CONFIG.nameField(), name);
   }
 
   static List<ObjectNode> resolved(
-      SecretAndConfigReferences.Kind kind, List<ObjectNode> references, Map<String, String> ids) {
+      SecretAndConfigReferenceParser.Kind kind,
+      List<ObjectNode> references,
+      Map<String, String> ids) {
     try {
-      return SecretAndConfigReferences.resolve(kind, references, ids);
+      return SecretAndConfigReferenceParser.resolve(kind, references, ids);
     } catch (IllegalArgumentException e) {
       throw UsageError.conflict(String.valueOf(e.getMessage()));
     }
@@ -213,18 +216,19 @@ public final class ServiceSpecBuilder {
           network.put("Target", objectIdResolver.networkId(network.path("Target").asText())));
     }
     networks.sort(Comparator.comparing(network -> network.path("Target").asText()));
-    JsonEdits.setItems(template, "Networks", networks);
+    JsonFieldEditor.setItems(template, "Networks", networks);
     ObjectNode resources = template.putObject("Resources");
     resources.putObject("Limits");
     resources.putObject("Reservations");
     servicePolicyFlags.resources(template);
     List<ObjectNode> generic =
         parsedFlags.values("generic-resource", FlagValueParsers::genericResource);
-    JsonEdits.setItems(JsonEdits.child(resources, "Reservations"), "GenericResources", generic);
+    JsonFieldEditor.setItems(
+        JsonFieldEditor.child(resources, "Reservations"), "GenericResources", generic);
     servicePolicyFlags.restartPolicy(template);
     ObjectNode placement = template.putObject("Placement");
-    JsonEdits.setStrings(placement, "Constraints", parsedFlags.all("constraint"));
-    JsonEdits.setItems(
+    JsonFieldEditor.setStrings(placement, "Constraints", parsedFlags.all("constraint"));
+    JsonFieldEditor.setItems(
         placement,
         "Preferences",
         parsedFlags.values("placement-pref", FlagValueParsers::placementPreference));
@@ -234,7 +238,7 @@ public final class ServiceSpecBuilder {
     if (!parsedFlags.text("log-driver").isEmpty()) {
       ObjectNode driver =
           template.putObject("LogDriver").put("Name", parsedFlags.text("log-driver"));
-      JsonEdits.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
+      JsonFieldEditor.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
     }
   }
 
@@ -281,10 +285,10 @@ public final class ServiceSpecBuilder {
     String mode = parsedFlags.text("endpoint-mode").toLowerCase(Locale.ROOT);
     endpoint.put("Mode", mode.isEmpty() ? "vip" : mode);
     List<ObjectNode> ports =
-        parsedFlags.values("publish", PublishedPorts::parse).stream()
+        parsedFlags.values("publish", PublishedPortParser::parse).stream()
             .flatMap(List::stream)
             .toList();
-    JsonEdits.setItems(endpoint, "Ports", ports);
+    JsonFieldEditor.setItems(endpoint, "Ports", ports);
   }
 
   private List<String> variables() throws IOException {

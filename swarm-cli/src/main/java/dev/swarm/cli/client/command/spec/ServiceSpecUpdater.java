@@ -39,7 +39,7 @@ public final class ServiceSpecUpdater {
       ObjectIdResolver objectIdResolver) {
     this.parsedFlags = parsedFlags;
     this.spec = spec;
-    this.template = JsonEdits.child(spec, "TaskTemplate");
+    this.template = JsonFieldEditor.child(spec, "TaskTemplate");
     this.objectIdResolver = objectIdResolver;
     this.envVariableReader = new EnvVariableReader(envVariableReader);
     this.servicePolicyFlags = new ServicePolicyFlags(parsedFlags);
@@ -62,7 +62,7 @@ public final class ServiceSpecUpdater {
 
   private void apply() throws IOException {
     JsonNode onDisconnect = spec.path("Labels").path(OnDisconnect.LABEL);
-    JsonEdits.editMap(
+    JsonFieldEditor.editMap(
         spec,
         "Labels",
         parsedFlags.all("label-rm"),
@@ -75,9 +75,9 @@ public final class ServiceSpecUpdater {
     }
     if (ProcessRuntimeFlags.is(template)) {
       ProcessRuntimeFlags.check(parsedFlags);
-      process(JsonEdits.child(template, "ProcessSpec"));
+      process(JsonFieldEditor.child(template, "ProcessSpec"));
     } else {
-      container(JsonEdits.child(template, "ContainerSpec"));
+      container(JsonFieldEditor.child(template, "ContainerSpec"));
     }
     servicePolicyFlags.resources(template);
     genericResources();
@@ -91,7 +91,7 @@ public final class ServiceSpecUpdater {
     if (!parsedFlags.text("log-driver").isEmpty()) {
       ObjectNode driver =
           template.putObject("LogDriver").put("Name", parsedFlags.text("log-driver"));
-      JsonEdits.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
+      JsonFieldEditor.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
     }
     if (parsedFlags.on("force")) {
       replaceTasks();
@@ -99,7 +99,7 @@ public final class ServiceSpecUpdater {
   }
 
   private void process(ObjectNode process) {
-    List<String> command = JsonEdits.strings(process, "Command");
+    List<String> command = JsonFieldEditor.strings(process, "Command");
     String program = command.isEmpty() ? "" : command.getFirst();
     List<String> arguments =
         command.size() > 1 ? command.subList(1, command.size()) : List.<String>of();
@@ -107,7 +107,7 @@ public final class ServiceSpecUpdater {
       List<String> edited = new ArrayList<>();
       edited.add(parsedFlags.has("image") ? parsedFlags.text("image") : program);
       edited.addAll(parsedFlags.value("args", TextSplitter::shell).orElse(arguments));
-      JsonEdits.setStrings(process, "Command", edited);
+      JsonFieldEditor.setStrings(process, "Command", edited);
     }
     environment(process);
     text(process, "workdir", "Dir");
@@ -116,7 +116,7 @@ public final class ServiceSpecUpdater {
   }
 
   private void container(ObjectNode container) throws IOException {
-    JsonEdits.editMap(
+    JsonFieldEditor.editMap(
         container,
         "Labels",
         parsedFlags.all("container-label-rm"),
@@ -126,10 +126,10 @@ public final class ServiceSpecUpdater {
         .ifPresent(name -> container.put("Image", name));
     parsedFlags
         .value("args", TextSplitter::shell)
-        .ifPresent(w -> JsonEdits.setStrings(container, "Args", w));
+        .ifPresent(w -> JsonFieldEditor.setStrings(container, "Args", w));
     parsedFlags
         .value("entrypoint", TextSplitter::shell)
-        .ifPresent(w -> JsonEdits.setStrings(container, "Command", w));
+        .ifPresent(w -> JsonFieldEditor.setStrings(container, "Command", w));
     environment(container);
     text(container, "workdir", "Dir");
     text(container, "user", "User");
@@ -144,7 +144,7 @@ public final class ServiceSpecUpdater {
         .value("oom-score-adj", NumberParser::signed)
         .ifPresent(n -> container.put("OomScoreAdj", n));
     mounts(container);
-    JsonEdits.editMap(
+    JsonFieldEditor.editMap(
         container,
         "Sysctls",
         TextSplitter.map(parsedFlags.all("sysctl-rm")).keySet(),
@@ -163,14 +163,14 @@ public final class ServiceSpecUpdater {
       return;
     }
     Map<String, String> variables = new LinkedHashMap<>();
-    for (String variable : JsonEdits.strings(task, "Env")) {
+    for (String variable : JsonFieldEditor.strings(task, "Env")) {
       variables.put(TextSplitter.pair(variable).key(), variable);
     }
     parsedFlags.all("env-rm").forEach(variables::remove);
     for (String variable : parsedFlags.values("env-add", envVariableReader::complete)) {
       variables.put(TextSplitter.pair(variable).key(), variable);
     }
-    JsonEdits.setStrings(task, "Env", List.copyOf(variables.values()));
+    JsonFieldEditor.setStrings(task, "Env", List.copyOf(variables.values()));
   }
 
   private void grace(ObjectNode task) {
@@ -184,7 +184,7 @@ public final class ServiceSpecUpdater {
       return;
     }
     Map<String, JsonNode> byTarget = new LinkedHashMap<>();
-    for (JsonNode mount : JsonEdits.items(container, "Mounts")) {
+    for (JsonNode mount : JsonFieldEditor.items(container, "Mounts")) {
       byTarget.put(mount.path("Target").asText(), mount);
     }
     Set<String> added = new HashSet<>();
@@ -200,7 +200,7 @@ public final class ServiceSpecUpdater {
     mounts.sort(
         Comparator.comparing((JsonNode mount) -> mount.path("Source").asText())
             .thenComparing(mount -> mount.path("Target").asText()));
-    JsonEdits.setItems(container, "Mounts", mounts);
+    JsonFieldEditor.setItems(container, "Mounts", mounts);
   }
 
   private void ulimits(ObjectNode container) {
@@ -208,12 +208,13 @@ public final class ServiceSpecUpdater {
       return;
     }
     Map<String, JsonNode> byName = new java.util.TreeMap<>();
-    JsonEdits.items(container, "Ulimits").forEach(u -> byName.put(u.path("Name").asText(), u));
+    JsonFieldEditor.items(container, "Ulimits")
+        .forEach(u -> byName.put(u.path("Name").asText(), u));
     TextSplitter.map(parsedFlags.all("ulimit-rm")).keySet().forEach(byName::remove);
     parsedFlags
         .values("ulimit-add", FlagValueParsers::ulimit)
         .forEach(u -> byName.put(u.path("Name").asText(), u));
-    JsonEdits.setItems(container, "Ulimits", List.copyOf(byName.values()));
+    JsonFieldEditor.setItems(container, "Ulimits", List.copyOf(byName.values()));
   }
 
   private void lists(ObjectNode container) {
@@ -225,7 +226,7 @@ public final class ServiceSpecUpdater {
         "dns-option-rm",
         "dns-search-add",
         "dns-search-rm")) {
-      ObjectNode dns = JsonEdits.child(container, "DNSConfig");
+      ObjectNode dns = JsonFieldEditor.child(container, "DNSConfig");
       edit(
           dns,
           "Nameservers",
@@ -242,9 +243,10 @@ public final class ServiceSpecUpdater {
     }
     if (parsedFlags.hasAny("host-add", "host-rm")) {
       List<String> hosts =
-          ExtraHosts.without(JsonEdits.strings(container, "Hosts"), parsedFlags.all("host-rm"));
+          ExtraHostsEditor.without(
+              JsonFieldEditor.strings(container, "Hosts"), parsedFlags.all("host-rm"));
       hosts.addAll(parsedFlags.values("host-add", FlagValueParsers::extraHost));
-      JsonEdits.setStrings(container, "Hosts", hosts.stream().distinct().toList());
+      JsonFieldEditor.setStrings(container, "Hosts", hosts.stream().distinct().toList());
     }
   }
 
@@ -253,19 +255,20 @@ public final class ServiceSpecUpdater {
     if (!parsedFlags.hasAny(add, remove)) {
       return;
     }
-    Set<String> all = new java.util.TreeSet<>(JsonEdits.strings(node, field));
+    Set<String> all = new java.util.TreeSet<>(JsonFieldEditor.strings(node, field));
     all.addAll(added);
     parsedFlags.all(remove).forEach(all::remove);
-    JsonEdits.setStrings(node, field, List.copyOf(all));
+    JsonFieldEditor.setStrings(node, field, List.copyOf(all));
   }
 
   private void genericResources() {
     if (!parsedFlags.hasAny("generic-resource-add", "generic-resource-rm")) {
       return;
     }
-    ObjectNode reserved = JsonEdits.child(JsonEdits.child(template, "Resources"), "Reservations");
+    ObjectNode reserved =
+        JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Reservations");
     Map<String, JsonNode> byKind = new LinkedHashMap<>();
-    JsonEdits.items(reserved, "GenericResources").forEach(r -> byKind.put(kind(r), r));
+    JsonFieldEditor.items(reserved, "GenericResources").forEach(r -> byKind.put(kind(r), r));
     parsedFlags
         .values("generic-resource-add", FlagValueParsers::genericResource)
         .forEach(r -> byKind.put(kind(r), r));
@@ -275,7 +278,7 @@ public final class ServiceSpecUpdater {
             "--generic-resource-rm " + kind + ": the service does not reserve that resource");
       }
     }
-    JsonEdits.setItems(reserved, "GenericResources", List.copyOf(byKind.values()));
+    JsonFieldEditor.setItems(reserved, "GenericResources", List.copyOf(byKind.values()));
   }
 
   private static String kind(JsonNode resource) {
@@ -288,24 +291,24 @@ public final class ServiceSpecUpdater {
   private void placement() {
     if (parsedFlags.hasAny("constraint-add", "constraint-rm")) {
       edit(
-          JsonEdits.child(template, "Placement"),
+          JsonFieldEditor.child(template, "Placement"),
           "Constraints",
           parsedFlags.all("constraint-add"),
           "constraint-add",
           "constraint-rm");
     }
     if (parsedFlags.hasAny("placement-pref-add", "placement-pref-rm")) {
-      ObjectNode placement = JsonEdits.child(template, "Placement");
-      List<JsonNode> preferences = JsonEdits.items(placement, "Preferences");
+      ObjectNode placement = JsonFieldEditor.child(template, "Placement");
+      List<JsonNode> preferences = JsonFieldEditor.items(placement, "Preferences");
       preferences.removeAll(
           parsedFlags.values("placement-pref-rm", FlagValueParsers::placementPreference));
       preferences.addAll(
           parsedFlags.values("placement-pref-add", FlagValueParsers::placementPreference));
-      JsonEdits.setItems(placement, "Preferences", preferences);
+      JsonFieldEditor.setItems(placement, "Preferences", preferences);
     }
     parsedFlags
         .value("replicas-max-per-node", NumberParser::uint)
-        .ifPresent(n -> JsonEdits.child(template, "Placement").put("MaxReplicas", n));
+        .ifPresent(n -> JsonFieldEditor.child(template, "Placement").put("MaxReplicas", n));
   }
 
   private void networks() throws IOException {
@@ -313,7 +316,8 @@ public final class ServiceSpecUpdater {
       return;
     }
     Map<String, JsonNode> byTarget = new java.util.TreeMap<>();
-    JsonEdits.items(template, "Networks").forEach(n -> byTarget.put(n.path("Target").asText(), n));
+    JsonFieldEditor.items(template, "Networks")
+        .forEach(n -> byTarget.put(n.path("Target").asText(), n));
     for (String name : parsedFlags.all("network-rm")) {
       byTarget.remove(objectIdResolver.networkId(name));
     }
@@ -324,11 +328,11 @@ public final class ServiceSpecUpdater {
         throw UsageError.conflict("service is already attached to network " + name);
       }
     }
-    JsonEdits.setItems(template, "Networks", List.copyOf(byTarget.values()));
+    JsonFieldEditor.setItems(template, "Networks", List.copyOf(byTarget.values()));
   }
 
   private void replicas() {
-    ObjectNode mode = JsonEdits.child(spec, "Mode");
+    ObjectNode mode = JsonFieldEditor.child(spec, "Mode");
     parsedFlags
         .value("replicas", NumberParser::uint)
         .ifPresent(
@@ -356,35 +360,37 @@ public final class ServiceSpecUpdater {
 
   private void endpoint() {
     if (parsedFlags.has("endpoint-mode")) {
-      JsonEdits.child(spec, "EndpointSpec")
+      JsonFieldEditor.child(spec, "EndpointSpec")
           .put("Mode", parsedFlags.text("endpoint-mode").toLowerCase(Locale.ROOT));
     }
     if (parsedFlags.hasAny("publish-add", "publish-rm")) {
-      ports(JsonEdits.child(spec, "EndpointSpec"));
+      ports(JsonFieldEditor.child(spec, "EndpointSpec"));
     }
   }
 
   private void ports(ObjectNode endpoint) {
     List<ObjectNode> removed = ports("publish-rm");
     List<ObjectNode> added = ports("publish-add");
-    PublishedPorts.markAllAddresses(added, spec);
+    PublishedPortParser.markAllAddresses(added, spec);
     Map<String, JsonNode> ports = new java.util.TreeMap<>();
-    for (JsonNode port : JsonEdits.items(endpoint, "Ports")) {
+    for (JsonNode port : JsonFieldEditor.items(endpoint, "Ports")) {
       if (removed.stream().noneMatch(gone -> samePort(gone, port))) {
         ports.put(portKey(port), port);
       }
     }
     added.forEach(port -> ports.putIfAbsent(portKey(port), port));
-    JsonEdits.setItems(endpoint, "Ports", List.copyOf(ports.values()));
+    JsonFieldEditor.setItems(endpoint, "Ports", List.copyOf(ports.values()));
   }
 
   private List<ObjectNode> ports(String flag) {
-    return parsedFlags.values(flag, PublishedPorts::parse).stream().flatMap(List::stream).toList();
+    return parsedFlags.values(flag, PublishedPortParser::parse).stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   private static boolean samePort(JsonNode a, JsonNode b) {
-    JsonNode address = a.path(PublishedPorts.HOST_IP);
-    return (address.isMissingNode() || address.equals(b.path(PublishedPorts.HOST_IP)))
+    JsonNode address = a.path(PublishedPortParser.HOST_IP);
+    return (address.isMissingNode() || address.equals(b.path(PublishedPortParser.HOST_IP)))
         && a.path("TargetPort").asLong() == b.path("TargetPort").asLong()
         && or(a.path("Protocol"), "tcp").equals(or(b.path("Protocol"), "tcp"))
         && or(a.path("PublishMode"), "ingress").equals(or(b.path("PublishMode"), "ingress"));
@@ -399,7 +405,7 @@ public final class ServiceSpecUpdater {
         + "/"
         + or(port.path("PublishMode"), "ingress")
         + "@"
-        + or(port.path(PublishedPorts.HOST_IP), HostAddresses.ALL);
+        + or(port.path(PublishedPortParser.HOST_IP), HostAddresses.ALL);
   }
 
   private static String or(JsonNode text, String otherwise) {
@@ -408,7 +414,7 @@ public final class ServiceSpecUpdater {
 
   private void text(ObjectNode node, String flag, String field) {
     if (parsedFlags.has(flag)) {
-      JsonEdits.setText(node, field, parsedFlags.text(flag));
+      JsonFieldEditor.setText(node, field, parsedFlags.text(flag));
     }
   }
 

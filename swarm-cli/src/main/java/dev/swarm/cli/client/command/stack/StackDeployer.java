@@ -10,12 +10,12 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.secret.SecretOrConfig;
 import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ConvergenceWaiter;
-import dev.swarm.cli.client.command.service.HostAddressSupport;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
+import dev.swarm.cli.client.command.service.PortHostAddressCheck;
 import dev.swarm.cli.client.command.service.RegistryAuth;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
-import dev.swarm.cli.client.command.spec.JsonEdits;
-import dev.swarm.cli.client.command.spec.PublishedPorts;
+import dev.swarm.cli.client.command.spec.JsonFieldEditor;
+import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.docker.ImageReference;
@@ -158,7 +158,7 @@ final class StackDeployer {
     Map<String, JsonNode> there = new HashMap<>();
     selection.all("services").forEach(service -> there.put(StackRmCommand.name(service), service));
     for (ObjectNode spec : specs.values()) {
-      HostAddressSupport.require(commandContext, spec);
+      PortHostAddressCheck.require(commandContext, spec);
     }
     List<ConvergenceWaiter.WatchedService> services = new ArrayList<>();
     for (ObjectNode spec : specs.values()) {
@@ -199,15 +199,15 @@ final class StackDeployer {
     String id = old.path("ID").asText();
     commandContext.line("Updating service " + name + " (id: " + id + ")");
     JsonNode oldSpec = old.path("Spec");
-    PublishedPorts.markAllAddresses(spec.at("/EndpointSpec/Ports"), oldSpec);
+    PublishedPortParser.markAllAddresses(spec.at("/EndpointSpec/Ports"), oldSpec);
     JsonNode oldTask = oldSpec.path("TaskTemplate");
-    ObjectNode task = JsonEdits.child(spec, "TaskTemplate");
+    ObjectNode task = JsonFieldEditor.child(spec, "TaskTemplate");
     boolean same =
         !image.isEmpty()
             && image.equals(oldSpec.path("Labels").path(StackNamespace.IMAGE_LABEL).asText());
     if (same && !resolveImage.equals("always")) {
       // Keep the previously pinned digest; otherwise every task would be replaced needlessly.
-      JsonEdits.child(task, "ContainerSpec")
+      JsonFieldEditor.child(task, "ContainerSpec")
           .put("Image", oldTask.path("ContainerSpec").path("Image").asText());
     }
     task.put("ForceUpdate", oldTask.path("ForceUpdate").asLong());

@@ -5,14 +5,14 @@ import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.DoctorPage;
+import dev.swarm.cli.client.render.DoctorReportFormatter;
 import dev.swarm.cli.client.render.InspectOutput;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.doctor.DaemonReport;
 import dev.swarm.cli.doctor.HostDoctor;
-import dev.swarm.cli.doctor.SystemHost;
+import dev.swarm.cli.doctor.LocalHostAccess;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
@@ -66,11 +66,11 @@ public final class DoctorCommand {
         commandContext.api().endpoint() instanceof Endpoint.Unix
             ? DaemonReport.read(commandContext.api())
             : Optional.empty();
-    List<Finding> findings = HostDoctor.examine(new SystemHost(), request, daemon);
-    JsonNode report = DoctorPage.json(findings);
+    List<Finding> findings = HostDoctor.examine(new LocalHostAccess(), request, daemon);
+    JsonNode report = DoctorReportFormatter.json(findings);
     String format = parsedFlags.text("format");
     switch (format) {
-      case "" -> commandContext.print(DoctorPage.render(findings));
+      case "" -> commandContext.print(DoctorReportFormatter.render(findings));
       case "json" -> commandContext.line(Json.text(report));
       default -> commandContext.print(InspectOutput.render(List.of(report), format));
     }

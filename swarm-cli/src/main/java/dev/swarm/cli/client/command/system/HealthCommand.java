@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.HealthPage;
+import dev.swarm.cli.client.render.HealthReportFormatter;
 import dev.swarm.cli.client.render.InspectOutput;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
@@ -50,7 +50,7 @@ public final class HealthCommand {
     }
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
-      commandContext.print(HealthPage.render(report));
+      commandContext.print(HealthReportFormatter.render(report));
     } else if (format.equals("json")) {
       commandContext.line(Json.text(report));
     } else {

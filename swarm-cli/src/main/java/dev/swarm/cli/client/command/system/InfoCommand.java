@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.InfoPage;
+import dev.swarm.cli.client.render.InfoFormatter;
 import dev.swarm.cli.client.render.InspectOutput;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
@@ -32,7 +32,7 @@ public final class InfoCommand {
     JsonNode info = commandContext.info();
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
-      commandContext.print(InfoPage.render(info));
+      commandContext.print(InfoFormatter.render(info));
     } else if (format.equals("json")) {
       commandContext.line(Json.text(info));
     } else {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.task;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.framework.InspectSupport;
+import dev.swarm.cli.client.command.framework.InspectCommandRunner;
 import dev.swarm.cli.client.render.InspectOutput;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -20,7 +20,7 @@ public final class TaskInspectCommand {
         "Display detailed information on one or more tasks",
         List.of(Flag.value("format", "string", "\"json\" or a Go template").withLetter('f')),
         (commandContext, parsedFlags, operands) ->
-            InspectSupport.run(
+            InspectCommandRunner.run(
                 commandContext,
                 parsedFlags,
                 operands,

@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.engineapi.http;
 
-import dev.swarm.cli.node.engineapi.routes.LocalMembership;
+import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 
 /**
  * Thrown to answer an API request with an HTTP error status and a message for the user. Routes and
- * {@link LocalMembership} throw it. It has no stack trace.
+ * {@link LocalSwarmOperations} throw it. It has no stack trace.
  */
 public final class ApiRejection extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -33,7 +33,7 @@ public final class ErrorReply extends ErrorHandler {
       case HttpException http ->
           new ApiRejection(http.getCode(), "bad request: " + http.getReason());
       case ApiRejection rejection -> rejection;
-      case SwarmException node -> NodeErrors.rejection(node);
+      case SwarmException node -> SwarmExceptionMapper.rejection(node);
       case InvalidJsonException bad -> ApiRejection.badRequest(String.valueOf(bad.getMessage()));
       case StatusRuntimeException grpc -> GrpcErrors.rejection(grpc);
       default -> {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.EnumDescriptor;
-import dev.swarm.cli.node.engineapi.json.EnumNames;
+import dev.swarm.cli.node.engineapi.json.EnumJsonConverter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -135,7 +135,7 @@ public record QueryFilters(Map<String, List<String>> values) {
 
   /** Parses a filter's values as names of a protobuf enum, and returns their numbers. */
   public IntStream numbers(String name, EnumDescriptor type) {
-    EnumNames names = EnumNames.of(type);
+    EnumJsonConverter names = EnumJsonConverter.of(type);
     return get(name).stream()
         .filter(value -> !value.isEmpty())
         .mapToInt(

@@ -36,15 +36,15 @@ public final class ClusterJsonMappings {
           .required("Protocol", "protocol")
           .always("URL", "url")
           .field("Options", "options")
-          .always("CACert", "ca_cert", JsonScalar.TEXT)
+          .always("CACert", "ca_cert", ScalarJsonConverter.TEXT)
           .build();
 
   private static final JsonMapping CA_CONFIG =
       JsonMapping.of(CAConfig.getDefaultInstance())
           .field("NodeCertExpiry", "node_cert_expiry")
           .field("ExternalCAs", "external_cas", EXTERNAL_CA)
-          .secret("SigningCACert", "signing_ca_cert", JsonScalar.TEXT)
-          .secret("SigningCAKey", "signing_ca_key", JsonScalar.TEXT)
+          .secret("SigningCACert", "signing_ca_cert", ScalarJsonConverter.TEXT)
+          .secret("SigningCAKey", "signing_ca_key", ScalarJsonConverter.TEXT)
           .field("ForceRotate", "force_rotate")
           .build();
 

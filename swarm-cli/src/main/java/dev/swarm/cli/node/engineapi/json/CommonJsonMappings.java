@@ -57,14 +57,14 @@ final class CommonJsonMappings {
               "discrete_resource_spec",
               JsonMapping.of(DiscreteGenericResource.getDefaultInstance())
                   .field("Kind", "kind")
-                  .field("Value", "value", JsonScalar.AMOUNT)
+                  .field("Value", "value", ScalarJsonConverter.AMOUNT)
                   .build())
           .build();
 
   static final JsonMapping RESOURCES =
       JsonMapping.of(Resources.getDefaultInstance())
-          .field("NanoCPUs", "nano_cpus", JsonScalar.AMOUNT)
-          .field("MemoryBytes", "memory_bytes", JsonScalar.AMOUNT)
+          .field("NanoCPUs", "nano_cpus", ScalarJsonConverter.AMOUNT)
+          .field("MemoryBytes", "memory_bytes", ScalarJsonConverter.AMOUNT)
           .field("GenericResources", "generic", GENERIC_RESOURCE)
           .build();
 
@@ -72,8 +72,8 @@ final class CommonJsonMappings {
       JsonMapping.of(PortConfig.getDefaultInstance())
           .field("Name", "name")
           .always("Protocol", "protocol")
-          .field("TargetPort", "target_port", JsonScalar.PORT)
-          .field("PublishedPort", "published_port", JsonScalar.PORT)
+          .field("TargetPort", "target_port", ScalarJsonConverter.PORT)
+          .field("PublishedPort", "published_port", ScalarJsonConverter.PORT)
           .always("PublishMode", "publish_mode")
           .field("HostIP", "host_ip")
           .check(CommonJsonMappings::targetByDefault)

@@ -22,8 +22,8 @@ final class ContainerJsonMappings {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   /** A list of string lists, which the protobuf message stores as JSON text. */
-  private static final JsonScalar WORD_LISTS =
-      new JsonScalar(
+  private static final ScalarJsonConverter WORD_LISTS =
+      new ScalarJsonConverter(
           in -> {
             ArrayNode lists = wordLists(in);
             return lists.isEmpty() ? "" : lists.toString();
@@ -94,7 +94,7 @@ final class ContainerJsonMappings {
 
   private static final JsonMapping TMPFS_OPTIONS =
       JsonMapping.of(Mount.TmpfsOptions.getDefaultInstance())
-          .field("SizeBytes", "size_bytes", JsonScalar.AMOUNT)
+          .field("SizeBytes", "size_bytes", ScalarJsonConverter.AMOUNT)
           .field("Mode", "mode")
           .field("Options", "options", WORD_LISTS)
           .since(46)
@@ -126,7 +126,7 @@ final class ContainerJsonMappings {
           .field("StartPeriod", "start_period")
           .field("StartInterval", "start_interval")
           .since(44)
-          .field("Retries", "retries", JsonScalar.COUNT)
+          .field("Retries", "retries", ScalarJsonConverter.COUNT)
           .build();
 
   private static final JsonMapping DNS =
@@ -191,7 +191,7 @@ final class ContainerJsonMappings {
           .field("OpenStdin", "open_stdin")
           .field("ReadOnly", "read_only")
           .field("Mounts", "mounts", MOUNT)
-          .field("StopGracePeriod", "stop_grace_period", JsonScalar.DURATION_OR_ABSENT)
+          .field("StopGracePeriod", "stop_grace_period", ScalarJsonConverter.DURATION_OR_ABSENT)
           .field("Healthcheck", "healthcheck", HEALTHCHECK)
           .field("Hosts", "hosts")
           .field("DNSConfig", "dns_config", DNS)
@@ -200,7 +200,7 @@ final class ContainerJsonMappings {
           .always(
               "Isolation",
               "isolation",
-              EnumNames.without("isolation_", ContainerSpec.Isolation.getDescriptor()))
+              EnumJsonConverter.without("isolation_", ContainerSpec.Isolation.getDescriptor()))
           .field("Sysctls", "sysctls")
           .since(40)
           .field("CapabilityAdd", "capability_add")
@@ -222,7 +222,7 @@ final class ContainerJsonMappings {
         ArrayNode list = lists.addArray();
         words.elements().stream()
             .filter(word -> !word.isNull())
-            .forEach(word -> list.add((String) JsonScalar.STRING.read(word)));
+            .forEach(word -> list.add((String) ScalarJsonConverter.STRING.read(word)));
       }
     }
     return lists;

@@ -8,7 +8,7 @@ public final class JoinTokenJsonMappings {
   public static final JsonMapping REQUEST =
       JsonMapping.of(CreateInvitationRequest.getDefaultInstance())
           .field("ExpiresAfter", "expires_after")
-          .field("UsesMax", "uses_max", JsonScalar.COUNT)
+          .field("UsesMax", "uses_max", ScalarJsonConverter.COUNT)
           .inline("node", NodeJsonMappings.NODE_SPEC)
           .build();
 

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Maps one JSON field to one protobuf field. A null field or list element counts as absent. */
-record JsonFieldMapping(String json, FieldDescriptor proto, JsonType type, EmptyValuePolicy absence)
+record JsonFieldMapping(
+    String json, FieldDescriptor proto, JsonValueConverter type, EmptyValuePolicy absence)
     implements JsonMapping.FieldRule {
 
   /** How an absent or empty protobuf field is written to JSON. */

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * reading and writing, so the two cannot diverge. An unknown protobuf field name fails at class
  * initialization.
  */
-public final class JsonMapping implements JsonType {
+public final class JsonMapping implements JsonValueConverter {
 
   /** One rule of a JSON mapping, which usually reads and writes a single field. */
   public interface FieldRule {
@@ -104,7 +104,7 @@ public final class JsonMapping implements JsonType {
       return add(json, proto, usual(proto), JsonFieldMapping.EmptyValuePolicy.OMITTED);
     }
 
-    public Builder field(String json, String proto, JsonType type) {
+    public Builder field(String json, String proto, JsonValueConverter type) {
       return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.OMITTED);
     }
 
@@ -113,17 +113,17 @@ public final class JsonMapping implements JsonType {
       return add(json, proto, usual(proto), JsonFieldMapping.EmptyValuePolicy.WRITTEN);
     }
 
-    public Builder always(String json, String proto, JsonType type) {
+    public Builder always(String json, String proto, JsonValueConverter type) {
       return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.WRITTEN);
     }
 
     /** Adds a field that is written as null when absent. */
-    public Builder orNull(String json, String proto, JsonType type) {
+    public Builder orNull(String json, String proto, JsonValueConverter type) {
       return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.NULL);
     }
 
     /** Adds a field that is written as {@code {}} when absent. */
-    public Builder orEmpty(String json, String proto, JsonType type) {
+    public Builder orEmpty(String json, String proto, JsonValueConverter type) {
       return add(json, proto, type, JsonFieldMapping.EmptyValuePolicy.EMPTY_OBJECT);
     }
 
@@ -138,7 +138,7 @@ public final class JsonMapping implements JsonType {
     }
 
     /** Adds an input-only field, such as a private key. */
-    public Builder secret(String json, String proto, JsonType type) {
+    public Builder secret(String json, String proto, JsonValueConverter type) {
       members.add(
           new JsonFieldMapping(
               json, find(proto), type, JsonFieldMapping.EmptyValuePolicy.NEVER_WRITTEN));
@@ -194,15 +194,17 @@ public final class JsonMapping implements JsonType {
     private Builder add(
         String json,
         String proto,
-        JsonType type,
+        JsonValueConverter type,
         JsonFieldMapping.EmptyValuePolicy emptyValuePolicy) {
       members.add(new JsonFieldMapping(json, find(proto), type, emptyValuePolicy));
       return this;
     }
 
-    private JsonType usual(String proto) {
+    private JsonValueConverter usual(String proto) {
       FieldDescriptor field = find(proto);
-      return field.isMapField() ? JsonScalar.STRING : JsonScalar.defaultFor(field);
+      return field.isMapField()
+          ? ScalarJsonConverter.STRING
+          : ScalarJsonConverter.defaultFor(field);
     }
 
     private FieldDescriptor find(String proto) {

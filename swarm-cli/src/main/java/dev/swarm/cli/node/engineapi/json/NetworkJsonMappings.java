@@ -123,7 +123,7 @@ public final class NetworkJsonMappings {
     @Override
     public void read(JsonInput.Members in, Message.Builder into) {
       Driver.Builder driver = Driver.newBuilder();
-      String given = in.get(name).map(v -> (String) JsonScalar.STRING.read(v)).orElse("");
+      String given = in.get(name).map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
       driver.setName(given.isEmpty() ? otherwise : given);
       in.get(options)
           .ifPresent(
@@ -132,7 +132,8 @@ public final class NetworkJsonMappings {
                       .forEach(
                           (k, v) ->
                               driver.putOptions(
-                                  k, v.isNull() ? "" : (String) JsonScalar.STRING.read(v))));
+                                  k,
+                                  v.isNull() ? "" : (String) ScalarJsonConverter.STRING.read(v))));
       switch (into) {
         case IPAMOptions.Builder ipam -> ipam.setDriver(driver);
         case NetworkSpec.Builder spec -> spec.setDriverConfig(driver);
@@ -169,7 +170,7 @@ public final class NetworkJsonMappings {
     public void read(JsonInput.Members in, Message.Builder into) {
       in.get("ConfigFrom")
           .flatMap(from -> from.members().get("Network"))
-          .map(v -> (String) JsonScalar.STRING.read(v))
+          .map(v -> (String) ScalarJsonConverter.STRING.read(v))
           .filter(name -> !name.isEmpty())
           .ifPresent(((NetworkSpec.Builder) into)::setNetwork);
     }

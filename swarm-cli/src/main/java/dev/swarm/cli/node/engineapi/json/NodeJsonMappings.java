@@ -36,7 +36,7 @@ public final class NodeJsonMappings {
 
   private static final JsonMapping TLS_INFO =
       JsonMapping.of(NodeTLSInfo.getDefaultInstance())
-          .field("TrustRoot", "trust_root", JsonScalar.TEXT)
+          .field("TrustRoot", "trust_root", ScalarJsonConverter.TEXT)
           .field("CertIssuerSubject", "cert_issuer_subject")
           .field("CertIssuerPublicKey", "cert_issuer_public_key")
           .build();

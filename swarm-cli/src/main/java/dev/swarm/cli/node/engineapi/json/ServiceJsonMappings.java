@@ -97,7 +97,9 @@ public final class ServiceJsonMappings {
   private static final JsonMapping UPDATE_STATUS =
       JsonMapping.of(UpdateStatus.getDefaultInstance())
           .field(
-              "State", "state", EnumNames.withUnderscores(UpdateStatus.UpdateState.getDescriptor()))
+              "State",
+              "state",
+              EnumJsonConverter.withUnderscores(UpdateStatus.UpdateState.getDescriptor()))
           .field("StartedAt", "started_at")
           .field("CompletedAt", "completed_at")
           .field("Message", "message")

@@ -21,8 +21,8 @@ import docker.swarmkit.v1.VolumeAttachment;
 public final class TaskJsonMappings {
   private static final JsonMapping LIMITS =
       JsonMapping.of(Resources.getDefaultInstance())
-          .field("NanoCPUs", "nano_cpus", JsonScalar.AMOUNT)
-          .field("MemoryBytes", "memory_bytes", JsonScalar.AMOUNT)
+          .field("NanoCPUs", "nano_cpus", ScalarJsonConverter.AMOUNT)
+          .field("MemoryBytes", "memory_bytes", ScalarJsonConverter.AMOUNT)
           .ignored("Pids")
           .build();
 
@@ -48,9 +48,9 @@ public final class TaskJsonMappings {
           // The protobuf default is "none", but Docker's default is "any".
           .check((in, into) -> ((RestartPolicy.Builder) into).setCondition(RestartCondition.ANY))
           .member(new RestartConditionMember())
-          .field("Delay", "delay", JsonScalar.DURATION_OR_ABSENT)
+          .field("Delay", "delay", ScalarJsonConverter.DURATION_OR_ABSENT)
           .always("MaxAttempts", "max_attempts")
-          .field("Window", "window", JsonScalar.DURATION_OR_ABSENT)
+          .field("Window", "window", ScalarJsonConverter.DURATION_OR_ABSENT)
           .build();
 
   private static final JsonMapping PREFERENCE =
@@ -144,7 +144,8 @@ public final class TaskJsonMappings {
   private TaskJsonMappings() {}
 
   private static final class RestartConditionMember implements JsonMapping.FieldRule {
-    private static final EnumNames NAMES = EnumNames.of(RestartCondition.getDescriptor());
+    private static final EnumJsonConverter NAMES =
+        EnumJsonConverter.of(RestartCondition.getDescriptor());
 
     @Override
     public void read(JsonInput.Members in, Message.Builder into) {
@@ -177,7 +178,7 @@ public final class TaskJsonMappings {
     }
 
     private static void read(JsonInput in, TaskSpec.Builder task) {
-      long pids = (Long) JsonScalar.INT64.read(in);
+      long pids = (Long) ScalarJsonConverter.INT64.read(in);
       if (task.hasContainer()) {
         task.getContainerBuilder().setPidsLimit(pids);
       } else if (pids != 0) {

@@ -25,7 +25,7 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
           .field("Dir", "dir")
           .field("User", "user")
           .field("StopSignal", "stop_signal")
-          .field("StopGracePeriod", "stop_grace_period", JsonScalar.DURATION_OR_ABSENT)
+          .field("StopGracePeriod", "stop_grace_period", ScalarJsonConverter.DURATION_OR_ABSENT)
           .check(
               (in, into) -> {
                 if (((ProcessSpec.Builder) into).getCommandCount() == 0) {
@@ -42,7 +42,8 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
   @Override
   public void read(JsonInput.Members in, Message.Builder into) {
     var task = (TaskSpec.Builder) into;
-    String runtime = in.get("Runtime").map(v -> (String) JsonScalar.STRING.read(v)).orElse("");
+    String runtime =
+        in.get("Runtime").map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
     Optional<JsonInput> container = in.get("ContainerSpec");
     Optional<JsonInput> process = in.get("ProcessSpec");
     switch (runtime) {

@@ -20,10 +20,10 @@ final class ContainerRoutes {
   private static final String IS_TASK = "is-task";
   private static final String TASK_LABEL = "com.docker.swarm.task.id";
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
 
-  ContainerRoutes(LocalMembership node, Optional<LocalEngineClient> engine) {
+  ContainerRoutes(LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
     this.node = node;
     this.engine = engine;
   }

@@ -23,9 +23,9 @@ import java.util.Locale;
 final class HealthRoutes {
   private static final double NANOS_PER_MILLI = 1e6;
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
 
-  HealthRoutes(LocalMembership node) {
+  HealthRoutes(LocalSwarmOperations node) {
     this.node = node;
   }
 

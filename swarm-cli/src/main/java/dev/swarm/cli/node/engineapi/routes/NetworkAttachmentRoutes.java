@@ -35,11 +35,11 @@ final class NetworkAttachmentRoutes {
   private static final int UNAVAILABLE = 503;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
   private final Optional<LocalNetworks> local;
 
-  NetworkAttachmentRoutes(LocalMembership node, Optional<LocalEngineClient> engine) {
+  NetworkAttachmentRoutes(LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
     this.node = node;
     this.engine = engine;
     local = engine.map(LocalNetworks::new);

@@ -30,12 +30,15 @@ final class NetworkPruneRoute {
   private static final Set<String> FILTERS = Set.of("label", "label!", "until");
 
   private final SwarmClient swarm;
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
   private final Clock clock;
 
   NetworkPruneRoute(
-      SwarmClient swarm, LocalMembership node, Optional<LocalEngineClient> engine, Clock clock) {
+      SwarmClient swarm,
+      LocalSwarmOperations node,
+      Optional<LocalEngineClient> engine,
+      Clock clock) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;

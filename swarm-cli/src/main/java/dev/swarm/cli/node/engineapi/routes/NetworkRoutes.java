@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
-import dev.swarm.cli.node.engineapi.json.JsonScalar;
 import dev.swarm.cli.node.engineapi.json.NetworkJsonMappings;
+import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.cli.node.engineapi.json.VerboseNetworkJson;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -47,10 +47,10 @@ final class NetworkRoutes {
   private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
   private final SwarmClient swarm;
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
 
-  NetworkRoutes(SwarmClient swarm, LocalMembership node, Optional<LocalEngineClient> engine) {
+  NetworkRoutes(SwarmClient swarm, LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;
@@ -288,11 +288,11 @@ final class NetworkRoutes {
   }
 
   private static boolean flag(JsonInput.Members in, String name) {
-    return in.get(name).map(v -> (Boolean) JsonScalar.BOOL.read(v)).orElse(false);
+    return in.get(name).map(v -> (Boolean) ScalarJsonConverter.BOOL.read(v)).orElse(false);
   }
 
   private static String text(JsonInput.Members in, String name) {
-    return in.get(name).map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
+    return in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
   }
 
   void remove(ApiExchange apiExchange) throws IOException {

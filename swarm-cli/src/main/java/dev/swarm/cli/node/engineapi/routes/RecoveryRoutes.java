@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
-import dev.swarm.cli.node.engineapi.json.JsonScalar;
+import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.node.Backup;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.DescribeRestoreRequest;
@@ -30,17 +30,18 @@ final class RecoveryRoutes {
   /** The size limit of an uploaded backup. */
   private static final long BACKUP_BYTES_MAX = 4L << 30;
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final SwarmClient swarm;
 
-  RecoveryRoutes(LocalMembership node, SwarmClient swarm) {
+  RecoveryRoutes(LocalSwarmOperations node, SwarmClient swarm) {
     this.node = node;
     this.swarm = swarm;
   }
 
   void backup(ApiExchange apiExchange) throws IOException {
     JsonInput.Members in = apiExchange.body().members();
-    String given = in.get("Key").map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
+    String given =
+        in.get("Key").map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
     Backup backup = node.backup(given);
     if (given.isEmpty()) {
       apiExchange.setHeader(KEY, backup.key());

@@ -25,7 +25,7 @@ public final class RouteTable {
    */
   public static List<Route> of(
       AdvertisedApiVersions advertisedApiVersions,
-      LocalMembership node,
+      LocalSwarmOperations node,
       Supplier<Channel> leader,
       IdSource ids,
       SwarmEventWatcher swarmEventWatcher,

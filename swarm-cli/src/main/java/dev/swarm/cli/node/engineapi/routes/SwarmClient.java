@@ -39,10 +39,10 @@ import java.util.function.Supplier;
 final class SwarmClient {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Supplier<Channel> leader;
 
-  SwarmClient(LocalMembership node, Supplier<Channel> leader) {
+  SwarmClient(LocalSwarmOperations node, Supplier<Channel> leader) {
     this.node = node;
     this.leader = leader;
   }

@@ -38,7 +38,7 @@ public final class SwarmEventWatcher {
           | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
           | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
 
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final Supplier<Channel> leader;
   private final SwarmEventConverter reader;
   private final Context serving;
@@ -56,7 +56,7 @@ public final class SwarmEventWatcher {
    * @param serving stops the watch and its retries when cancelled
    */
   public SwarmEventWatcher(
-      LocalMembership node,
+      LocalSwarmOperations node,
       Supplier<Channel> leader,
       SwarmEventConverter reader,
       Context serving,

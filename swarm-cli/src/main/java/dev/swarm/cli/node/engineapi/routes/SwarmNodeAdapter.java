@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.NodeErrors;
+import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * Implements the Engine API's local node operations with a {@link SwarmNode}, and converts its
  * exceptions to HTTP errors.
  */
-public final class SwarmNodeAdapter implements LocalMembership {
+public final class SwarmNodeAdapter implements LocalSwarmOperations {
   private final SwarmNode node;
 
   public SwarmNodeAdapter(SwarmNode node) {
@@ -115,7 +115,7 @@ public final class SwarmNodeAdapter implements LocalMembership {
     try {
       return operation.get();
     } catch (SwarmException e) {
-      throw NodeErrors.rejection(e);
+      throw SwarmExceptionMapper.rejection(e);
     }
   }
 
@@ -123,7 +123,7 @@ public final class SwarmNodeAdapter implements LocalMembership {
     try {
       operation.run();
     } catch (SwarmException e) {
-      throw NodeErrors.rejection(e);
+      throw SwarmExceptionMapper.rejection(e);
     }
   }
 }

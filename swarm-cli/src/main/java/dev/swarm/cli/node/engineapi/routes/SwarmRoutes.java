@@ -6,9 +6,9 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
-import dev.swarm.cli.node.engineapi.json.EnumNames;
+import dev.swarm.cli.node.engineapi.json.EnumJsonConverter;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
-import dev.swarm.cli.node.engineapi.json.JsonScalar;
+import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.cli.node.engineapi.json.TimeFormats;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.node.InitRequest;
@@ -30,13 +30,13 @@ import java.util.List;
  */
 final class SwarmRoutes {
   private static final String CLUSTER_NAME = "default";
-  private static final EnumNames AVAILABILITIES =
-      EnumNames.of(NodeSpec.Availability.getDescriptor());
+  private static final EnumJsonConverter AVAILABILITIES =
+      EnumJsonConverter.of(NodeSpec.Availability.getDescriptor());
 
   private final SwarmClient swarm;
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
 
-  SwarmRoutes(SwarmClient swarm, LocalMembership node) {
+  SwarmRoutes(SwarmClient swarm, LocalSwarmOperations node) {
     this.swarm = swarm;
     this.node = node;
   }
@@ -49,9 +49,9 @@ final class SwarmRoutes {
     JsonInput body = apiExchange.body();
     JsonInput.Members in = body.members();
     List<String> pool = strings(in, "DefaultAddrPool");
-    int subnetSize = number(in, "SubnetSize", JsonScalar.COUNT);
+    int subnetSize = number(in, "SubnetSize", ScalarJsonConverter.COUNT);
     AddressRules.requirePool(pool, subnetSize);
-    int dataPathPort = number(in, "DataPathPort", JsonScalar.COUNT);
+    int dataPathPort = number(in, "DataPathPort", ScalarJsonConverter.COUNT);
     AddressRules.requireDataPathPort(dataPathPort);
     // Parse the spec now, so that an invalid one fails before anything changes.
     var _ = settings(in, ClusterSpec.getDefaultInstance());
@@ -214,14 +214,14 @@ final class SwarmRoutes {
   }
 
   private static String text(JsonInput.Members in, String name) {
-    return in.get(name).map(value -> (String) JsonScalar.STRING.read(value)).orElse("");
+    return in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
   }
 
   private static boolean flag(JsonInput.Members in, String name) {
-    return in.get(name).map(value -> (Boolean) JsonScalar.BOOL.read(value)).orElse(false);
+    return in.get(name).map(value -> (Boolean) ScalarJsonConverter.BOOL.read(value)).orElse(false);
   }
 
-  private static int number(JsonInput.Members in, String name, JsonScalar type) {
+  private static int number(JsonInput.Members in, String name, ScalarJsonConverter type) {
     return in.get(name).map(value -> (Integer) type.read(value)).orElse(0);
   }
 
@@ -231,7 +231,7 @@ final class SwarmRoutes {
             list ->
                 list.elements().stream()
                     .filter(each -> !each.isNull())
-                    .map(each -> (String) JsonScalar.STRING.read(each))
+                    .map(each -> (String) ScalarJsonConverter.STRING.read(each))
                     .toList())
         .orElse(List.of());
   }

@@ -27,7 +27,7 @@ import java.util.Optional;
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
   private final AdvertisedApiVersions advertisedApiVersions;
-  private final LocalMembership node;
+  private final LocalSwarmOperations node;
   private final SwarmClient swarm;
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
@@ -37,7 +37,7 @@ final class SystemRoutes {
    */
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
-      LocalMembership node,
+      LocalSwarmOperations node,
       SwarmClient swarm,
       Optional<LocalEngineClient> engine,
       List<String> open) {

@@ -129,8 +129,8 @@ class ConcurrentChangesTest {
     JsonNode before = Json.parse("{\"Check\":{\"Test\":1}}");
     JsonNode ours = Json.parse("{}");
     JsonNode theirs = Json.parse("{\"Check\":{\"Test\":1,\"Retries\":2}}");
-    assertEquals(Optional.of("Check"), EditConflicts.first(before, ours, theirs));
-    assertEquals(Optional.empty(), EditConflicts.first(before, ours, before));
+    assertEquals(Optional.of("Check"), EditConflictDetector.first(before, ours, theirs));
+    assertEquals(Optional.empty(), EditConflictDetector.first(before, ours, before));
   }
 
   @Test

@@ -1,0 +1,57 @@
+package dev.swarm.cli.client.command.framework;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Detects conflicts between two concurrent edits of a spec, as in a three-way merge. */
+final class EditConflictDetector {
+  /** The spec's forced-update counter. Concurrent changes to it are not a conflict. */
+  private static final String FORCE = "ForceUpdate";
+
+  private EditConflictDetector() {}
+
+  /**
+   * Returns the path of the first field that both edits changed to different values. A list counts
+   * as one field.
+   *
+   * @param before the spec that both edits started from
+   */
+  static Optional<String> first(JsonNode before, JsonNode ours, JsonNode theirs) {
+    return first("", before, ours, theirs);
+  }
+
+  private static Optional<String> first(
+      String path, JsonNode before, JsonNode ours, JsonNode theirs) {
+    if (ours.equals(before) || theirs.equals(before) || ours.equals(theirs)) {
+      return Optional.empty();
+    }
+    boolean removed = ours instanceof MissingNode && !(before instanceof MissingNode);
+    if (removed || !isMap(before) || !isMap(ours) || !isMap(theirs)) {
+      return Optional.of(path);
+    }
+    Set<String> names = new TreeSet<>();
+    ours.fieldNames().forEachRemaining(names::add);
+    before.fieldNames().forEachRemaining(names::add);
+    names.remove(FORCE);
+    for (String name : names) {
+      Optional<String> clash =
+          first(
+              path.isEmpty() ? name : path + "." + name,
+              before.path(name),
+              ours.path(name),
+              theirs.path(name));
+      if (clash.isPresent()) {
+        return clash;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether the node is an object. A missing node counts as an empty object. */
+  private static boolean isMap(JsonNode node) {
+    return node.isObject() || node instanceof MissingNode;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.swarm.cli.client.command.framework;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Fetches and prints objects for the inspect commands of all object types. */
+public final class InspectCommandRunner {
+  /** Fetches one object by name or ID. */
+  public interface ObjectFetcher {
+    JsonNode read(String reference) throws IOException;
+  }
+
+  /** Formats one object for {@code --pretty}. */
+  public interface PrettyFormatter {
+    String page(JsonNode object) throws IOException;
+  }
+
+  private InspectCommandRunner() {}
+
+  public static List<Flag> flags() {
+    return List.of(
+        Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
+        Flag.toggle("pretty", "Print the information in a human friendly format"));
+  }
+
+  /**
+   * Prints the objects that were found, then an error for each of the others. Returns the exit
+   * code.
+   */
+  public static int run(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      List<String> references,
+      String noun,
+      ObjectFetcher objectFetcher,
+      PrettyFormatter prettyFormatter)
+      throws IOException {
+    String format = parsedFlags.text("format");
+    boolean forPeople =
+        (parsedFlags.isDeclared("pretty") && parsedFlags.on("pretty")) || format.equals("pretty");
+    if (forPeople && !format.isEmpty() && !format.equals("pretty")) {
+      throw UsageError.conflict("--format cannot be combined with --pretty");
+    }
+    List<JsonNode> objects = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    for (String reference : references) {
+      try {
+        objects.add(objectFetcher.read(reference));
+      } catch (DaemonErrorException e) {
+        failures.add(
+            e.notFound()
+                ? "no such " + noun + ": " + reference
+                : "Error response from daemon: " + e.getMessage());
+      }
+    }
+    if (!forPeople) {
+      commandContext.print(InspectOutput.render(objects, format));
+    } else {
+      for (JsonNode object : objects) {
+        commandContext.line(prettyFormatter.page(object).stripTrailing());
+      }
+    }
+    failures.forEach(failure -> commandContext.err().print(failure + "\n"));
+    return failures.isEmpty() ? 0 : 1;
+  }
+}

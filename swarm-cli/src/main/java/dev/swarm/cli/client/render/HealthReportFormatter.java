@@ -1,0 +1,142 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.util.Locale;
+
+/** Formats the output of {@code swarm health}: the status, the problems and the measurements. */
+public final class HealthReportFormatter {
+  private static final String NOTHING = "-";
+
+  /** Clock offsets below this many milliseconds are printed without a sign. */
+  private static final long SHOWN_MILLIS = 50;
+
+  private HealthReportFormatter() {}
+
+  public static String render(JsonNode report) {
+    TextBuilder textBuilder = new TextBuilder();
+    textBuilder.line(verdict(report));
+    report.path("Problems").forEach(problem -> textBuilder.line("- " + problem.asText()));
+    table(
+        textBuilder,
+        report.path("Managers"),
+        "MANAGER\tADDRESS\tSTATUS\tREAD\tCHANGE\tDISK FREE\tLOG");
+    report.path("Managers").forEach(manager -> textBuilder.line(manager(manager)));
+    table(textBuilder, report.path("Nodes"), "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
+    report.path("Nodes").forEach(node -> textBuilder.line(node(node)));
+    table(textBuilder, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
+    report
+        .path("Pending")
+        .forEach(
+            tasks ->
+                textBuilder.line(
+                    cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
+    table(textBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
+    report.path("Networks").forEach(network -> textBuilder.line(network(network)));
+    return ColumnAligner.align(textBuilder.toString());
+  }
+
+  private static String verdict(JsonNode report) {
+    JsonNode quorum = report.path("Quorum");
+    String managers =
+        "%s of %s managers answer"
+            .formatted(quorum.path("Answering").asText(), quorum.path("Managers").asText());
+    return switch (report.path("Status").asText()) {
+      case "healthy" -> "Healthy: " + managers + ", " + spare(quorum);
+      case "degraded" -> "Degraded: " + managers + ", " + spare(quorum);
+      case "no-quorum" ->
+          quorum.path("Answering").asInt() < quorum.path("Needed").asInt()
+              ? "No quorum: " + managers + ", and " + quorum.path("Needed").asText() + " are needed"
+              : "No leader: " + managers;
+      default -> "Unknown";
+    };
+  }
+
+  private static String spare(JsonNode quorum) {
+    int spare = quorum.path("Spare").asInt();
+    return spare == 0
+        ? "quorum tolerates no further failure"
+        : spare + " more can fail without losing quorum";
+  }
+
+  /** Adds a blank line and the header row, unless there are no rows. */
+  private static void table(TextBuilder textBuilder, JsonNode rows, String heads) {
+    if (!rows.isEmpty()) {
+      textBuilder.line("").line(heads);
+    }
+  }
+
+  private static String cells(String... cells) {
+    return String.join("\t", cells);
+  }
+
+  private static String text(JsonNode of, String field) {
+    String text = of.path(field).asText().replace('\t', ' ');
+    return text.isEmpty() ? NOTHING : text;
+  }
+
+  private static String manager(JsonNode manager) {
+    String status = manager.path("Leader").asBoolean() ? "Leader" : "Reachable";
+    return cells(
+        text(manager, "Name"),
+        text(manager, "Addr"),
+        manager.path("Answers").asBoolean() ? status : "Unreachable",
+        millis(manager.path("ReadMillis")),
+        millis(manager.path("CommitMillis")),
+        bytes(manager.path("DiskFreeBytes")),
+        bytes(manager.path("LogBytes")));
+  }
+
+  private static String node(JsonNode node) {
+    JsonNode days = node.path("CertificateDaysLeft");
+    return cells(
+        text(node, "Name"),
+        ValueFormatter.capitalize(text(node, "State")),
+        node.has("LastBeatMillis")
+            ? seconds(node.path("LastBeatMillis").asLong()) + " ago"
+            : NOTHING,
+        clock(node.path("ClockAheadMillis")),
+        days.isMissingNode() ? NOTHING : days.asLong() == 1 ? "1 day" : days.asText() + " days");
+  }
+
+  private static String clock(JsonNode ahead) {
+    if (ahead.isMissingNode()) {
+      return NOTHING;
+    }
+    long off = Math.abs(ahead.asLong());
+    String sign = off < SHOWN_MILLIS ? "" : ahead.asLong() < 0 ? "-" : "+";
+    return sign + seconds(off);
+  }
+
+  private static String seconds(long millis) {
+    return millis < Duration.ofMinutes(1).toMillis()
+        ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
+        : UnitFormatter.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
+  }
+
+  private static String millis(JsonNode millis) {
+    return millis.isMissingNode()
+        ? NOTHING
+        : UnitFormatter.number(millis.decimalValue().setScale(1, RoundingMode.HALF_UP)) + " ms";
+  }
+
+  private static String bytes(JsonNode bytes) {
+    return bytes.isMissingNode() ? NOTHING : UnitFormatter.bytes(bytes.asLong());
+  }
+
+  private static String network(JsonNode network) {
+    return cells(
+        text(network, "Name"),
+        network.path("Removed").asBoolean() ? "Being removed" : "Ready",
+        text(network, "Nodes"),
+        addresses(network));
+  }
+
+  private static String addresses(JsonNode network) {
+    BigDecimal all = network.path("Addresses").decimalValue();
+    return network.path("AddressesTaken").asText()
+        + (all.signum() == 0 ? "" : " of " + all.toPlainString());
+  }
+}

@@ -1,0 +1,137 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.DockerCommandRewriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Formats the output of {@code swarm info}. */
+public final class InfoFormatter {
+  private static final int VALUES_AT = 22;
+  private static final long DEFAULT_SUBNET_SIZE = 24;
+
+  /**
+   * Docker's default heartbeat period. With this setting, the actual period depends on the swarm's
+   * size.
+   */
+  private static final long ADAPTIVE_HEARTBEAT_NANOS = 5_000_000_000L;
+
+  private final TextBuilder textBuilder = new TextBuilder();
+
+  private InfoFormatter() {}
+
+  /** Formats the daemon's {@code /info} response. */
+  public static String render(JsonNode info) {
+    InfoFormatter page = new InfoFormatter();
+    JsonNode swarm = info.path("Swarm");
+    page.node(info, swarm);
+    JsonNode cluster = swarm.path("Cluster");
+    if (cluster.path("ID").isTextual() && !cluster.path("ID").asText().isEmpty()) {
+      page.cluster(swarm, cluster);
+    }
+    page.warnings(info.path("Warnings"));
+    return page.textBuilder.toString();
+  }
+
+  private void node(JsonNode info, JsonNode swarm) {
+    textBuilder.line("Node:");
+    String state = swarm.path("LocalNodeState").asText();
+    line("State", state + meaning(state));
+    line("Name", info.path("Name").asText());
+    line("ID", swarm.path("NodeID").asText());
+    if (state.equals("active")) {
+      line("Role", swarm.path("ControlAvailable").asBoolean() ? "manager" : "worker");
+    }
+    line("Address", swarm.path("NodeAddr").asText());
+    List<String> managers = new ArrayList<>();
+    swarm.path("RemoteManagers").forEach(manager -> managers.add(manager.path("Addr").asText()));
+    line("Manager addresses", String.join(", ", managers));
+    line("Error", DockerCommandRewriter.of(swarm.path("Error").asText()));
+  }
+
+  private static String meaning(String state) {
+    return switch (state) {
+      case "inactive" -> " (not part of a swarm; run 'swarm init' or 'swarm join')";
+      case "pending" -> " (joining a swarm; run 'swarm leave' to cancel)";
+      case "locked" -> " (run 'swarm unlock' to unlock)";
+      default -> "";
+    };
+  }
+
+  private void cluster(JsonNode swarm, JsonNode cluster) {
+    JsonNode spec = cluster.path("Spec");
+    textBuilder.line("Swarm:");
+    line("ID", cluster.path("ID").asText());
+    line("Created", ValueFormatter.timestamp(cluster.path("CreatedAt").asText()));
+    line(
+        "Nodes",
+        swarm.path("Nodes").asText()
+            + ", "
+            + swarm.path("Managers").asText()
+            + " of them managers");
+    List<String> pools = new ArrayList<>();
+    cluster.path("DefaultAddrPool").forEach(pool -> pools.add(pool.asText()));
+    line(
+        "Address pool",
+        pools.isEmpty()
+            ? ""
+            : String.join(", ", pools)
+                + ", subnet size /"
+                + cluster.path("SubnetSize").asLong(DEFAULT_SUBNET_SIZE));
+    line("Data path port", cluster.path("DataPathPort").asText());
+    long history = spec.path("Orchestration").path("TaskHistoryRetentionLimit").asLong();
+    line("Task history", history < 0 ? "all" : String.valueOf(history));
+    JsonNode raft = spec.path("Raft");
+    line(
+        "Snapshots",
+        "every "
+            + raft.path("SnapshotInterval").asText()
+            + " log entries; "
+            + raft.path("KeepOldSnapshots").asLong()
+            + " older snapshots kept");
+    long beat = spec.path("Dispatcher").path("HeartbeatPeriod").asLong();
+    line(
+        "Heartbeat",
+        beat == ADAPTIVE_HEARTBEAT_NANOS
+            ? "depends on the swarm's size"
+            : duration(spec.path("Dispatcher").path("HeartbeatPeriod")));
+    line("Certificate validity", duration(spec.path("CAConfig").path("NodeCertExpiry")));
+    cluster
+        .path("Spec")
+        .path("CAConfig")
+        .path("ExternalCAs")
+        .forEach(
+            ca ->
+                line("External CA", ca.path("Protocol").asText() + " " + ca.path("URL").asText()));
+    boolean rotating = cluster.path("RootRotationInProgress").asBoolean();
+    line("Root rotation", rotating ? "in progress" : "none");
+    boolean locks = spec.path("EncryptionConfig").path("AutoLockManagers").asBoolean();
+    line("Autolock", locks ? "on" : "off");
+    long max = cluster.path("FeatureLevelMax").asLong();
+    line(
+        "Feature level",
+        cluster.path("FeatureLevel").asText() + (max == 0 ? "" : ", pinned at " + max));
+  }
+
+  private static String duration(JsonNode nanos) {
+    return nanos.isNumber() ? UnitFormatter.human(Duration.ofNanos(nanos.asLong())) : "";
+  }
+
+  private void warnings(JsonNode warnings) {
+    if (!warnings.isEmpty()) {
+      textBuilder.line("Warnings:");
+      for (JsonNode warning : warnings) {
+        DockerCommandRewriter.of(warning.asText())
+            .lines()
+            .forEach(text -> textBuilder.line(" " + text.strip()));
+      }
+    }
+  }
+
+  private void line(String label, String value) {
+    if (!value.isEmpty()) {
+      textBuilder.line(" " + label + ":" + " ".repeat(VALUES_AT - label.length()) + value);
+    }
+  }
+}

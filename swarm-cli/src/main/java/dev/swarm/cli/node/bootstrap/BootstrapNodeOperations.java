@@ -1,0 +1,45 @@
+package dev.swarm.cli.node.bootstrap;
+
+import dev.swarm.v1.BootstrapSwarm;
+import java.util.Optional;
+
+/** The operations on the local node that the automatic bootstrap needs. Methods may block. */
+public interface BootstrapNodeOperations {
+  /** Whether the local node is in a swarm. */
+  enum MembershipState {
+    OUTSIDE,
+    /** An init or join is in progress. */
+    JOINING,
+    /** The join was rejected and is not retried. */
+    REFUSED,
+    /** The node is a member, even if it is locked or has failed. */
+    INSIDE
+  }
+
+  MembershipState membershipState();
+
+  /**
+   * Initializes a swarm.
+   *
+   * @param advertise the advertise address; empty to choose one automatically
+   */
+  void init(String advertise);
+
+  /** Joins a swarm as a worker, so that a failed join cannot affect the quorum. */
+  void join(BootstrapSwarm swarm, String advertise);
+
+  /** Returns the node's ID if the node is a worker. */
+  Optional<String> worker();
+
+  /**
+   * Promotes a worker, if this node is a manager and there are fewer than {@code most} managers.
+   */
+  void promote(String nodeId, int most);
+
+  void clearRejectedJoin();
+
+  /**
+   * Returns the worker join token and manager addresses; empty unless this node is a ready manager.
+   */
+  BootstrapSwarm joinInfo();
+}

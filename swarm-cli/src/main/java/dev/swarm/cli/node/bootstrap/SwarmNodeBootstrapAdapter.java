@@ -1,0 +1,74 @@
+package dev.swarm.cli.node.bootstrap;
+
+import dev.swarm.manager.Manager;
+import dev.swarm.node.SwarmNode;
+import dev.swarm.v1.BootstrapSwarm;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import java.util.Optional;
+
+/**
+ * Lets the automatic bootstrap initialize or join a swarm with a {@link SwarmNode}.
+ *
+ * @param advertised the daemon's configured advertise address, which takes precedence; may be empty
+ */
+public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
+    implements BootstrapNodeOperations {
+  @Override
+  public MembershipState membershipState() {
+    return switch (node.phase()) {
+      case OPENED, INACTIVE, CLOSED -> MembershipState.OUTSIDE;
+      case INITIALIZING, JOINING -> MembershipState.JOINING;
+      case JOIN_REFUSED -> MembershipState.REFUSED;
+      case MEMBER, LOCKED, EXPIRED, FAILED -> MembershipState.INSIDE;
+    };
+  }
+
+  @Override
+  public void init(String advertise) {
+    node.init(advertised.isEmpty() ? advertise : "");
+  }
+
+  @Override
+  public void join(BootstrapSwarm swarm, String advertise) {
+    node.join(
+        JoinRequest.of(swarm.getWorkerToken(), swarm.getManagersList().toArray(String[]::new))
+            .withAdvertiseAddr(advertised.isEmpty() ? advertise : ""));
+  }
+
+  @Override
+  public Optional<String> worker() {
+    LocalNodeStatus now = node.status();
+    return now.manager() ? Optional.empty() : Optional.of(now.nodeId());
+  }
+
+  @Override
+  public void promote(String nodeId, int most) {
+    if (node.status().controlAvailable()) {
+      ManagerPromotion.ask(node.channel(), nodeId, most);
+    }
+  }
+
+  @Override
+  public void clearRejectedJoin() {
+    node.leave(true);
+  }
+
+  /** Reads the local manager's state, so that a peer gets an answer even during an election. */
+  @Override
+  public BootstrapSwarm joinInfo() {
+    return node.manager()
+        .filter(Manager::isReady)
+        .flatMap(manager -> manager.requests().snapshot().cluster())
+        .map(
+            cluster ->
+                BootstrapSwarm.newBuilder()
+                    .setWorkerToken(cluster.object().getRootCa().getJoinTokens().getWorker())
+                    .addAllManagers(
+                        node.status().remoteManagers().stream()
+                            .map(LocalNodeStatus.Peer::addr)
+                            .toList())
+                    .build())
+        .orElseGet(BootstrapSwarm::getDefaultInstance);
+  }
+}

@@ -1,0 +1,147 @@
+package dev.swarm.cli.node.demo;
+
+import dev.swarm.cli.terminal.Sleeper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The container scenario of the demo: deploys a stack on three machines, calls it through the
+ * routing mesh, and powers off a worker.
+ */
+final class ContainerDemoScenario {
+  private static final int PORT = 8080;
+  private static final int VISITS = 2;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  private static final String STACK =
+      """
+      services:
+        page:
+          image: busybox
+          command: ["sh", "-c", "eval \\"$$SERVER\\""]
+          ports: ["8080:80"]
+          deploy: {replicas: 3}
+          environment: &server
+            PLACE: "{{.Service.Name}}.{{.Task.Slot}} on {{.Node.Hostname}}"
+            ASKS: http://store
+            SERVER: |
+              busybox mkdir -p /tmp/cgi-bin
+              printf '#!/bin/sh\\necho; echo "$$PLACE saw $${REMOTE_ADDR##*:}" | busybox tr -d "]"
+              [ -z "$$ASKS" ] || wget -q -O - $$ASKS\\n' > /tmp/cgi-bin/index.cgi
+              busybox chmod +x /tmp/cgi-bin/index.cgi
+              exec httpd -f -p 80 -h /tmp
+        store:
+          image: busybox
+          command: ["sh", "-c", "eval \\"$$SERVER\\""]
+          deploy: {replicas: 2}
+          environment:
+            <<: *server
+            ASKS: ""
+      """;
+
+  private final List<DemoNode> nodes;
+  private final DemoCluster demoCluster;
+  private final SimulatedMachines simulatedMachines;
+  private final Path directory;
+  private final ClientCommandRunner clientCommandRunner;
+  private final ClusterPoller clusterPoller;
+  private final DemoPrinter demoPrinter;
+  private final Sleeper sleeper;
+
+  /**
+   * @param nodes the manager, followed by the workers
+   */
+  ContainerDemoScenario(
+      List<DemoNode> nodes,
+      DemoCluster demoCluster,
+      SimulatedMachines simulatedMachines,
+      Path directory,
+      ClientCommandRunner clientCommandRunner,
+      ClusterPoller clusterPoller,
+      DemoPrinter demoPrinter,
+      Sleeper sleeper) {
+    this.nodes = nodes;
+    this.demoCluster = demoCluster;
+    this.simulatedMachines = simulatedMachines;
+    this.directory = directory;
+    this.clientCommandRunner = clientCommandRunner;
+    this.clusterPoller = clusterPoller;
+    this.demoPrinter = demoPrinter;
+    this.sleeper = sleeper;
+  }
+
+  void run() throws DemoFailure, IOException, InterruptedException {
+    demoCluster.form();
+    deploy();
+    demoPrinter.explain(
+        "An external client calls port "
+            + PORT
+            + " on each node. The routing mesh forwards the call to any",
+        "page task, which sees the client's real address and resolves the backend by DNS name.");
+    visitEach(nodes);
+    loseWorker();
+  }
+
+  private void deploy() throws DemoFailure, IOException, InterruptedException {
+    Path file = Files.writeString(directory.resolve("stack.yml"), STACK);
+    demoPrinter.explain(
+        "A stack of two services: a web page, published on port " + PORT + ", and its backend",
+        "service, named store. The Compose file is " + file + ".");
+    DemoNode manager = nodes.getFirst();
+    clientCommandRunner.run(
+        manager, "stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
+    clientCommandRunner.run(manager, "stack", "ps", "shop");
+  }
+
+  private void visitEach(List<DemoNode> among) throws DemoFailure, InterruptedException {
+    for (DemoNode node : among) {
+      String address = simulatedMachines.address(node.name());
+      demoPrinter.command("visitor", "wget -q -O - http://" + address + ":" + PORT);
+      for (int visit = 0; visit < VISITS; visit++) {
+        demoPrinter.line(visit(address));
+      }
+    }
+  }
+
+  /** Fetches the page with retries, because a new web server may not be listening yet. */
+  private String visit(String address) throws DemoFailure, InterruptedException {
+    long start = sleeper.nanoTime();
+    while (true) {
+      try {
+        return simulatedMachines.visit(address, PORT);
+      } catch (IOException | DemoFailure e) {
+        if (sleeper.nanoTime() - start > DemoCluster.SETTLE_WITHIN.toNanos()) {
+          throw new DemoFailure("the demo web page does not respond: " + e.getMessage(), e);
+        }
+        sleeper.sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  private void loseWorker() throws DemoFailure, InterruptedException {
+    DemoNode victim = nodes.getLast();
+    demoPrinter.explain(victim.name() + " loses power, with its engine and its containers.");
+    simulatedMachines.losePower(victim.name());
+    clusterPoller.await(
+        "the node was not marked Down",
+        DemoCluster.SETTLE_WITHIN,
+        () -> "down".equals(clusterPoller.nodeStates().get(victim.name())));
+    clusterPoller.await(
+        "the tasks were not rescheduled",
+        DemoCluster.SETTLE_WITHIN,
+        () ->
+            clusterPoller.running("shop_page").values().stream()
+                    .filter(task -> !task.node().equals(victim.name()))
+                    .count()
+                == 3);
+    clientCommandRunner.run(nodes.getFirst(), "node", "ls");
+    clientCommandRunner.run(
+        nodes.getFirst(), "stack", "ps", "--filter", "desired-state=running", "shop");
+    demoPrinter.explain(
+        "The failed node's tasks were rescheduled, and the remaining nodes still respond:");
+    visitEach(nodes.subList(0, nodes.size() - 1));
+  }
+}

@@ -1,0 +1,112 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.core.health.HealthReport;
+import dev.swarm.node.Backup;
+import dev.swarm.node.InitRequest;
+import dev.swarm.node.RestoreRequest;
+import dev.swarm.worker.api.AttachmentRequest;
+import dev.swarm.worker.api.ContainerAttachment;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The local node's swarm operations that the API routes need, such as init, join and leave. Methods
+ * are thread-safe, may block, and report errors as {@link ApiRejection}.
+ */
+public interface LocalSwarmOperations {
+  /** Returns this node's status. Must be fast, because every ping calls it. */
+  LocalNodeStatus status();
+
+  /** Like {@link #status}, but waits a few seconds for a manager that is starting. */
+  default LocalNodeStatus managerStatus() {
+    return status();
+  }
+
+  /**
+   * @throws ApiRejection if this node cannot send requests to the leader
+   */
+  default void requireManager() {
+    LocalNodeStatus status = managerStatus();
+    if (!status.controlAvailable()) {
+      throw ApiRejection.unavailable(status.whyNoManager());
+    }
+  }
+
+  /**
+   * Returns the cluster's health, even without a leader. Fails unless this node is a running
+   * manager.
+   */
+  HealthReport health();
+
+  /** Returns warning messages about this node. Never blocks. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
+  /**
+   * Starts a swarm with this node as its first manager.
+   *
+   * @return the node's id
+   */
+  String init(InitRequest request);
+
+  /**
+   * Takes a backup that includes every acknowledged change. Fails if this node is not a manager or
+   * there is no leader.
+   *
+   * @param key the encryption key; empty to generate one
+   */
+  Backup backup(String key);
+
+  /**
+   * Restores a swarm from a backup, with this node as its only manager.
+   *
+   * @return the node's id
+   */
+  String restore(RestoreRequest request);
+
+  /** Joins a swarm, and returns once this node is a member. */
+  void join(JoinRequest request);
+
+  /**
+   * Reconnects this worker to its swarm through the managers at {@code addresses} only. Returns
+   * once a manager has accepted it.
+   *
+   * @param token a readmission token, for any node whose certificate has expired; otherwise empty
+   */
+  void rejoin(List<String> addresses, String token);
+
+  /**
+   * Changes this node's advertised address. Returns once the managers know it.
+   *
+   * @param listen the manager's host:port; empty to keep the current one
+   */
+  void changeAddress(String advertise, String listen);
+
+  /** Leaves the swarm and deletes the local swarm state. {@code force} skips the safety checks. */
+  void leave(boolean force);
+
+  /**
+   * Allocates an attachment to a swarm network for a standalone container.
+   *
+   * @return empty if the swarm has no such network
+   */
+  Optional<ContainerAttachment> attachContainer(AttachmentRequest request);
+
+  /** Tries to release an unused network attachment. If that fails, the attachment expires later. */
+  void releaseAttachment(ContainerAttachment place);
+
+  /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */
+  String unlockKey();
+
+  /**
+   * Waits until this manager has stored the auto-lock settings of that cluster version or later.
+   */
+  default void awaitKeysStored(long clusterVersion) {}
+
+  /** Unlocks this manager. Fails with 401 for a wrong key, and 409 if the node is not locked. */
+  void unlock(String key);
+}

@@ -1,0 +1,196 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Networks;
+import dev.swarm.core.control.References;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.net.Inet6Address;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+
+/** Validates ports that are published on one host address. */
+final class HostAddressValidator {
+  private static final int LABEL_ENTRIES_MAX = 64;
+
+  private HostAddressValidator() {}
+
+  private record PublishSettings(Optional<String> label, List<PortConfig> ports) {
+    static PublishSettings of(ServiceSpec spec) {
+      return new PublishSettings(
+          Optional.ofNullable(spec.getAnnotations().getLabelsMap().get(HostAddresses.LABEL)),
+          spec.getEndpoint().getPortsList());
+    }
+  }
+
+  static Optional<Rejection> check(SpecField<ServiceSpec> field) {
+    ServiceSpec spec = field.requested();
+    return field.check(
+        PublishSettings::of,
+        _ ->
+            label(spec)
+                .or(() -> Checks.each(HostAddresses.ports(spec), port -> address(spec, port)))
+                .or(() -> distinct(HostAddresses.ports(spec))));
+  }
+
+  /**
+   * Validates the publish-address label. Each port in it must be published, or a typo would leave a
+   * port open on every address.
+   */
+  private static Optional<Rejection> label(ServiceSpec spec) {
+    Optional<List<HostAddresses.Entry>> entries =
+        HostAddresses.entries(spec.getAnnotations()).filter(all -> all.size() <= LABEL_ENTRIES_MAX);
+    if (entries.isEmpty()) {
+      return Checks.refuseIf(
+          true,
+          ("the label %s must be an IP address, or a list of up to %d entries such as"
+                  + " 5432=127.0.0.1,53/udp=10.0.0.5")
+              .formatted(HostAddresses.LABEL, LABEL_ENTRIES_MAX));
+    }
+    return Checks.each(
+        entries.get(),
+        entry ->
+            Checks.refuseIf(
+                entry.published() != 0
+                    && spec.getEndpoint().getPortsList().stream().noneMatch(entry::names),
+                "the label %s names port %d, which the service does not publish: change the label"
+                    .formatted(HostAddresses.LABEL, entry.published())));
+  }
+
+  private static Optional<Rejection> address(ServiceSpec spec, PortConfig port) {
+    String text = port.getHostIp();
+    if (text.isEmpty()
+        || Ipv4.parse(text).filter(ip -> ip.isHost() || text.startsWith("127.")).isPresent()) {
+      return Checks.OK;
+    }
+    boolean ipv6 =
+        Subnet.address(text)
+            .filter(_ -> !text.startsWith("["))
+            .filter(address -> address instanceof Inet6Address && !address.isMulticastAddress())
+            .isPresent();
+    return Checks.refuseIf(
+            !ipv6,
+            "cannot publish a port on '%s': specify an IP address of a node, such as 127.0.0.1"
+                .formatted(text))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    Networks.publishesToIngress(spec),
+                    ("cannot publish a port on %s: an IPv6 host address requires that all ports of"
+                            + " the service use mode=host")
+                        .formatted(text)));
+  }
+
+  /**
+   * Rejects duplicate ports. A port may be listed once per address, if it always has the same
+   * target.
+   */
+  private static Optional<Rejection> distinct(List<PortConfig> ports) {
+    Map<NodePort, PortConfig> first = new HashMap<>();
+    Set<NodePort> bound = new HashSet<>();
+    return Checks.each(
+        ports.stream().filter(port -> port.getPublishedPort() != 0).toList(),
+        port -> {
+          NodePort number = PublishedPorts.hostPort(port);
+          PortConfig other = first.putIfAbsent(number, port);
+          boolean newAddress = bound.add(number.on(port.getHostIp()));
+          return Checks.refuseIf(
+              other != null
+                  && !(newAddress
+                      && !other.getHostIp().isEmpty()
+                      && !port.getHostIp().isEmpty()
+                      && other.getTargetPort() == port.getTargetPort()
+                      && other.getPublishMode() == port.getPublishMode()),
+              "port " + number + " is published twice");
+        });
+  }
+
+  /**
+   * Rejects host addresses until all managers support them; older ones would open the port on every
+   * address.
+   */
+  static Optional<Rejection> supported(List<PortConfig> ports, Snapshot snapshot) {
+    return snapshot.featureLevel() < FeatureLevel.HOST_ADDRESSES && HostAddresses.anyIn(ports)
+        ? Optional.of(
+            Refuse.precondition(
+                ("cannot publish a port on one host address: that requires feature level %d, and"
+                        + " the cluster has level %d; upgrade all managers")
+                    .formatted(FeatureLevel.HOST_ADDRESSES, snapshot.featureLevel())))
+        : Checks.OK;
+  }
+
+  /** Rejects host addresses on the host network, where the task binds its ports itself. */
+  static Optional<Rejection> notOnHostNetwork(ServiceSpec spec, Snapshot snapshot) {
+    return Checks.refuseIf(
+        HostAddresses.anyIn(HostAddresses.ports(spec))
+            && References.networks(spec)
+                .flatMap(target -> Networks.find(target, snapshot).stream())
+                .anyMatch(network -> network.isPredefined() && network.name().equals("host")),
+        "cannot publish a port on one host address for a service on the host network: configure"
+            + " the application to listen on that address");
+  }
+
+  /**
+   * Returns {@code requested} with omitted host addresses copied from the stored ports, because
+   * Docker clients drop them on update. Ports are matched by published number, or else by target.
+   *
+   * @param stored the ports of the stored spec; none for a new service
+   */
+  static ServiceSpec withStoredAddresses(List<PortConfig> stored, ServiceSpec requested) {
+    List<PortConfig> ports = new ArrayList<>(requested.getEndpoint().getPortsList());
+    if (!HostAddresses.anyIn(stored) && !HostAddresses.anyIn(ports)) {
+      return requested;
+    }
+    List<PortConfig> unmatched = new ArrayList<>(stored);
+    for (PortConfig port : ports) {
+      if (!port.getHostIp().isEmpty()) {
+        unmatched.remove(HostAddresses.on(port, port.getHostIp()));
+      }
+    }
+    inherit(ports, unmatched, (old, port) -> HostAddresses.on(old, "").equals(port));
+    inherit(
+        ports,
+        unmatched,
+        (old, port) ->
+            old.getPublishedPort() != 0 && old.getPublishedPort() == port.getPublishedPort());
+    inherit(ports, unmatched, (old, port) -> old.getTargetPort() == port.getTargetPort());
+    ServiceSpec.Builder spec = requested.toBuilder();
+    for (int i = 0; i < ports.size(); i++) {
+      spec.getEndpointBuilder()
+          .setPorts(i, HostAddresses.on(ports.get(i), ports.get(i).getHostIp()));
+    }
+    return spec.build();
+  }
+
+  private static void inherit(
+      List<PortConfig> ports,
+      List<PortConfig> unmatched,
+      BiPredicate<PortConfig, PortConfig> replaces) {
+    for (int i = 0; i < ports.size(); i++) {
+      PortConfig port = ports.get(i);
+      for (int k = 0; k < unmatched.size() && port.getHostIp().isEmpty(); k++) {
+        PortConfig old = unmatched.get(k);
+        if (old.getProtocol() == port.getProtocol() && replaces.test(old, port)) {
+          String address = unmatched.remove(k).getHostIp();
+          port =
+              port.toBuilder().setHostIp(address.isEmpty() ? HostAddresses.ALL : address).build();
+          ports.set(i, port);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Reports a node's problems, such as downtime, an expiring certificate or clock skew. */
+final class NodeHealthRules {
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
+
+  /** Renewal is overdue if less than a seventh of a certificate's lifetime remains. */
+  private static final int LATE_FRACTION = 7;
+
+  private NodeHealthRules() {}
+
+  /** Adds the node's problems; {@code called} is the name or ID to use in suggested commands. */
+  static void judge(NodeHealth node, String called, Instant now, List<String> problems) {
+    String who = "node " + node.name();
+    boolean down = node.state() == Node.State.DOWN;
+    if (down && !node.drained()) {
+      problems.add(
+          "%s has been down for %s: start its daemon; if the node is permanently gone, run 'swarm node rm %s'; if the downtime is planned, drain it"
+              .formatted(who, HumanUnits.time(Duration.between(node.since(), now)), called));
+    }
+    if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
+      problems.add(
+          "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
+              .formatted(who, HumanUnits.time(Duration.between(node.since(), now))));
+    }
+    if (node.engineAway() && !down) {
+      problems.add(
+          "the container engine of %s does not respond, so the node gets no new tasks: run 'systemctl status docker' on the node"
+              .formatted(who));
+    }
+    node.conditions().forEach(condition -> problems.add(describe(condition, who, called)));
+    node.certificateUntil()
+        .ifPresent(until -> judgeCertificate(node, Duration.between(now, until), problems));
+    node.beat()
+        .flatMap(NodeHealth.Beat::clockAhead)
+        .filter(ahead -> !down && ahead.abs().compareTo(CLOCK_SKEW_MAX) > 0)
+        .ifPresent(
+            ahead ->
+                problems.add(
+                    "the clock of %s is %s %s the leader's: enable time synchronization on both (chrony, systemd-timesyncd)"
+                        .formatted(
+                            who,
+                            HumanUnits.time(ahead.abs()),
+                            ahead.isNegative() ? "behind" : "ahead of")));
+  }
+
+  private static String describe(NodeCondition condition, String who, String called) {
+    return switch (condition.kind()) {
+      case LEGACY_NETWORK ->
+          "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes: run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
+              .formatted(who, condition.detail(), called, called);
+      case NETWORK_FAILED ->
+          "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
+              .formatted(who, condition.detail());
+      case LOW_DISK ->
+          "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"
+              .formatted(who, condition.detail());
+    };
+  }
+
+  private static void judgeCertificate(NodeHealth node, Duration left, List<String> problems) {
+    if (!left.isPositive()) {
+      problems.add(
+          "the certificate of node %s has expired, so the node cannot reconnect: run 'swarm leave --force' on it and join it again, then run 'swarm node rm %s'"
+              .formatted(node.name(), node.id()));
+    } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
+      problems.add(
+          "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"
+              .formatted(node.name(), HumanUnits.time(left)));
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.TaskStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Reports tasks that the scheduler has not placed, with the reason and a remedy. */
+final class PendingTaskHealthRules {
+  /** The scheduler normally places a task, or gives a reason, within this time. */
+  private static final Duration PLACED_WITHIN = Duration.ofSeconds(10);
+
+  private PendingTaskHealthRules() {}
+
+  static void judge(PendingTasks tasks, Instant now, List<String> problems) {
+    if (tasks.reason().isEmpty()
+        && Duration.between(tasks.since(), now).compareTo(PLACED_WITHIN) < 0) {
+      return;
+    }
+    problems.add(
+        "service %s: %d task%s pending: %s. %s, or reduce the service's requirements with 'swarm service update'"
+            .formatted(
+                tasks.service(),
+                tasks.count(),
+                tasks.count() == 1 ? " is" : "s are",
+                tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason(),
+                tasks.reason().equals(TaskStatus.NO_ADDRESS)
+                    ? "Move the service to a network with a larger --subnet"
+                    : "Add a suitable node"));
+  }
+}

@@ -1,0 +1,148 @@
+package dev.swarm.core.kernel;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.network.RandomViews;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+
+/**
+ * Checks that views reduced to their changed parts yield the same kernel commands as the full
+ * views.
+ */
+class IncrementalKernelDiffProperties {
+
+  @Property(tries = 1000)
+  void diffOfChangedObjectsYieldsTheSameCommandsAsAFullDiff(
+      @ForAll long seed, @ForAll @IntRange(min = 0, max = 4) int news) {
+    Random random = new Random(seed);
+    RandomViews views = new RandomViews(seed);
+    NetworkView before = views.view(1);
+    // Usually a few changes, and sometimes an unrelated view.
+    NetworkView after = news == 0 ? views.view(2) : edited(before, views, random, news);
+    NodeFacts had = facts(before, random);
+    NodeFacts has = random.nextBoolean() ? had : facts(after, random);
+
+    ChangedParts parts = ChangedParts.of(before, had, after, has);
+
+    assertEquals(steps(before, had, after, has), steps(parts.before(), had, parts.after(), has));
+    assertEquals(
+        GoneBackends.between(before, after, has),
+        GoneBackends.between(parts.before(), parts.after(), has));
+  }
+
+  private static List<KernelCommand> steps(
+      NetworkView before, NodeFacts had, NetworkView after, NodeFacts has) {
+    DesiredKernel desired = new DesiredKernel();
+    return KernelDifference.between(desired.of(before, had), desired.of(after, has));
+  }
+
+  /** Returns the view with a few random changes to each network. */
+  private static NetworkView edited(NetworkView view, RandomViews views, Random random, int news) {
+    SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
+    next.replaceAll(
+        (id, state) -> {
+          int number = id.charAt(id.length() - 1) - '0';
+          NetworkChange all = NetworkChange.between(state, views.network(number));
+          return state.apply(
+              new NetworkChange(
+                  Optional.empty(),
+                  some(all.endpoints(), random, news),
+                  some(all.services(), random, random.nextInt(2)),
+                  some(all.nodes(), random, random.nextInt(2))));
+        });
+    return new NetworkView(2, next);
+  }
+
+  private static <K, V> SortedMap<K, V> some(SortedMap<K, V> all, Random random, int count) {
+    SortedMap<K, V> some = new TreeMap<>();
+    for (Map.Entry<K, V> entry : all.entrySet()) {
+      if (some.size() < count && random.nextInt(3) == 0) {
+        some.put(entry.getKey(), entry.getValue());
+      }
+    }
+    return some;
+  }
+
+  /**
+   * Returns random node facts, sometimes with a local port and a port that another program holds.
+   */
+  private static NodeFacts facts(NetworkView view, Random random) {
+    SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
+    view.networks()
+        .forEach(
+            (id, state) -> {
+              SortedMap<Ipv4, String> plugged = new TreeMap<>();
+              state.endpoints().stream()
+                  .filter(_ -> random.nextInt(3) == 0)
+                  .forEach(one -> plugged.put(one.address(), id + one.address()));
+              cables.put(id, plugged);
+            });
+    Set<LocalPort> local = new HashSet<>();
+    Set<PublishedPort> held = new HashSet<>();
+    if (random.nextInt(3) == 0) {
+      local.add(
+          new LocalPort(
+              new PublishedPort(Transport.TCP, 8001 + random.nextInt(4), 80),
+              Ipv4.of("10.0.0.10")));
+      held.add(new PublishedPort(Transport.TCP, 8001 + random.nextInt(4), 80));
+    }
+    return new NodeFacts(
+        RandomViews.node(0),
+        RandomViews.dataPath(0),
+        4789,
+        1500,
+        Set.copyOf(Settings.asked()),
+        cables,
+        local,
+        held,
+        random.nextInt(8) != 0);
+  }
+
+  @Example
+  void removingOneOfManyContainersComparesOnlyThatEndpoint() {
+    SortedMap<TaskId, Optional<NetworkEndpoint>> many = new TreeMap<>();
+    for (int i = 0; i < 200; i++) {
+      TaskId task = new TaskId("task" + i);
+      many.put(task, Optional.of(NetworkFixtures.attached(1, task, 1, 20 + i)));
+    }
+    NetworkState state =
+        NetworkFixtures.network(1, NetworkFixtures.endpoint(1, NetworkFixtures.HERE, 0, 5))
+            .apply(new NetworkChange(Optional.empty(), many, new TreeMap<>(), new TreeMap<>()));
+    SortedMap<TaskId, Optional<NetworkEndpoint>> gone = new TreeMap<>();
+    gone.put(new TaskId("task7"), Optional.empty());
+    NetworkState less =
+        state.apply(new NetworkChange(Optional.empty(), gone, new TreeMap<>(), new TreeMap<>()));
+
+    ChangedParts parts =
+        ChangedParts.of(
+            NetworkFixtures.view(state),
+            NetworkFixtures.facts(),
+            NetworkFixtures.view(less),
+            NetworkFixtures.facts());
+
+    NetworkState part =
+        Optional.ofNullable(parts.before().networks().get(NetworkFixtures.BACK)).orElseThrow();
+    assertEquals(1, part.endpoints().size());
+    assertTrue(part.services().isEmpty());
+  }
+}

@@ -1,0 +1,247 @@
+package dev.swarm.manager;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.SystemClock;
+import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.manager.members.LevelFile;
+import dev.swarm.manager.members.ManagerJoin;
+import dev.swarm.manager.raft.MemoryLog;
+import dev.swarm.manager.raft.RaftOptions;
+import dev.swarm.manager.raft.RatisLog;
+import dev.swarm.manager.raft.storage.DataKeys;
+import dev.swarm.manager.raft.storage.DataKeysFile;
+import dev.swarm.manager.raft.storage.Sealer;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.manager.tls.ManagerChannels;
+import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Opens and owns a manager's Raft log, in memory or on disk, and its connections to other managers.
+ */
+final class ManagerRaftLog implements AutoCloseable {
+  private static final String KEYS = "log-keys";
+  private static final String LEVEL = "feature-level";
+  private static final long LOOPS_QUIET_MILLIS = 0;
+  private static final long LOOPS_CLOSE_MILLIS_MAX = 2000;
+
+  private final ReplicatedLog log;
+  private final Optional<DiskLog> shared;
+
+  /** The parts of an on-disk Raft log, which other managers can replicate. */
+  private record DiskLog(
+      RatisLog log,
+      DataKeys keys,
+      DataKeysFile file,
+      ManagerChannels channels,
+      EventLoopGroup loops,
+      ManagerJoin join,
+      Path level) {}
+
+  private ManagerRaftLog(ReplicatedLog log, Optional<DiskLog> shared) {
+    this.log = log;
+    this.shared = shared;
+  }
+
+  static ManagerRaftLog open(ManagerOptions options, SecureRandom random, Executor lookups)
+      throws IOException {
+    String self = options.identity().current().nodeId();
+    Peer peer = new Peer(self, options.advertise().toString());
+    if (options.directory().isEmpty()) {
+      return new ManagerRaftLog(new MemoryLog(peer, Runnable::run), Optional.empty());
+    }
+    EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try {
+      ManagerChannels channels =
+          new ManagerChannels(options.identity(), loops, Runnable::run, Optional.of(lookups));
+      DiskLog diskLog = open(options, options.directory().get(), peer, random, channels, loops);
+      return new ManagerRaftLog(diskLog.log(), Optional.of(diskLog));
+    } catch (IOException | RuntimeException e) {
+      close(loops);
+      throw e;
+    }
+  }
+
+  private static DiskLog open(
+      ManagerOptions options,
+      Path directory,
+      Peer self,
+      SecureRandom random,
+      ManagerChannels channels,
+      EventLoopGroup loops)
+      throws IOException {
+    Files.createDirectories(directory);
+    LevelFile.requireKnown(directory.resolve(LEVEL));
+    String clusterId = options.identity().current().clusterId();
+    Path entries = entries(directory);
+    ManagerJoin join =
+        new ManagerJoin(self, options.managers(), to -> dial(channels, to), new SystemClock());
+    if (options.comesBack() && join.prepare().outside()) {
+      RatisLog.delete(entries);
+    }
+    boolean exists = RatisLog.exists(entries, clusterId);
+    DataKeysFile file = new DataKeysFile(directory.resolve(KEYS), random);
+    DataKeys keys = keys(options, directory, file, exists, join, random);
+    Sealer sealer = new Sealer(keys, random);
+    if (!exists && options.restored().isPresent()) {
+      Snapshot state = options.restored().get();
+      RatisLog.begin(entries, sealer, out -> ImageWriter.write(state, out));
+    }
+    RatisLog log =
+        new RatisLog(
+            RaftOptions.of(entries, clusterId, self, start(options, exists)),
+            sealer,
+            to -> dial(channels, to));
+    return new DiskLog(log, keys, file, channels, loops, join, directory.resolve(LEVEL));
+  }
+
+  static Path entries(Path directory) {
+    return directory.resolve("raft");
+  }
+
+  private static RaftOptions.Start start(ManagerOptions options, boolean exists) {
+    if (exists) {
+      return options.forceNewCluster()
+          ? RaftOptions.Start.FORCE_NEW_CLUSTER
+          : RaftOptions.Start.RESTART;
+    }
+    if (options.restored().isPresent()) {
+      return RaftOptions.Start.RESTORED;
+    }
+    return options.founding().isPresent() ? RaftOptions.Start.NEW_CLUSTER : RaftOptions.Start.JOIN;
+  }
+
+  private static DataKeys keys(
+      ManagerOptions options,
+      Path directory,
+      DataKeysFile file,
+      boolean exists,
+      ManagerJoin join,
+      SecureRandom random)
+      throws IOException {
+    if (file.exists()) {
+      DataKeys loaded = file.load(options.unlock());
+      if (options.unlock().isPresent() && !file.isEncrypted()) {
+        // A certificate renewal encrypted the node's key while this manager was lagging.
+        file.store(loaded, options.unlock());
+      }
+      return loaded;
+    }
+    boolean begins = options.founding().isPresent() || options.restored().isPresent();
+    if (!exists && !begins && options.managers().get().isEmpty()) {
+      throw new IOException(
+          "cannot start the manager: no Raft log of cluster "
+              + options.identity().current().clusterId()
+              + " in "
+              + directory
+              + ", no new cluster to initialize, and no known manager to join");
+    }
+    DataKeys keys;
+    if (begins) {
+      keys = DataKeys.create(random);
+    } else {
+      keys = exists ? join.prepare().keys() : join.begin();
+    }
+    file.store(keys, options.unlock().or(() -> initialUnlockKey(options)));
+    return keys;
+  }
+
+  /** The unlock key of the cluster that is being created or restored, if it uses autolock. */
+  private static Optional<UnlockKey> initialUnlockKey(ManagerOptions options) {
+    return options
+        .founding()
+        .map(ClusterBootstrap::cluster)
+        .or(() -> options.restored().flatMap(Snapshot::cluster))
+        .flatMap(UnlockKey::of);
+  }
+
+  private static ManagedChannel dial(ManagerChannels channels, Peer to) {
+    return channels.open(HostPort.exact(to.address()));
+  }
+
+  ReplicatedLog log() {
+    return log;
+  }
+
+  /** Returns the Raft gRPC service; empty for an in-memory log. */
+  Optional<BindableService> service() {
+    return shared.map(own -> own.log().service());
+  }
+
+  /** Opens a connection to another manager; the caller shuts it down. */
+  ManagedChannel dial(Peer to) {
+    return dial(shared.orElseThrow().channels(), to);
+  }
+
+  /** Returns the file that records the cluster's feature level; empty for an in-memory log. */
+  Optional<Path> levelFile() {
+    return shared.map(DiskLog::level);
+  }
+
+  boolean isShared() {
+    return shared.isPresent();
+  }
+
+  /** Returns the secret Raft log encryption keys, which a joining manager needs. */
+  ByteString keys() {
+    return ByteString.copyFrom(shared.orElseThrow().keys().encode());
+  }
+
+  /**
+   * Blocks until this manager is a Raft voter at its current address.
+   *
+   * @param alone updates the membership locally if this is the only manager
+   */
+  void joinRaftGroup(Function<Peer, CompletionStage<Void>> alone) throws IOException {
+    if (shared.isPresent()) {
+      shared.get().join().enter(log, alone);
+    }
+  }
+
+  /** Completes when the log stops; exceptionally if it failed. */
+  CompletionStage<Void> ended() {
+    return shared
+        .<CompletionStage<Void>>map(own -> own.log().ended())
+        .orElseGet(CompletableFuture::new);
+  }
+
+  /**
+   * Re-encrypts the data keys, and other secrets through {@code sealing}, with a new unlock key.
+   */
+  void reencrypt(Optional<UnlockKey> key, ManagerOptions.Sealing sealing) throws IOException {
+    if (shared.isPresent()) {
+      shared.get().file().prepare(shared.get().keys(), key);
+      sealing.seal(key);
+      shared.get().file().finish();
+    }
+  }
+
+  @Override
+  public void close() {
+    log.close();
+    shared.ifPresent(own -> close(own.loops()));
+  }
+
+  private static void close(EventLoopGroup loops) {
+    var _ =
+        loops.shutdownGracefully(LOOPS_QUIET_MILLIS, LOOPS_CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+  }
+}

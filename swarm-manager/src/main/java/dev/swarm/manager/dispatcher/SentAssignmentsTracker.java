@@ -1,0 +1,219 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ToWire;
+import docker.swarmkit.v1.Assignment;
+import docker.swarmkit.v1.AssignmentChange;
+import docker.swarmkit.v1.AssignmentChange.AssignmentAction;
+import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.Config;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.Secret;
+import docker.swarmkit.v1.SecretReference;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/**
+ * Tracks the assignments last sent to one agent and computes its next message. The messages form a
+ * chain without gaps: each applies to the result of the previous one.
+ */
+final class SentAssignmentsTracker {
+  private final NodeId node;
+  private final BiConsumer<TaskId, String> unsendable;
+  private final Map<TaskId, SentTask> tasks = new HashMap<>();
+  private final Map<String, Integer> secrets = new HashMap<>();
+  private final Map<String, Integer> configs = new HashMap<>();
+  private long sequence;
+
+  private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {}
+
+  /**
+   * @param unsendable receives each invalid task that must not be sent, with the reason
+   */
+  SentAssignmentsTracker(NodeId node, BiConsumer<TaskId, String> unsendable) {
+    this.node = node;
+    this.unsendable = unsendable;
+  }
+
+  /** Returns the first message, which contains all of the node's assignments. */
+  AssignmentsMessage complete(Snapshot snapshot) {
+    List<TaskId> all = snapshot.tasksOnInOrder(node).map(Task::id).toList();
+    List<AssignmentChange> changes = changes(snapshot, all);
+    return message(AssignmentsMessage.Type.COMPLETE, "", changes);
+  }
+
+  /**
+   * Returns the changes to the given tasks since the last message; empty if none concern the agent.
+   */
+  Optional<AssignmentsMessage> incremental(Snapshot snapshot, Collection<TaskId> changed) {
+    String appliesTo = Long.toString(sequence);
+    List<AssignmentChange> changes = changes(snapshot, new TreeSet<>(changed));
+    return changes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(message(AssignmentsMessage.Type.INCREMENTAL, appliesTo, changes));
+  }
+
+  private AssignmentsMessage message(
+      AssignmentsMessage.Type type, String appliesTo, List<AssignmentChange> changes) {
+    sequence++;
+    return AssignmentsMessage.newBuilder()
+        .setType(type)
+        .setAppliesTo(appliesTo)
+        .setResultsIn(Long.toString(sequence))
+        .addAllChanges(changes)
+        .build();
+  }
+
+  private List<AssignmentChange> changes(Snapshot snapshot, Collection<TaskId> ids) {
+    Map<String, AssignmentChange> dependencies = new LinkedHashMap<>();
+    List<AssignmentChange> changes = new ArrayList<>();
+    for (TaskId id : ids) {
+      Task task = snapshot.tasks().get(id);
+      if (task == null || !task.node().equals(node)) {
+        forget(id, dependencies, changes);
+      } else if (task.isDispatched()) {
+        send(snapshot, task, dependencies, changes);
+      }
+    }
+    List<AssignmentChange> all = new ArrayList<>(dependencies.values());
+    all.addAll(changes);
+    return all;
+  }
+
+  /** A task whose spec names no log driver gets the cluster's. */
+  private static docker.swarmkit.v1.Task withDefaults(
+      Snapshot snapshot, docker.swarmkit.v1.Task wire) {
+    if (wire.hasLogDriver()) {
+      return wire;
+    }
+    Driver usual =
+        snapshot
+            .cluster()
+            .map(cluster -> cluster.object().getSpec().getTaskDefaults().getLogDriver())
+            .orElse(Driver.getDefaultInstance());
+    return usual.getName().isEmpty() ? wire : wire.toBuilder().setLogDriver(usual).build();
+  }
+
+  private void send(
+      Snapshot snapshot,
+      Task task,
+      Map<String, AssignmentChange> dependencies,
+      List<AssignmentChange> changes) {
+    SentTask before = tasks.get(task.id());
+    // The status comes from the agent, so only a new task or desired state needs sending.
+    boolean news = before == null || before.desired() != task.desired();
+    boolean uses = task.isRunnable() && !task.state().isTerminal();
+    List<String> secretIds = uses ? secretsOf(task) : List.of();
+    List<String> configIds = uses ? configsOf(task) : List.of();
+    if (news) {
+      docker.swarmkit.v1.Task wire =
+          withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
+      Optional<String> problem = AgentMessageValidator.problem(wire);
+      if (problem.isPresent()) {
+        unsendable.accept(task.id(), problem.get());
+        return;
+      }
+      changes.add(update(Assignment.newBuilder().setTask(wire)));
+    }
+    tasks.put(task.id(), new SentTask(task.desired(), secretIds, configIds));
+    for (String id : secretIds) {
+      if ((before == null || !before.secrets().contains(id))
+          && secrets.merge(id, 1, Integer::sum) == 1) {
+        snapshot
+            .secrets()
+            .find(id)
+            .ifPresent(
+                secret ->
+                    dependencies.put(
+                        id, update(Assignment.newBuilder().setSecret(ToWire.secret(secret)))));
+      }
+    }
+    for (String id : configIds) {
+      if ((before == null || !before.configs().contains(id))
+          && configs.merge(id, 1, Integer::sum) == 1) {
+        snapshot
+            .configs()
+            .find(id)
+            .ifPresent(
+                config ->
+                    dependencies.put(
+                        id, update(Assignment.newBuilder().setConfig(ToWire.config(config)))));
+      }
+    }
+    if (before != null) {
+      release(before, secretIds, configIds, dependencies);
+    }
+  }
+
+  private void forget(
+      TaskId id, Map<String, AssignmentChange> dependencies, List<AssignmentChange> changes) {
+    SentTask sentTask = tasks.remove(id);
+    if (sentTask != null) {
+      release(sentTask, List.of(), List.of(), dependencies);
+      changes.add(
+          remove(
+              Assignment.newBuilder()
+                  .setTask(docker.swarmkit.v1.Task.newBuilder().setId(id.value()))));
+    }
+  }
+
+  private void release(
+      SentTask before,
+      List<String> keptSecrets,
+      List<String> keptConfigs,
+      Map<String, AssignmentChange> dependencies) {
+    for (String id : before.secrets()) {
+      if (!keptSecrets.contains(id) && isLast(secrets, id)) {
+        dependencies.put(
+            id, remove(Assignment.newBuilder().setSecret(Secret.newBuilder().setId(id))));
+      }
+    }
+    for (String id : before.configs()) {
+      if (!keptConfigs.contains(id) && isLast(configs, id)) {
+        dependencies.put(
+            id, remove(Assignment.newBuilder().setConfig(Config.newBuilder().setId(id))));
+      }
+    }
+  }
+
+  private static boolean isLast(Map<String, Integer> uses, String id) {
+    return uses.merge(id, -1, (a, b) -> a + b == 0 ? null : a + b) == null;
+  }
+
+  private static AssignmentChange update(Assignment.Builder assignment) {
+    return AssignmentChange.newBuilder()
+        .setAssignment(assignment)
+        .setAction(AssignmentAction.UPDATE)
+        .build();
+  }
+
+  private static AssignmentChange remove(Assignment.Builder assignment) {
+    return AssignmentChange.newBuilder()
+        .setAssignment(assignment)
+        .setAction(AssignmentAction.REMOVE)
+        .build();
+  }
+
+  private static List<String> secretsOf(Task task) {
+    ContainerSpec spec = task.template().spec().getContainer();
+    return spec.getSecretsList().stream().map(SecretReference::getSecretId).distinct().toList();
+  }
+
+  private static List<String> configsOf(Task task) {
+    ContainerSpec spec = task.template().spec().getContainer();
+    return spec.getConfigsList().stream().map(ConfigReference::getConfigId).distinct().toList();
+  }
+}

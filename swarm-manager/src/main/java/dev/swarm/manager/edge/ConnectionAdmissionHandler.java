@@ -1,0 +1,163 @@
+package dev.swarm.manager.edge;
+
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.PeerIdentity;
+import dev.swarm.core.port.Clock;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/**
+ * The first Netty handler of each connection. It delays reading until the rate limit permits a TLS
+ * handshake, classifies the peer by its certificate, and closes unauthenticated connections after a
+ * time limit.
+ */
+final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
+  private final ConnectionLimiter limiter;
+  private final ConnectionLimits connectionLimits;
+  private final Clock clock;
+  private final RemoteLog log;
+  private String address = "";
+  private ConnectionLimiter.@Nullable ConnectionPermit permit;
+  private PeerKind kind = PeerKind.STRANGER;
+  private boolean held = true;
+  private boolean readWaits;
+
+  ConnectionAdmissionHandler(
+      ConnectionLimiter limiter, ConnectionLimits connectionLimits, Clock clock, RemoteLog log) {
+    this.limiter = limiter;
+    this.connectionLimits = connectionLimits;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    if (ctx.channel().remoteAddress() instanceof InetSocketAddress remote) {
+      address = remote.getAddress().getHostAddress();
+      switch (limiter.admit(remote.getAddress())) {
+        case ConnectionLimiter.Admission.Refused(String why) -> {
+          log.note(address, "was refused a connection: " + why);
+          var _ = ctx.close();
+        }
+        case ConnectionLimiter.Admission.Admitted(
+                ConnectionLimiter.ConnectionPermit mine,
+                long waitNanos) -> {
+          permit = mine;
+          begin(ctx, waitNanos);
+        }
+      }
+    }
+    ctx.fireChannelActive();
+  }
+
+  private void begin(ChannelHandlerContext ctx, long waitNanos) {
+    SslHandler tls = ctx.pipeline().get(SslHandler.class);
+    tls.handshakeFuture()
+        .addListener(
+            done -> {
+              if (done.isSuccess()) {
+                onHandshakeDone(ctx, tls);
+              }
+            });
+    var _ =
+        ctx.executor()
+            .schedule(
+                () -> closeIfUnauthenticated(ctx),
+                connectionLimits.unauthenticatedAge().toNanos(),
+                TimeUnit.NANOSECONDS);
+    if (waitNanos == 0) {
+      release(ctx);
+    } else {
+      var _ = ctx.executor().schedule(() -> release(ctx), waitNanos, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void release(ChannelHandlerContext ctx) {
+    held = false;
+    if (readWaits) {
+      ctx.read();
+    }
+  }
+
+  private void closeIfUnauthenticated(ChannelHandlerContext ctx) {
+    if (kind == PeerKind.STRANGER) {
+      var _ = ctx.close();
+    }
+  }
+
+  /**
+   * Applies the peer's limits after the handshake, before any decrypted data is passed on, so all
+   * frames are counted.
+   */
+  private void onHandshakeDone(ChannelHandlerContext ctx, SslHandler tls) {
+    Optional<PeerIdentity> peer = peer(tls.engine().getSession());
+    kind = PeerKind.of(peer);
+    if (permit != null && peer.isPresent() && !permit.assignToNode(peer.get().nodeId())) {
+      log.note(
+          address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
+      var _ = ctx.close();
+      return;
+    }
+    ctx.pipeline()
+        .addAfter(
+            ctx.pipeline().context(tls).name(),
+            null,
+            new Http2FrameLimitHandler(kind, address, clock, log));
+  }
+
+  /** Returns the identity in the peer's certificate; empty for an unauthenticated client. */
+  static Optional<PeerIdentity> peer(SSLSession session) {
+    try {
+      return Optional.of(
+          PeerIdentity.ofChain(
+              Arrays.stream(session.getPeerCertificates())
+                  .map(X509Certificate.class::cast)
+                  .toList()));
+    } catch (SSLPeerUnverifiedException | CredentialException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void read(ChannelHandlerContext ctx) {
+    if (held) {
+      readWaits = true;
+    } else {
+      ctx.read();
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+      ctx.fireChannelRead(message);
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+      ctx.fireChannelReadComplete();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) {
+    if (permit != null) {
+      permit.release();
+    }
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+      ctx.fireChannelInactive();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.swarm.manager.loop;
+
+import dev.swarm.core.loop.Draft;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * One iteration of the control loop: the Raft entry being built, and the replies to send once it is
+ * committed.
+ */
+final class ControlLoopIteration {
+  private final Draft draft;
+  private final Faults faults;
+  private final List<Runnable> replies = new ArrayList<>();
+  private final List<CompletableFuture<?>> asked = new ArrayList<>();
+  private final List<StatusReportQueue.Report> reported = new ArrayList<>();
+
+  ControlLoopIteration(Draft draft, Faults faults) {
+    this.draft = draft;
+    this.faults = faults;
+  }
+
+  Draft draft() {
+    return draft;
+  }
+
+  /** Registers a reply to send once the request's changes are committed. */
+  <R> void answer(CompletableFuture<R> reply, Supplier<R> answer) {
+    asked.add(reply);
+    replies.add(() -> reply(reply, answer));
+  }
+
+  /**
+   * Defers a rejection until the commit, because the change that it conflicts with may still fail
+   * and is not yet visible.
+   */
+  void refuse(CompletableFuture<?> reply, RejectedException why) {
+    asked.add(reply);
+    replies.add(() -> reply.completeExceptionally(why));
+  }
+
+  boolean hasRequests() {
+    return !asked.isEmpty();
+  }
+
+  void answer(List<StatusReportQueue.Report> reports) {
+    reported.addAll(reports);
+  }
+
+  private <R> void reply(CompletableFuture<R> reply, Supplier<R> answer) {
+    try {
+      reply.complete(answer.get());
+    } catch (RuntimeException | Error fault) {
+      reply.completeExceptionally(fault);
+      faults.contain("the leader cannot build the response to an API request", fault);
+    }
+  }
+
+  /** Sends all replies. Call when the entry is committed or no change was needed. */
+  void done() {
+    replies.forEach(Runnable::run);
+    reported.forEach(report -> report.from().forEach(StatusReportQueue.ReportCall::done));
+  }
+
+  /** Fails all requests and reports of this iteration, whose commit was not confirmed. */
+  void failed(Throwable why) {
+    asked.forEach(reply -> reply.completeExceptionally(why));
+    reported.forEach(report -> StatusReportQueue.fail(report, why));
+  }
+}

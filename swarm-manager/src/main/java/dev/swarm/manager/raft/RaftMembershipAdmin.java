@@ -1,0 +1,179 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Reads and changes the Raft voters, and transfers leadership. Only the leader can make changes.
+ */
+final class RaftMembershipAdmin {
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final RatisRequestTracker ratisRequestTracker;
+  private final Duration timeout;
+  private final Duration transferTimeout;
+
+  /**
+   * @param transferTimeout how long a candidate gets to take over before the next is tried
+   */
+  RaftMembershipAdmin(
+      RaftServer server,
+      RaftServer.Division division,
+      RatisRequestTracker ratisRequestTracker,
+      Duration timeout,
+      Duration transferTimeout) {
+    this.server = server;
+    this.division = division;
+    this.ratisRequestTracker = ratisRequestTracker;
+    this.timeout = timeout;
+    this.transferTimeout = transferTimeout;
+  }
+
+  static RaftPeer raftPeer(Peer peer) {
+    return raftPeer(peer, 0);
+  }
+
+  /** Converts a peer for Ratis. The priority is arbitrary but must be the same for all managers. */
+  private static RaftPeer raftPeer(Peer peer, int priority) {
+    return RaftPeer.newBuilder()
+        .setId(peer.id())
+        .setAddress(peer.address())
+        .setPriority(priority)
+        .build();
+  }
+
+  List<Peer> all() {
+    return division.getRaftConf().getCurrentPeers().stream()
+        .map(peer -> new Peer(peer.getId().toString(), peer.getAddress()))
+        .sorted(Comparator.comparing(Peer::id))
+        .toList();
+  }
+
+  /** Returns whether there is only one voter and no membership change is in progress. */
+  boolean isAlone() {
+    RaftConfiguration voters = division.getRaftConf();
+    return voters.getCurrentPeers().size() == 1 && voters.getPreviousPeers().isEmpty();
+  }
+
+  /** Adds a voter, or updates the address of an existing one. */
+  CompletableFuture<Void> add(Peer peer) {
+    List<Peer> before = all();
+    int priority = priority();
+    if (before.stream().noneMatch(voter -> voter.id().equals(peer.id()))) {
+      return set(List.of(raftPeer(peer, priority)), SetConfigurationRequest.Mode.ADD);
+    }
+    if (before.contains(peer)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // Ratis ignores a change of only the address, so toggle all priorities too.
+    List<RaftPeer> after =
+        before.stream()
+            .map(voter -> voter.id().equals(peer.id()) ? peer : voter)
+            .map(voter -> raftPeer(voter, 1 - priority))
+            .toList();
+    return set(after, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY);
+  }
+
+  private int priority() {
+    return division.getRaftConf().getCurrentPeers().stream()
+        .mapToInt(RaftPeer::getPriority)
+        .findAny()
+        .orElse(0);
+  }
+
+  /** Removes a voter; does nothing for a non-voter. Fails for the last voter. */
+  CompletableFuture<Void> remove(String peerId) {
+    List<RaftPeer> left = new ArrayList<>(division.getRaftConf().getCurrentPeers());
+    if (!left.removeIf(peer -> peer.getId().toString().equals(peerId))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (left.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new IOException("cannot remove the last manager from the Raft group"));
+    }
+    return set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY);
+  }
+
+  private CompletableFuture<Void> set(List<RaftPeer> peers, SetConfigurationRequest.Mode mode) {
+    var arguments =
+        SetConfigurationRequest.Arguments.newBuilder()
+            .setServersInNewConf(peers)
+            .setMode(mode)
+            .build();
+    var request =
+        new SetConfigurationRequest(
+            ratisRequestTracker.client(),
+            server.getId(),
+            division.getMemberId().getGroupId(),
+            ratisRequestTracker.nextCallId(),
+            arguments);
+    return ratisRequestTracker.administer(() -> server.setConfigurationAsync(request), timeout);
+  }
+
+  /**
+   * Transfers leadership to {@code peerId}, or if that is empty, to any follower, most up-to-date
+   * first.
+   */
+  CompletableFuture<Void> transfer(String peerId) {
+    if (!division.getInfo().isLeader()) {
+      RaftPeerId leader = division.getInfo().getLeaderId();
+      return CompletableFuture.failedFuture(
+          new NotLeaderException(leader == null ? "" : leader.toString()));
+    }
+    Deque<RaftPeerId> candidates =
+        peerId.isEmpty()
+            ? mostUpToDateFirst()
+            : new ArrayDeque<>(List.of(RaftPeerId.valueOf(peerId)));
+    if (candidates.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new IOException("there is no other manager to transfer leadership to"));
+    }
+    return transferToOneOf(candidates);
+  }
+
+  private CompletableFuture<Void> transferToOneOf(Deque<RaftPeerId> candidates) {
+    RaftPeerId candidate = candidates.removeFirst();
+    var request =
+        new TransferLeadershipRequest(
+            ratisRequestTracker.client(),
+            server.getId(),
+            division.getMemberId().getGroupId(),
+            ratisRequestTracker.nextCallId(),
+            candidate,
+            transferTimeout.toMillis());
+    CompletableFuture<Void> result =
+        ratisRequestTracker.administer(
+            () -> server.transferLeadershipAsync(request), transferTimeout.multipliedBy(2));
+    return candidates.isEmpty()
+        ? result
+        : result.exceptionallyCompose(
+            failure ->
+                division.getInfo().isLeader()
+                    ? transferToOneOf(candidates)
+                    : CompletableFuture.completedFuture(null));
+  }
+
+  private Deque<RaftPeerId> mostUpToDateFirst() {
+    return division.getCommitInfos().stream()
+        .sorted(Comparator.comparingLong(CommitInfoProto::getCommitIndex).reversed())
+        .map(info -> RaftPeerId.valueOf(info.getServer().getId()))
+        .filter(id -> !id.equals(server.getId()) && division.getRaftConf().getPeer(id) != null)
+        .collect(Collectors.toCollection(ArrayDeque::new));
+  }
+}

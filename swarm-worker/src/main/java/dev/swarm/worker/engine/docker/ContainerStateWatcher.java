@@ -1,0 +1,161 @@
+package dev.swarm.worker.engine.docker;
+
+import dev.swarm.worker.engine.EngineException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits for containers to reach a state, using one shared stream of engine events. An event only
+ * triggers an inspection, and a reconnect inspects all watched containers. Engines differ in the
+ * events they send, so the containers are also polled. Thread-safe.
+ */
+final class ContainerStateWatcher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerStateWatcher.class);
+  static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  // The label filter needs the "=": not every engine matches a bare label key.
+  private static final String FILTERS =
+      "{\"type\":[\"container\"],\"label\":[\"com.docker.swarm.task=\"],"
+          + "\"event\":[\"die\",\"destroy\",\"health_status\"]}";
+
+  private final TaskContainerClient containers;
+  private final Executor executor;
+  private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
+  private final EngineEventReader events;
+  private volatile boolean closed;
+
+  private static final class Waiter {
+    private final String containerId;
+    private final Predicate<InspectedContainer> reached;
+    private final CompletableFuture<InspectedContainer> future = new CompletableFuture<>();
+    // Engines report health differently in container lists, so such containers are inspected.
+    private volatile boolean hasHealth;
+
+    Waiter(String containerId, Predicate<InspectedContainer> reached) {
+      this.containerId = containerId;
+      this.reached = reached;
+    }
+  }
+
+  ContainerStateWatcher(
+      EngineApi api,
+      TaskContainerClient containers,
+      EngineAvailability presence,
+      Executor executor) {
+    this.containers = containers;
+    this.executor = executor;
+    events =
+        new EngineEventReader(
+            api,
+            FILTERS,
+            () -> {
+              presence.answered();
+              waiters.forEach(this::checkSoon);
+            },
+            presence::unanswered,
+            event -> changed(event.path("Actor").path("ID").asText()));
+  }
+
+  void start() {
+    events.start(executor);
+    executor.execute(this::pollPeriodically);
+  }
+
+  private void pollPeriodically() {
+    while (!closed) {
+      try {
+        Thread.sleep(POLL_INTERVAL);
+      } catch (InterruptedException e) {
+        return;
+      }
+      try {
+        checkAll();
+      } catch (RuntimeException e) {
+        // Keep polling, or exits without an event would go unnoticed.
+        LOG.error("cannot inspect this node's task containers, retrying at the next check", e);
+      }
+    }
+  }
+
+  /** Inspects every watched container that is not running or has a health check. */
+  void checkAll() {
+    if (waiters.isEmpty()) {
+      return;
+    }
+    Map<String, String> states;
+    try {
+      states =
+          StreamSupport.stream(containers.ofAllTasks().spliterator(), false)
+              .collect(
+                  Collectors.toMap(
+                      each -> each.path("Id").asText(),
+                      each -> each.path("State").asText(),
+                      (one, other) -> other));
+    } catch (ApiException e) {
+      return; // Reconnecting the event stream triggers another check.
+    }
+    for (Waiter waiter : waiters) {
+      if (waiter.hasHealth || !"running".equals(states.get(waiter.containerId))) {
+        checkSoon(waiter);
+      }
+    }
+  }
+
+  /**
+   * Completes with the container's state as soon as {@code reached} accepts it. Fails with an
+   * {@link EngineException} if the container no longer exists.
+   */
+  CompletableFuture<InspectedContainer> until(
+      String containerId, Predicate<InspectedContainer> reached) {
+    Waiter waiter = new Waiter(containerId, reached);
+    waiters.add(waiter);
+    checkSoon(waiter);
+    return waiter.future;
+  }
+
+  private void checkSoon(Waiter waiter) {
+    executor.execute(() -> check(waiter));
+  }
+
+  private void check(Waiter waiter) {
+    try {
+      InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
+      waiter.hasHealth = inspectedContainer.hasHealth();
+      if (waiter.reached.test(inspectedContainer) && waiters.remove(waiter)) {
+        waiter.future.complete(inspectedContainer);
+      }
+    } catch (ApiException e) {
+      if (e.status() == 404 && waiters.remove(waiter)) {
+        waiter.future.completeExceptionally(
+            new EngineException("the task's container was removed"));
+      }
+      // After any other error, the next poll or reconnect checks again.
+    } catch (RuntimeException e) {
+      LOG.error("cannot inspect container {}, retrying at the next check", waiter.containerId, e);
+    }
+  }
+
+  private void changed(String containerId) {
+    for (Waiter waiter : waiters) {
+      if (waiter.containerId.equals(containerId)) {
+        checkSoon(waiter);
+      }
+    }
+  }
+
+  /** Stops watching. Pending stages are not completed. */
+  @Override
+  public void close() {
+    closed = true;
+    events.close();
+  }
+}

@@ -1,0 +1,400 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.network.InterfaceName;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.network.Places;
+import dev.swarm.worker.network.plugin.EngineNetwork;
+import dev.swarm.worker.network.plugin.NetworkPlugin;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.Network;
+import docker.swarmkit.v1.NetworkAttachment;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.Task;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Creates swarm networks in the local engine on demand, and removes them when they are unused.
+ * Overlay networks use the daemon's network driver; node-local networks use the driver in their
+ * spec. Thread-safe.
+ */
+final class EngineNetworkManager {
+  private static final String NETWORK = dev.swarm.core.model.Network.ID_LABEL + "=";
+  private static final String NODE = dev.swarm.core.model.Network.NODE_LABEL + "=";
+  private static final String MTU = dev.swarm.core.model.Network.MTU_OPTION;
+
+  /**
+   * A name prefix that makes the ingress network sort first. Engines before version 28 take the
+   * default route from the network whose name sorts first.
+   */
+  private static final String SORTS_FIRST = ".";
+
+  private static final int GATEWAY_PRIORITY_SINCE = 28;
+
+  private final EngineApi api;
+  private final Supplier<String> nodeId;
+  private final OwnAddresses addresses;
+  // Read-locked to create or join a network, and write-locked to remove unused networks.
+  private final ReadWriteLock use = new ReentrantReadWriteLock();
+  private final ReentrantLock making = new ReentrantLock();
+  // By task ID: the local names of networks reserved for a container that is not connected yet.
+  private final ConcurrentHashMap<String, Set<String>> reserved = new ConcurrentHashMap<>();
+  // Whether networks may exist. Initially true, because an earlier daemon run may have left some.
+  private volatile boolean mayHaveNetworks = true;
+  // This version never creates a legacy bridge, so the check ends once there is none.
+  private volatile boolean mayHaveLegacyBridges = true;
+
+  EngineNetworkManager(EngineApi api, Supplier<String> nodeId, OwnAddresses addresses) {
+    this.api = api;
+    this.nodeId = nodeId;
+    this.addresses = addresses;
+  }
+
+  /**
+   * Creates the task's missing networks, and runs {@code join} while they cannot be removed.
+   *
+   * @param join receives the attachments, with the networks' names in the engine
+   */
+  <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
+    if (!Places.of(task).isEmpty()) {
+      var _ = migrateLegacyBridges();
+    }
+    Lock lock = use.readLock();
+    lock.lock();
+    try {
+      return join.apply(resolve(task, network -> ensure(network, needsFirstName(network, task))));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Creates the task's missing networks, and keeps them until {@link #endReservation} even if
+   * unused.
+   *
+   * @return the task's first attachment
+   */
+  ContainerNetwork reserve(Task task) {
+    return joining(
+        task,
+        places -> {
+          reserved.put(
+              task.getId(),
+              places.stream().map(ContainerNetwork::network).collect(Collectors.toSet()));
+          return places.getFirst();
+        });
+  }
+
+  /** Ends the task's reservation, because its container has connected or never will. */
+  void endReservation(String taskId) {
+    reserved.remove(taskId);
+  }
+
+  /** Returns the task's attachments like {@link #joining}, but without creating networks. */
+  List<ContainerNetwork> attachments(Task task) {
+    return resolve(
+        task,
+        network ->
+            existing(network, false).orElseGet(() -> network.getSpec().getAnnotations().getName()));
+  }
+
+  private boolean needsFirstName(Network network, Task task) {
+    return network.getSpec().getIngress()
+        && !TaskNetworkMapper.withOwnGateway(task).isEmpty()
+        && engineVersion() < GATEWAY_PRIORITY_SINCE;
+  }
+
+  private int engineVersion() {
+    return EngineDescriptionMapper.major(api.get("/info").path("ServerVersion").asText());
+  }
+
+  /** Describes the settings of the task's attachments that this engine is too old to apply. */
+  List<String> warnings(Task task) {
+    List<String> warnings = new ArrayList<>();
+    for (NetworkAttachment attachment : task.getNetworksList()) {
+      Network network = attachment.getNetwork();
+      String name = network.getSpec().getAnnotations().getName();
+      if (network.getSpec().getIpv6Enabled()
+          && PortBindings.isOnIngress(task)
+          && TaskNetworkMapper.withOwnGateway(task).contains(network)
+          && engineVersion() < GATEWAY_PRIORITY_SINCE) {
+        warnings.add(
+            ("published ports do not reach this task: before version %d, Docker Engine takes the"
+                    + " default route from network %s because it has IPv6")
+                .formatted(GATEWAY_PRIORITY_SINCE, name));
+      }
+      Map<String, Integer> since = new TreeMap<>(Map.of(InterfaceName.SYSCTLS_OPTION, 27));
+      String ifname = attachment.getDriverAttachmentOptsOrDefault(InterfaceName.OPTION, "");
+      if (!Places.spansNodes(network) || InterfaceName.prefix(ifname).isEmpty()) {
+        since.put(InterfaceName.OPTION, 28);
+      }
+      since.forEach(
+          (option, version) -> {
+            if (attachment.containsDriverAttachmentOpts(option) && engineVersion() < version) {
+              warnings.add(
+                  "the option %s has no effect on network %s: it requires Docker Engine %d"
+                      .formatted(option, name, version));
+            }
+          });
+    }
+    return warnings;
+  }
+
+  /** Finds the network's name in the engine, ignoring overlays created under another node ID. */
+  private Optional<String> existing(Network network, boolean sortsFirst) {
+    return find("label", NETWORK + network.getId())
+        .valueStream()
+        .filter(found -> !hasSwarmDriver(found) || owner(found).equals(nodeId.get()))
+        .map(EngineNetworkManager::name)
+        .filter(name -> name.startsWith(SORTS_FIRST) == sortsFirst)
+        .findFirst();
+  }
+
+  private static String owner(JsonNode network) {
+    return network.path("Labels").path(dev.swarm.core.model.Network.NODE_LABEL).asText();
+  }
+
+  static boolean hasSwarmDriver(JsonNode network) {
+    return network.path("Driver").asText().equals(NetworkPlugin.DRIVER);
+  }
+
+  private List<ContainerNetwork> resolve(Task task, Function<Network, String> nameHere) {
+    List<ContainerNetwork> places = new ArrayList<>();
+    List<String> nameservers = task.getSpec().getContainer().getDnsConfig().getNameserversList();
+    for (ContainerNetwork place : TaskNetworkMapper.of(task)) {
+      if (place.predefined()) {
+        places.add(place);
+      } else {
+        Network network = described(task, place);
+        ContainerNetwork here = place.on(nameHere.apply(network));
+        places.add(
+            addresses
+                .on(network.getId())
+                .map(node -> here.resolvedBy(node, nameservers))
+                .orElse(here));
+      }
+    }
+    return places;
+  }
+
+  private static Network described(Task task, ContainerNetwork place) {
+    return task.getNetworksList().stream()
+        .map(NetworkAttachment::getNetwork)
+        .filter(n -> n.getSpec().getAnnotations().getName().equals(place.network()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Creates the network if it is missing, and returns its name in the engine. */
+  private String ensure(Network network, boolean sortsFirst) {
+    String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
+    making.lock();
+    try {
+      return existing(network, sortsFirst)
+          .orElseGet(() -> make(network, unusedName(name, network)));
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw e;
+      }
+      throw new EngineException(
+          "cannot create network %s on this node: %s".formatted(name, e.text()), e);
+    } finally {
+      making.unlock();
+    }
+  }
+
+  /** Appends the network's ID if the name is taken, because engines reject ambiguous names. */
+  private String unusedName(String name, Network network) {
+    for (JsonNode other : find("name", name)) {
+      if (name(other).equals(name)) {
+        return name + "-" + network.getId();
+      }
+    }
+    return name;
+  }
+
+  private String make(Network network, String name) {
+    mayHaveNetworks = true;
+    api.post("/networks/create", request(network, name));
+    return name;
+  }
+
+  private static String name(JsonNode network) {
+    return network.path("Name").asText();
+  }
+
+  private ObjectNode request(Network network, String name) {
+    NetworkSpec spec = network.getSpec();
+    Driver driver = network.getDriverState();
+    boolean spansNodes = Places.spansNodes(network);
+    ObjectNode body = spansNodes ? overlayConfig(network) : localConfig(spec);
+    body.put("Name", name);
+    body.put("CheckDuplicate", true);
+    body.put("Driver", spansNodes ? NetworkPlugin.DRIVER : driver.getName());
+    body.put("Internal", spec.getInternal());
+    Map<String, String> labels = new LinkedHashMap<>();
+    body.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
+    labels.putAll(spec.getAnnotations().getLabelsMap());
+    labels.put(dev.swarm.core.model.Network.ID_LABEL, network.getId());
+    labels.put(dev.swarm.core.model.Network.DRIVER_LABEL, driver.getName());
+    labels.put(dev.swarm.core.model.Network.NODE_LABEL, nodeId.get());
+    body.set("Labels", ContainerCreateRequest.object(labels));
+    return body;
+  }
+
+  private ObjectNode localConfig(NetworkSpec spec) {
+    String source = spec.getNetwork();
+    if (source.isEmpty()) {
+      return LocalNetworkConfig.of(spec);
+    }
+    return api.get("/networks")
+        .valueStream()
+        .filter(other -> other.path("ConfigOnly").asBoolean() && name(other).equals(source))
+        .findFirst()
+        .map(LocalNetworkConfig::copyOf)
+        .orElseThrow(
+            () ->
+                new EngineException(
+                    ("cannot create network %s on this node: configuration network \"%s\" does not"
+                            + " exist; create it on this node with 'network create --config-only'")
+                        .formatted(spec.getAnnotations().getName(), source)));
+  }
+
+  private ObjectNode overlayConfig(Network network) {
+    ObjectNode body = EngineApi.JSON.createObjectNode().put("EnableIPv6", false);
+    ArrayNode subnets =
+        body.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER).putArray("Config");
+    network.getIpam().getConfigsList().stream()
+        .filter(config -> config.getFamily() != IPAMConfig.AddressFamily.IPV6)
+        .forEach(config -> subnets.add(LocalNetworkConfig.subnet(config)));
+    body.set("Options", ContainerCreateRequest.object(options(network)));
+    return body;
+  }
+
+  /** Returns the options for the daemon's driver. Of the user's options, only the MTU applies. */
+  private Map<String, String> options(Network network) {
+    Map<String, String> options =
+        new LinkedHashMap<>(network.getSpec().getDriverConfig().getOptionsMap());
+    options.keySet().retainAll(List.of(MTU));
+    options.put(EngineNetwork.NETWORK, network.getId());
+    if (network.getSpec().getIngress()) {
+      options.put(
+          EngineNetwork.GATEWAY,
+          addresses
+              .on(network.getId())
+              .orElseThrow(
+                  () -> new EngineException("this node has no address on the ingress network yet"))
+              .toString());
+    }
+    return options;
+  }
+
+  /** Removes this node's networks that no container uses and no task has reserved. */
+  void removeUnused() {
+    if (!mayHaveNetworks) {
+      return;
+    }
+    Lock lock = use.writeLock();
+    lock.lock();
+    try {
+      boolean left = false;
+      for (JsonNode bridge : find("label", NODE + nodeId.get())) {
+        left |= isUsed(bridge) || !remove(bridge.path("Id").asText());
+      }
+      mayHaveNetworks = left;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Removes the unused bridge networks that release 414014ca created instead of overlays.
+   *
+   * @return the names of such bridges that containers still use
+   */
+  List<String> migrateLegacyBridges() {
+    if (!mayHaveLegacyBridges) {
+      return List.of();
+    }
+    List<JsonNode> bridges = legacyBridges();
+    if (!bridges.stream().allMatch(this::isUsed)) {
+      removeUnused();
+      bridges = legacyBridges();
+    }
+    if (bridges.isEmpty()) {
+      mayHaveLegacyBridges = false;
+    }
+    return bridges.stream().map(EngineNetworkManager::name).toList();
+  }
+
+  private List<JsonNode> legacyBridges() {
+    return find("label", NODE + nodeId.get())
+        .valueStream()
+        .filter(EngineNetworkManager::isLegacyBridge)
+        .toList();
+  }
+
+  private static boolean isLegacyBridge(JsonNode network) {
+    String swarmDriver =
+        network.path("Labels").path(dev.swarm.core.model.Network.DRIVER_LABEL).asText();
+    return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
+  }
+
+  /** Returns whether a network is reserved or in use. Exited task containers do not count. */
+  private boolean isUsed(JsonNode bridge) {
+    if (reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
+      return true;
+    }
+    for (JsonNode container : containers(name(bridge))) {
+      boolean ended =
+          container.path("Labels").has(ContainerCreateRequest.LABEL + "task.id")
+              && Set.of("exited", "dead").contains(container.path("State").asText());
+      if (!ended) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean remove(String id) {
+    try {
+      api.delete("/networks/" + id);
+      return true;
+    } catch (ApiException e) {
+      return e.status() == 404;
+    }
+  }
+
+  /** Lists all containers on a network, including stopped ones. */
+  JsonNode containers(String network) {
+    return api.get("/containers/json?all=1&filters=" + filter("network", network));
+  }
+
+  private JsonNode find(String key, String value) {
+    return api.get("/networks?filters=" + filter(key, value));
+  }
+
+  static String filter(String key, String value) {
+    ObjectNode filter = EngineApi.JSON.createObjectNode();
+    ContainerCreateRequest.strings(filter, key, List.of(value));
+    return EngineApi.escape(filter.toString());
+  }
+}

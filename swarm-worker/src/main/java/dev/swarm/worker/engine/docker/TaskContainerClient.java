@@ -1,0 +1,150 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.network.names.DnsDefaults;
+import dev.swarm.worker.secret.FileMount;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Task;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+
+/**
+ * Creates, finds, stops and removes task containers, which are identified by Docker's swarm labels.
+ * Calls block and throw {@link ApiException}. Thread-safe.
+ */
+final class TaskContainerClient {
+  private static final String OF_ANY_TASK = "com.docker.swarm.task=";
+  private static final String OF_TASK = ContainerCreateRequest.LABEL + "task.id=";
+  private static final String OF_NODE = ContainerCreateRequest.LABEL + "node.id=";
+  private static final long GRACE_SECONDS_DEFAULT = 10;
+
+  private final EngineApi api;
+  private final HostPortAllocator freePorts = new HostPortAllocator();
+  private final TaskDnsConfigurer dns;
+
+  TaskContainerClient(EngineApi api) {
+    this.api = api;
+    this.dns = new TaskDnsConfigurer(api, DnsDefaults.ofThisHost());
+  }
+
+  /** Creates the task's container, connects it to its networks, and returns its ID. */
+  String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
+    String id =
+        api.post(
+                "/containers/create?name=" + EngineApi.escape(ContainerCreateRequest.name(task)),
+                ContainerCreateRequest.of(
+                    dns.withDefaultOptions(freePorts.assign(task), places),
+                    files,
+                    TaskDnsConfigurer.ingressLast(task, places)))
+            .path("Id")
+            .asText();
+    connect(task, id, places);
+    return id;
+  }
+
+  /** Connects a container to its remaining networks. Older engines accept only one at creation. */
+  void connect(Task task, String containerId, List<ContainerNetwork> places) {
+    List<ContainerNetwork> further =
+        TaskDnsConfigurer.ingressLast(task, places).stream()
+            .skip(1)
+            .filter(place -> !place.isHost())
+            .toList();
+    if (further.isEmpty()) {
+      return;
+    }
+    InspectedContainer inspectedContainer = inspect(containerId);
+    for (ContainerNetwork place : further) {
+      if (!inspectedContainer.isOn(place.network())) {
+        ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
+        body.set("EndpointConfig", dns.endpoint(task, containerId, place));
+        api.post("/networks/" + EngineApi.escape(place.network()) + "/connect", body);
+      }
+    }
+  }
+
+  void start(String containerId) {
+    api.post("/containers/" + containerId + "/start", EngineApi.JSON.createObjectNode());
+  }
+
+  InspectedContainer inspect(String containerId) {
+    return new InspectedContainer(api.get("/containers/" + containerId + "/json"));
+  }
+
+  Optional<String> find(String taskId) {
+    JsonNode first = list(OF_TASK + taskId).path(0).path("Id");
+    return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();
+  }
+
+  /** Returns the sorted IDs of the tasks that have a container on this node. */
+  List<String> tasksOf(String nodeId) {
+    return StreamSupport.stream(list(OF_NODE + nodeId).spliterator(), false)
+        .map(c -> c.path("Labels").path(ContainerCreateRequest.LABEL + "task.id").asText())
+        .filter(id -> !id.isEmpty())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Lists all task containers, including those of former node identities. */
+  JsonNode ofAllTasks() {
+    return list(OF_ANY_TASK);
+  }
+
+  /** Stops a container with the task's grace period, if the container exists and is running. */
+  Unit end(Task task, String containerId) {
+    try {
+      return end(task, inspect(containerId));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return Unit.NONE;
+      }
+      throw e;
+    }
+  }
+
+  /** Stops a container with the task's grace period, and returns its final status. */
+  Unit end(Task task, InspectedContainer inspectedContainer) {
+    if (inspectedContainer.isRunning()) {
+      try {
+        api.postWithoutTimeout(
+            "/containers/" + inspectedContainer.id() + "/stop?t=" + graceSeconds(task));
+      } catch (ApiException e) {
+        if (e.status() != 304 && e.status() != 404) {
+          throw e;
+        }
+      }
+    }
+    return inspect(inspectedContainer.id()).unit(task);
+  }
+
+  private static long graceSeconds(Task task) {
+    ContainerSpec spec = task.getSpec().getContainer();
+    com.google.protobuf.Duration grace = spec.getStopGracePeriod();
+    return spec.hasStopGracePeriod()
+        ? grace.getSeconds() + (grace.getNanos() > 0 ? 1 : 0)
+        : GRACE_SECONDS_DEFAULT;
+  }
+
+  /** Force-removes all containers of a task. */
+  void delete(String taskId) {
+    for (JsonNode container : list(OF_TASK + taskId)) {
+      try {
+        api.delete("/containers/" + container.path("Id").asText() + "?v=1&force=1");
+      } catch (ApiException e) {
+        // The container is already removed, or its removal is in progress.
+        if (e.status() != 404 && e.status() != 409) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private JsonNode list(String label) {
+    ObjectNode filter = EngineApi.JSON.createObjectNode();
+    ContainerCreateRequest.strings(filter, "label", List.of(label));
+    return api.get("/containers/json?all=1&filters=" + EngineApi.escape(filter.toString()));
+  }
+}

@@ -1,0 +1,77 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.worker.network.Places;
+import dev.swarm.worker.network.names.DnsDefaults;
+import dev.swarm.worker.network.names.HostsFile;
+import docker.swarmkit.v1.Task;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes a task's resolv.conf and /etc/hosts match those in a Docker swarm. Thread-safe. */
+final class TaskDnsConfigurer {
+  private final EngineApi api;
+  private final DnsDefaults defaults;
+  private volatile String engineRoot = "";
+
+  TaskDnsConfigurer(EngineApi api, DnsDefaults defaults) {
+    this.api = api;
+    this.defaults = defaults;
+  }
+
+  /**
+   * Adds the engine's default DNS options to a task that uses the daemon's resolver. The engine
+   * omits them for such a container.
+   */
+  Task withDefaultOptions(Task task, List<ContainerNetwork> networks) {
+    if (networks.stream().allMatch(network -> network.resolver().isEmpty())) {
+      return task;
+    }
+    List<String> own = task.getSpec().getContainer().getDnsConfig().getOptionsList();
+    Task.Builder changed = task.toBuilder();
+    changed
+        .getSpecBuilder()
+        .getContainerBuilder()
+        .getDnsConfigBuilder()
+        .clearOptions()
+        .addAllOptions(defaults.options(own));
+    return changed.build();
+  }
+
+  /**
+   * Sorts the ingress network last, so that it is connected after the container is created.
+   * Removing its /etc/hosts entry needs the container's ID.
+   */
+  static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
+    return networks.stream()
+        .sorted(Comparator.comparing(network -> network.predefined() || isIngress(task, network)))
+        .toList();
+  }
+
+  /** Returns the settings for connecting an existing container to {@code network}. */
+  ObjectNode endpoint(Task task, String containerId, ContainerNetwork network) {
+    ObjectNode endpoint = network.endpoint();
+    if (isIngress(task, network)) {
+      endpoint
+          .withObject("/DriverOpts")
+          .put(HostsFile.OPTION, HostsFile.path(engineRoot(), containerId));
+    }
+    return endpoint;
+  }
+
+  private static boolean isIngress(Task task, ContainerNetwork network) {
+    return Places.of(task).stream()
+        .filter(attachment -> attachment.getNetwork().getSpec().getIngress())
+        .map(attachment -> Places.address(attachment).map(Ipv4::toString))
+        .anyMatch(Optional.of(network.address())::equals);
+  }
+
+  private String engineRoot() {
+    if (engineRoot.isEmpty()) {
+      engineRoot = api.get("/info").path("DockerRootDir").asText();
+    }
+    return engineRoot;
+  }
+}

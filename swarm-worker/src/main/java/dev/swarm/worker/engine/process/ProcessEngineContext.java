@@ -1,0 +1,148 @@
+package dev.swarm.worker.engine.process;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.worker.engine.EngineException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The services that all process tasks on a node share: settings, the supervisor, cgroups, user
+ * allocation and the cleanup of leftover processes.
+ */
+record ProcessEngineContext(
+    ProcessSettings settings,
+    Clock clock,
+    Supervisor supervisor,
+    TaskCgroups groups,
+    TaskUserAllocator users,
+    LeftoverProcessKiller leftoverKiller) {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessEngineContext.class);
+
+  /**
+   * @throws IllegalArgumentException if the daemon is root and no task user is configured, because
+   *     creating a service would then grant root on every host
+   */
+  static ProcessEngineContext open(ProcessSettings settings, Clock clock, List<Path> hierarchies)
+      throws IOException {
+    switch (settings.users()) {
+      case TaskUsers.Own own -> {
+        if (isRoot()) {
+          throw new IllegalArgumentException(
+              "the swarm daemon runs as root, but process tasks must not run as root: set"
+                  + " --process-users or --process-user");
+        }
+      }
+      case TaskUsers.Shared shared -> {}
+      case TaskUsers.Range range -> {}
+    }
+    Files.createDirectories(
+        settings.directory(),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
+    if (settings.users() instanceof TaskUsers.Range) {
+      inaccessibleAncestor(settings.directory())
+          .ifPresent(
+              closed ->
+                  LOG.warn(
+                      "tasks cannot access their directories in {}: {} is not accessible to other"
+                          + " users; run chmod o+x on that directory, or choose another --data-dir",
+                      settings.directory(),
+                      closed));
+    }
+    Supervisor supervisor = new Supervisor(settings.programs());
+    return new ProcessEngineContext(
+        settings,
+        clock,
+        supervisor,
+        groups(settings, supervisor, hierarchies),
+        new TaskUserAllocator(settings.directory(), settings.users(), HostUidScanner::all),
+        new LeftoverProcessKiller(settings.users(), supervisor));
+  }
+
+  /** Returns {@code directory} or its nearest ancestor that other users cannot traverse, if any. */
+  static Optional<Path> inaccessibleAncestor(Path directory) throws IOException {
+    for (Path at = directory.toAbsolutePath(); at != null; at = at.getParent()) {
+      if (!Files.getPosixFilePermissions(at).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+        return Optional.of(at);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static TaskCgroups groups(
+      ProcessSettings settings, Supervisor supervisor, List<Path> hierarchies) {
+    try {
+      TaskCgroups groups =
+          TaskCgroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
+      if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
+        LOG.warn(
+            "cannot create cgroups on this node: a task's child process that starts its own session"
+                + " (setsid) will keep running after the task stops");
+      }
+      return groups;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new EngineException("interrupted while setting up the process runtime", e);
+    }
+  }
+
+  static boolean isRoot() {
+    try {
+      return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    } catch (IOException e) {
+      return "root".equals(System.getProperty("user.name"));
+    }
+  }
+
+  /**
+   * Returns the node's cgroup name, derived from its directory so that it is unique on the host.
+   */
+  static String name(Path directory) {
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256")
+              .digest(directory.toString().getBytes(StandardCharsets.UTF_8));
+      return "swarm-" + HexFormat.of().formatHex(digest, 0, 6);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JDK does not provide SHA-256", e);
+    }
+  }
+
+  /**
+   * Creates a task's directory and cgroup and assigns its user. Synchronized to keep UIDs unique.
+   */
+  synchronized void provision(TaskDirectory directory) throws IOException {
+    Optional<TaskUser> user = directory.user();
+    directory.create(
+        user.isPresent() ? user : users.take(),
+        groups.create(directory.path().getFileName().toString()));
+  }
+
+  /** Removes the node's cgroup if it is unused. Synchronized against the creation of a task. */
+  synchronized void removeUnusedCgroup() {
+    groups.removeIfUnused();
+  }
+
+  /**
+   * Prevents a task whose user record is missing from running as the daemon's user.
+   *
+   * @throws EngineException if the task needs its own user and none is recorded
+   */
+  void requireUser(TaskDirectory directory) {
+    if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {
+      throw new EngineException(
+          "cannot determine which user runs the task: the task's directory on this node is"
+              + " missing");
+    }
+  }
+}

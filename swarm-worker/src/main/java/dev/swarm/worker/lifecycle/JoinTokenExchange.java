@@ -1,0 +1,170 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.JoinToken;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.JoinRefusedException;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.DispatcherChannels;
+import dev.swarm.worker.identity.JoinClient;
+import dev.swarm.worker.identity.JoinException;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.UnlockKeyClient;
+import docker.swarmkit.v1.NodeRole;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/** Exchanges a join token for a certificate. */
+final class JoinTokenExchange {
+  private static final int UNLOCK_KEY_ATTEMPTS = 10;
+  private static final Duration UNLOCK_KEY_RETRY_DELAY = Duration.ofSeconds(1);
+
+  private JoinTokenExchange() {}
+
+  /** A new identity, and the manager that issued it. */
+  record IssuedIdentity(NodeIdentity identity, HostPort manager) {}
+
+  /**
+   * Asks the managers that the request names, one after the other, until one accepts. Blocks.
+   *
+   * @param callbacks a thread pool for network replies
+   * @throws JoinException the most significant failure: a refusal outranks a timeout
+   */
+  static IssuedIdentity join(
+      JoinRequest request, Clock clock, SecureRandom random, Executor callbacks)
+      throws JoinException, InterruptedException {
+    Optional<JoinToken> token = token(request.joinToken());
+    return ask(
+        request.remoteAddrs(),
+        (client, manager) -> client.join(manager, token, request.availability()),
+        clock,
+        random,
+        callbacks);
+  }
+
+  /**
+   * Gets a new certificate for a node whose certificate is no longer accepted. Blocks.
+   *
+   * @param token a readmission token for this node
+   */
+  static IssuedIdentity readmit(
+      NodeIdentity before,
+      List<String> managers,
+      String token,
+      Clock clock,
+      SecureRandom random,
+      Executor callbacks) {
+    JoinToken parsed =
+        token(token).orElseThrow(() -> new InvalidRequestException("the join token is empty"));
+    try {
+      return ask(
+          managers,
+          (client, manager) -> client.comeBack(manager, parsed, before.nodeId()),
+          clock,
+          random,
+          callbacks);
+    } catch (JoinException e) {
+      throw rejection(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while contacting a manager");
+    }
+  }
+
+  /**
+   * Fetches the key that must encrypt the granted identity on disk. Blocks.
+   *
+   * @return empty for a worker, or if autolock is off
+   * @throws SwarmException if the manager does not answer after several attempts
+   */
+  static Optional<KeyPassphrase> unlockKey(
+      IssuedIdentity issuedIdentity, Clock clock, Executor callbacks) {
+    if (issuedIdentity.identity().role() != NodeRole.MANAGER) {
+      return Optional.empty();
+    }
+    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
+      UnlockKeyClient client = new UnlockKeyClient(channels, clock);
+      for (int attempt = 1; ; attempt++) {
+        try {
+          return client.fetch(List.of(issuedIdentity.manager()), issuedIdentity.identity());
+        } catch (IOException e) {
+          if (attempt == UNLOCK_KEY_ATTEMPTS) {
+            throw new UnavailableException(Reason.of(e));
+          }
+        }
+        Thread.sleep(UNLOCK_KEY_RETRY_DELAY);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException(
+          "interrupted while fetching the swarm's unlock key from a manager");
+    }
+  }
+
+  private interface Exchange {
+    NodeIdentity ask(JoinClient client, HostPort manager)
+        throws JoinException, InterruptedException;
+  }
+
+  private static IssuedIdentity ask(
+      List<String> remotes, Exchange exchange, Clock clock, SecureRandom random, Executor callbacks)
+      throws JoinException, InterruptedException {
+    Optional<JoinException> failure = Optional.empty();
+    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
+      JoinClient client = new JoinClient(channels, clock, random, Thread::sleep);
+      for (String remote : remotes) {
+        try {
+          HostPort manager = manager(remote);
+          return new IssuedIdentity(exchange.ask(client, manager), manager);
+        } catch (JoinException e) {
+          if (failure.isEmpty() || failure.get().kind().mayPass()) {
+            failure = Optional.of(e);
+          }
+        }
+      }
+    }
+    throw failure.orElseGet(
+        () ->
+            new JoinException(
+                JoinException.Kind.ADDRESS, "at least one manager address is required"));
+  }
+
+  private static HostPort manager(String text) throws JoinException {
+    try {
+      return HostPort.manager(text);
+    } catch (IllegalArgumentException e) {
+      throw new JoinException(JoinException.Kind.ADDRESS, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Parses a join token. Returns empty for blank text, which the manager then rejects.
+   *
+   * @throws InvalidRequestException if the token is malformed
+   */
+  static Optional<JoinToken> token(String text) {
+    try {
+      return text.isBlank() ? Optional.empty() : Optional.of(JoinToken.parse(text));
+    } catch (CredentialException e) {
+      throw new InvalidRequestException(e.getMessage());
+    }
+  }
+
+  static SwarmException rejection(JoinException e) {
+    return switch (e.kind()) {
+      case ADDRESS, TOKEN, FINGERPRINT -> new InvalidRequestException(e.getMessage(), e);
+      case UNREACHABLE, TIMEOUT -> new UnavailableException(e.getMessage(), e);
+      case REFUSED -> new JoinRefusedException(e.getMessage(), e);
+    };
+  }
+}

@@ -1,0 +1,233 @@
+package dev.swarm.worker.lifecycle;
+
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.address.LocalAddress;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.JoinRequest;
+import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodeStateException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.MembershipFiles;
+import dev.swarm.worker.identity.NodeDirectory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Joins a node to a swarm, and reconnects a member to its own swarm. */
+final class SwarmJoiner {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmJoiner.class);
+
+  private final NodeStateMachine machine;
+  private final MembershipController membershipController;
+  private final NodeDirectory directory;
+  private final Supplier<AddressDefaults> defaults;
+  private final Clock clock;
+  private final SecureRandom random;
+  private final Executor blocking;
+
+  SwarmJoiner(
+      NodeStateMachine machine,
+      MembershipController membershipController,
+      NodeDirectory directory,
+      Supplier<AddressDefaults> defaults,
+      Clock clock,
+      SecureRandom random,
+      Executor blocking) {
+    this.machine = machine;
+    this.membershipController = membershipController;
+    this.directory = directory;
+    this.defaults = defaults;
+    this.clock = clock;
+    this.random = random;
+    this.blocking = blocking;
+  }
+
+  /**
+   * Saves the request and joins. Waits without the operation lock, so that a leave can cancel the
+   * join.
+   */
+  void join(JoinRequest request) {
+    long startNanos = clock.nanoTime();
+    JoinAttempt attempt = machine.call(() -> begin(request));
+    boolean joined;
+    try {
+      joined = attempt.await(Membership.REGISTRATION_TIMEOUT);
+    } catch (SwarmException refusal) {
+      cancel(attempt);
+      throw refusal;
+    }
+    Duration left = Membership.REGISTRATION_TIMEOUT.minusNanos(clock.nanoTime() - startNanos);
+    if (!joined || !machine.membership().map(now -> now.awaitRegistered(left)).orElse(false)) {
+      throw new UnavailableException(
+          "Timeout was reached before node joined. The attempt to join the swarm will continue in"
+              + " the background. Use the \"docker info\" command to see the current swarm status"
+              + " of your node.");
+    }
+  }
+
+  private JoinAttempt begin(JoinRequest request) {
+    if (!(machine.current() instanceof NodeState.Inactive)) {
+      throw NodeLifecycle.alreadyMember();
+    }
+    validate(request);
+    try {
+      directory.create();
+      directory.storeJoin(request);
+    } catch (IOException e) {
+      throw new SwarmException(
+          "cannot save the join request to the data directory: " + e.getMessage(), e);
+    }
+    return startAttempt(request);
+  }
+
+  /** Rejects a bad request before a manager creates a node for it. */
+  private void validate(JoinRequest request) {
+    AddressDefaults.requireSpecific(request.advertiseAddr(), request.dataPathAddr());
+    InetSocketAddress listen = NodeAddresses.listen(defaults.get().listenFor(request.listenAddr()));
+    String advertise = defaults.get().advertiseFor(request.advertiseAddr());
+    if (!advertise.isEmpty()) {
+      var _ = NodeAddresses.advertise(advertise, listen);
+    }
+    var _ = NodeAddresses.dataPath(request.dataPathAddr(), "");
+    var _ = JoinTokenExchange.token(request.joinToken());
+  }
+
+  /** Starts to join in the background, with a request that is already saved. */
+  JoinAttempt startAttempt(JoinRequest request) {
+    JoinAttempt attempt =
+        new JoinAttempt(
+            () -> JoinTokenExchange.join(request, clock, random, blocking),
+            issuedIdentity -> enter(request, issuedIdentity),
+            Thread::sleep);
+    machine.changeTo(new NodeState.Joining(attempt));
+    attempt.start(blocking);
+    return attempt;
+  }
+
+  private void enter(JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity)
+      throws InterruptedException {
+    String listenText = defaults.get().listenFor(request.listenAddr());
+    InetSocketAddress listen = NodeAddresses.listen(listenText);
+    String requested = defaults.get().advertiseFor(request.advertiseAddr());
+    String advertise =
+        requested.isEmpty()
+            ? LocalAddress.towards(issuedIdentity.manager(), listen.getPort())
+            : NodeAddresses.advertise(requested, listen);
+    Optional<KeyPassphrase> unlock = JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
+    Lock operation = machine.operationLock();
+    operation.lockInterruptibly();
+    try {
+      var _ =
+          membershipController.create(
+              issuedIdentity.identity(),
+              new NodeDirectory.State(
+                  listenText,
+                  advertise,
+                  NodeAddresses.dataPath(request.dataPathAddr(), advertise),
+                  List.of(new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))),
+              membershipController.startup(Startup.Kind.JOIN, unlock));
+      directory.forgetJoin();
+    } catch (IOException e) {
+      LOG.warn(
+          "this node joined the swarm, but the saved join request could not be deleted from the"
+              + " data directory: {}",
+          e.getMessage());
+    } finally {
+      operation.unlock();
+    }
+  }
+
+  /** Ends an attempt, and discards its files unless it has made the node a member. */
+  void cancel(JoinAttempt attempt) {
+    attempt.cancel();
+    Lock operation = machine.operationLock();
+    operation.lock();
+    try {
+      if (machine.current().equals(new NodeState.Joining(attempt))) {
+        membershipController.discard();
+      }
+    } finally {
+      operation.unlock();
+    }
+  }
+
+  /** Points a worker at other managers of its swarm. Requires the operation lock. */
+  void reconnect(List<String> addresses) {
+    Membership member =
+        machine
+            .membership()
+            .orElseThrow(
+                () ->
+                    new NodeStateException(
+                        "Cannot rejoin: this node is not an active member of a swarm. Use"
+                            + " \"docker swarm join\" with a token."));
+    if (member.isManager()) {
+      throw new NodeStateException(
+          "Cannot rejoin: this node was a manager, and its copy of the swarm state may differ"
+              + " from the state restored from the backup. Use \"docker swarm leave --force\" and"
+              + " \"docker swarm join\" with a token.");
+    }
+    try {
+      member.reconnect(addresses.stream().map(SwarmJoiner::managerAddress).toList());
+    } catch (IOException e) {
+      throw new UnavailableException(Reason.of(e), e);
+    }
+  }
+
+  private static String managerAddress(String text) {
+    try {
+      return HostPort.manager(text).toString();
+    } catch (IllegalArgumentException e) {
+      throw new InvalidRequestException(Reason.of(e), e);
+    }
+  }
+
+  /**
+   * Gets a new certificate for the same node ID with a readmission token. Nothing changes until the
+   * certificate has arrived. Requires the operation lock.
+   */
+  void readmit(List<String> addresses, String token) {
+    NodeState.Expired before =
+        switch (machine.current()) {
+          case NodeState.Expired expired -> expired;
+          case NodeState.Member(Membership now) ->
+              new NodeState.Expired(now.identity(), now.state(), now.unlockKey(), "");
+          default ->
+              throw new NodeStateException(
+                  "Cannot rejoin: this node must be part of a swarm and able to read its own state"
+                      + " files.");
+        };
+    JoinTokenExchange.IssuedIdentity issuedIdentity =
+        JoinTokenExchange.readmit(before.identity(), addresses, token, clock, random, blocking);
+    Optional<KeyPassphrase> clusterKey =
+        JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
+    machine.membership().ifPresent(Membership::close);
+    Optional<KeyPassphrase> unlock =
+        machine.membership().map(Membership::unlockKey).orElse(before.unlock());
+    try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
+      files.storeRenewed(issuedIdentity.identity(), _ -> clusterKey);
+      unlock = files.unlockKey();
+    } catch (IOException e) {
+      throw new SwarmException(
+          "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
+    }
+    membershipController
+        .restart(
+            issuedIdentity.identity(), before.addresses().knowing(issuedIdentity.manager()), unlock)
+        .orElseThrow(membershipController::failure)
+        .awaitRegistered();
+  }
+}
