@@ -8,6 +8,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,41 +45,56 @@ public final class LeaderChannel implements AutoCloseable {
    * Returns a channel to the leader that forwards the current caller's identity; empty unless
    * another manager is the leader.
    */
-  public synchronized Optional<Channel> get() {
-    // Look up under the lock, or a connection to a just-deposed leader would never be closed.
-    return leader().map(peer -> ClientInterceptors.intercept(open(peer), new ForwardedCaller()));
+  public Optional<Channel> get() {
+    dropFormer();
+    return connection().map(LeaderChannel::forwarding);
   }
 
-  private Channel open(Peer leader) {
-    ManagedChannel current = channel;
-    if (current == null || !leader.equals(to)) {
-      close();
-      current = dial.apply(leader);
-      channel = current;
-      to = leader;
+  /** Looks up the leader under the lock, so that {@link #dropFormer} sees every new connection. */
+  private synchronized Optional<ManagedChannel> connection() {
+    Optional<Peer> leader = leader();
+    if (channel == null && leader.isPresent()) {
+      channel = dial.apply(leader.get());
+      to = leader.get();
     }
-    if (current.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+    // If the leader has just changed again, the caller waits for that change to be reported.
+    return leader.filter(peer -> peer.equals(to)).map(_ -> channel);
+  }
+
+  private static Channel forwarding(ManagedChannel connection) {
+    if (connection.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Reconnect now: gRPC's backoff of up to minutes would fail calls to a live leader.
-      current.resetConnectBackoff();
+      connection.resetConnectBackoff();
     }
-    return current;
+    return ClientInterceptors.intercept(connection, new ForwardedCaller());
   }
 
   /**
    * Closes the connection to a former leader, which may never respond, and so fails its calls. Call
    * when the leader may have changed.
    */
-  public synchronized void dropFormer() {
-    if (channel != null && !leader().equals(Optional.ofNullable(to))) {
-      close();
-    }
+  public void dropFormer() {
+    closeIf(() -> !leader().equals(Optional.ofNullable(to)));
   }
 
   @Override
-  public synchronized void close() {
-    if (channel != null) {
-      channel.shutdownNow();
+  public void close() {
+    closeIf(() -> true);
+  }
+
+  /**
+   * Shuts the connection down outside the lock. The shutdown closes forwarded calls, which needs
+   * the lock of gRPC's in-process transport, and a new call holds that lock during {@link #get}.
+   */
+  private void closeIf(BooleanSupplier condition) {
+    ManagedChannel former;
+    synchronized (this) {
+      former = channel;
+      if (former == null || !condition.getAsBoolean()) {
+        return;
+      }
       channel = null;
     }
+    former.shutdownNow();
   }
 }

@@ -66,7 +66,9 @@ public final class LeaderGate implements ServerInterceptor {
         new PendingCall<>(call, () -> begin(call, headers, next), held::remove);
     held.add(waiting);
     waiting.endsWith(events.schedule(HOLD_TIMEOUT, waiting::refuse));
-    waiting.tryToBegin(); // a leader may have appeared just before the call was held
+    // A leader may have appeared just before the call was held. This thread may hold the in-process
+    // transport's lock, so it must not wait for the pending call's lock.
+    events.execute(waiting::tryToBegin);
     return waiting.listener();
   }
 

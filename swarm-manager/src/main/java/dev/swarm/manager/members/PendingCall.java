@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,8 +19,8 @@ final class PendingCall<Q, R> {
   private final Supplier<Optional<ServerCall.Listener<Q>>> begin;
   private final Consumer<PendingCall<Q, R>> over;
   private final Context context = Context.current();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
   private Optional<ServerCall.Listener<Q>> begun = Optional.empty(); // guarded by this
-  private Cancellable timeout = () -> {}; // guarded by this
   private boolean done; // guarded by this
 
   /**
@@ -70,22 +71,11 @@ final class PendingCall<Q, R> {
 
   /** Registers the timeout {@code end}, which is cancelled when the call is no longer held. */
   void endsWith(Cancellable end) {
-    boolean late;
-    synchronized (this) {
-      late = done;
-      timeout = end;
-    }
-    if (late) {
-      end.cancel();
-    }
+    var _ = released.thenRun(end::cancel);
   }
 
   private void over() {
-    Cancellable end;
-    synchronized (this) {
-      end = timeout;
-    }
-    end.cancel();
+    released.complete(null);
     over.accept(this);
   }
 
