@@ -31,7 +31,7 @@ final class TaskNetworkMapper {
 
   /**
    * Gives the ingress network the default route, which replies to clients need. Names its interface
-   * {@code ingress0} if another attachment requests a name such as eth1.
+   * "ingress0" if another attachment requests a name such as eth1.
    */
   private static ContainerNetwork onIngress(ContainerNetwork ingress, Task task) {
     boolean claimsDefaultName =
