@@ -369,7 +369,7 @@ public final class ControlLoop implements Requests {
     // The outcome is unknown: callers may retry, and all keys are reconciled again.
     LOG.warn(
         "a Raft entry was not committed: {}",
-        failure == null ? "the entry reached the Raft log out of order" : Reason.of(failure));
+        failure == null ? "another entry took its position in the Raft log" : Reason.of(failure));
     controlLoopIteration.failed(
         unavailable(
             "the managers could not confirm that the change was committed; check whether the change"

@@ -100,8 +100,7 @@ public final class ClusterGauges implements MeterBinder {
     nodesWith(
         registry,
         "legacy.network",
-        "Nodes on which an overlay network exists in Docker Engine as a local bridge network and"
-            + " must be recreated",
+        "Nodes where an earlier release left a local bridge network in place of an overlay network",
         NodeCondition.Kind.LEGACY_NETWORK);
     nodesWith(
         registry,

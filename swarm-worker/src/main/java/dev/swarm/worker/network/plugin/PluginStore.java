@@ -38,7 +38,7 @@ final class PluginStore<V> {
               try {
                 values.put(id, read.apply(JSON.readTree(bytes)));
               } catch (IOException | RuntimeException e) {
-                LOG.warn("cannot read the stored network plugin record {}: {}", id, Reason.of(e));
+                LOG.warn("cannot read the saved state of overlay network or endpoint {}: {}", id, Reason.of(e));
               }
             });
   }
@@ -77,7 +77,7 @@ final class PluginStore<V> {
       try {
         disk.remove(id);
       } catch (IOException e) {
-        LOG.warn("cannot delete the stored network plugin record {}: {}", id, Reason.of(e));
+        LOG.warn("cannot delete the saved state of overlay network or endpoint {}: {}", id, Reason.of(e));
       }
     }
     return before;
