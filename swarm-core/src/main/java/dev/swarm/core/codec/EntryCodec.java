@@ -34,12 +34,12 @@ public final class EntryCodec {
   /** The nesting limit: deeper than any real spec, and well below the protobuf parser's limit. */
   private static final int DEPTH_MAX = 50;
 
-  /** The maximum size of an entry without its changes. */
+  /** The maximum size of a Raft entry's header. */
   private static final int HEAD_BYTES_MAX = 64;
 
   /** Changes converted to the protobuf messages of a Raft entry. */
   public record Encoded(List<dev.swarm.log.v1.Change> changes) {
-    /** Returns the size of these changes within an entry. */
+    /** Returns the encoded size of these changes. */
     public int bytes() {
       return changes.stream().mapToInt(Encoded::bytes).sum();
     }
@@ -57,8 +57,7 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns only the changes that carry input from users or nodes. Changes that hold just IDs and
-     * numbers always decode.
+     * Returns only the changes that carry input from users or nodes; only these can fail to decode.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());

@@ -24,7 +24,7 @@ public record Constraint(String key, boolean equal, String value) {
   private static final String NODE_LABELS = "node.labels.";
   private static final String ENGINE_LABELS = "engine.labels.";
 
-  /** A constraint that could not be read; the message says what to write instead. */
+  /** Reports an invalid placement constraint. The message gives the correct syntax. */
   public static final class MalformedConstraintException extends Exception {
     private static final long serialVersionUID = 1L;
 

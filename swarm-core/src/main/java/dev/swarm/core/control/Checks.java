@@ -29,11 +29,6 @@ public final class Checks {
     return all.stream().map(check).flatMap(Optional::stream).findFirst();
   }
 
-  /**
-   * Rejects duplicate keys.
-   *
-   * @param message builds the error message for a duplicate
-   */
   public static <K> Optional<Rejection> distinct(Collection<K> keys, Function<K, String> message) {
     Set<K> seen = new HashSet<>();
     return each(keys, key -> seen.add(key) ? OK : refuseIf(true, message.apply(key)));

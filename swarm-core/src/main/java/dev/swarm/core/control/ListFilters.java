@@ -27,7 +27,7 @@ public final class ListFilters {
                         || label.getValue().equals(labels.get(label.getKey()))));
   }
 
-  /** Whether the object matches every kind of filter that is given. */
+  /** Whether the object matches the name, name prefix, ID prefix and label filters. */
   public static boolean all(
       List<String> names,
       List<String> namePrefixes,
@@ -41,7 +41,7 @@ public final class ListFilters {
         && labels(labels, annotations.getLabelsMap());
   }
 
-  /** Whether any name, prefix or ID matches, and all labels do. Used for secrets and configs. */
+  /** Whether a secret or config has all the labels and matches a name, name prefix or ID prefix. */
   public static boolean any(
       List<String> names,
       List<String> namePrefixes,

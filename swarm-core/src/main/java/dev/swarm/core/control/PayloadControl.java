@@ -24,12 +24,7 @@ import java.util.stream.Stream;
  */
 public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
 
-  /**
-   * Validates and creates a secret or config.
-   *
-   * @param hasSpec whether the request has a spec
-   * @param asked the requested object, without an ID
-   */
+  /** Validates and creates the secret or config {@code asked}, which has no ID yet. */
   public <R> Decision<R> create(boolean hasSpec, T asked, Function<T, R> reply) {
     String noun = kind.noun();
     Optional<Rejection> wrong =

@@ -98,7 +98,7 @@ public final class References {
         .anyMatch(reference -> reference.getConfigId().equals(id));
   }
 
-  /** Returns an error message that lists the services using an object; empty if none does. */
+  /** Returns an error message that lists the services using an object; empty if it is unused. */
   public static Optional<String> inUse(
       String what, String name, Snapshot snapshot, Predicate<ServiceSpec> uses) {
     List<String> users =

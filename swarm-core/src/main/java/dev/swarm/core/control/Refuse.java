@@ -47,10 +47,7 @@ public final class Refuse {
         : of(Kind.NOT_FOUND, what + " " + id + " not found");
   }
 
-  /**
-   * Returns a decision that rejects with {@code wrong} if it is present, and otherwise the supplied
-   * decision.
-   */
+  /** Rejects with {@code wrong} if present; otherwise returns the supplied decision. */
   public static <R> Decision<R> unless(Optional<Rejection> wrong, Supplier<Decision<R>> decision) {
     return wrong
         .<Decision<R>>map(rejection -> (draft, context) -> Verdict.reject(rejection))

@@ -1,6 +1,6 @@
 /**
- * Control API requests, each implemented as a pure decision or a query. Every object kind has a
- * subpackage; this package holds the shared validation.
+ * Shared validation for the control API handlers in the subpackages. The handlers are pure
+ * functions.
  */
 @NullMarked
 package dev.swarm.core.control;

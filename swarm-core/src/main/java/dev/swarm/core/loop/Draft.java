@@ -64,7 +64,7 @@ public final class Draft {
     return EntryCodec.encode(base.featureLevel(), more);
   }
 
-  /** Returns the effects of all added changes, in order. */
+  /** Returns the objects that the added changes modified, in order. */
   public List<Delta> deltas() {
     return deltas;
   }
@@ -75,7 +75,7 @@ public final class Draft {
   }
 
   /**
-   * Applies changes and passes the result to {@code effects}. If either step throws, the draft is
+   * Applies changes and passes the result to {@code effects}. An exception leaves the entry
    * unchanged.
    */
   public void add(
@@ -125,7 +125,6 @@ public final class Draft {
     return count;
   }
 
-  /** Serializes the Raft entry. */
   public byte[] encode() {
     return EntryCodec.encode(base.featureLevel(), index(), now, new EntryCodec.Encoded(changes));
   }

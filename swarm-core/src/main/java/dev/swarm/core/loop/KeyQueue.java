@@ -25,7 +25,7 @@ public final class KeyQueue {
     this.events = events;
   }
 
-  /** Drops all keys and timers, for when this manager loses leadership. */
+  /** Drops all keys and timers after a loss of leadership. */
   public void clear() {
     pending.clear();
     reconcileTimers.clear();
@@ -37,7 +37,7 @@ public final class KeyQueue {
     rules.wake(now, delta, pending::add);
   }
 
-  /** Queues all keys for a full resync, which does not block keys queued by changes. */
+  /** Queues all reconcile keys for a full resync, without blocking other work. */
   public void wakeAll(Snapshot snapshot) {
     pending.sweep(rules.all(snapshot));
   }

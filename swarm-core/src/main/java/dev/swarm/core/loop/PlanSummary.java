@@ -24,12 +24,7 @@ public final class PlanSummary {
     this.before = before;
   }
 
-  /**
-   * Returns the summary line.
-   *
-   * @param before the state on which the plan was based
-   * @param commands the plan's commands that are carried out
-   */
+  /** Summarizes {@code commands}, which were planned from the cluster state {@code before}. */
   public static String of(Key key, List<Command> commands, Snapshot before) {
     return new PlanSummary(before).line(key, commands);
   }

@@ -22,7 +22,7 @@ final class QuarantinedKeys {
     return List.copyOf(delays.keySet());
   }
 
-  /** Records a failure and returns when to retry the key. */
+  /** Records a failure and returns the retry time. */
   Instant retryAt(Key key, Instant now) {
     Duration delay = delays.merge(key, DELAYS.first(), (last, first) -> DELAYS.after(last));
     return now.plus(delay);

@@ -23,10 +23,8 @@ public interface Rules {
   /** Passes to {@code wake} the keys to reconcile after a change. */
   void wake(Snapshot now, Delta delta, Consumer<? super Key> wake);
 
-  /** Plans the commands for one key. */
   Plan reconcile(Snapshot snapshot, Key key, Instant now);
 
-  /** Accepts or rejects a request. */
   default <R> Verdict<R> decide(Decision<R> decision, Snapshot draft, Decision.Context context) {
     return decision.decide(draft, context);
   }

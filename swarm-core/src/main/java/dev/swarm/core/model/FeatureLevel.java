@@ -30,7 +30,7 @@ public final class FeatureLevel {
     return KNOWN;
   }
 
-  /** Returns a received level, or {@link #FIRST} if it is unset (0) or lower. */
+  /** Returns {@code level}, or {@link #FIRST} if it is 0 (unset) or negative. */
   public static int said(int level) {
     return Math.max(level, FIRST);
   }

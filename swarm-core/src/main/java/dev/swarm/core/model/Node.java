@@ -37,12 +37,12 @@ public record Node(
   public static final String NETWORK_PLUGIN = "Network";
 
   /**
-   * The network plugin advertised by a Swarm daemon node, which gets overlay state from the
-   * managers. Docker Engine nodes advertise {@link #OVERLAY}.
+   * The network plugin of a node that runs the Swarm daemon and gets overlay state from the
+   * managers.
    */
   public static final String OVERLAY_AS_TOLD = "swarm-overlay";
 
-  /** The network plugin advertised by a Swarm daemon node that joins Docker Engine's gossip. */
+  /** The network plugin of a node whose Swarm daemon joins Docker Engine's gossip. */
   public static final String GOSSIP = "swarm-gossip";
 
   /** The network plugin advertised by a node that can encrypt overlay traffic. */

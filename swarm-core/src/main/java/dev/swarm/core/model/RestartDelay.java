@@ -19,7 +19,7 @@ public final class RestartDelay {
   /** The run time that counts as healthy if the policy sets no window. */
   public static final Duration HEALTHY = Duration.ofSeconds(30);
 
-  /** The largest fraction of the added backoff that jitter removes; derived from the task ID. */
+  /** The largest fraction of the added backoff that jitter removes. */
   private static final double JITTER = 0.2;
 
   private RestartDelay() {}

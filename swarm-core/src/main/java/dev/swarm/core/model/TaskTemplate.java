@@ -78,8 +78,8 @@ public record TaskTemplate(
   }
 
   /**
-   * Whether {@code task} has no image because it is not yet assigned or was rejected. A task that
-   * may be pulling could become ready while it is being replaced, so it does not count.
+   * Whether {@code task} has not pulled its image: it is unassigned or was rejected. A task that
+   * may be pulling is excluded, because it could become ready at any time.
    */
   public static boolean lacksImage(Task task) {
     return task.state().isBefore(TaskState.ASSIGNED) || task.state() == TaskState.REJECTED;

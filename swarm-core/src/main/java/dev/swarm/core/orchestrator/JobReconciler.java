@@ -22,10 +22,7 @@ final class JobReconciler {
         && !task.template().jobIteration().equals(service.template().jobIteration());
   }
 
-  /**
-   * Plans the shutdown of runnable tasks from earlier runs. Returns true if there are none, so that
-   * the current run can proceed.
-   */
+  /** Plans the shutdown of tasks from a job's earlier runs. Returns true if none are left. */
   static boolean earlierRunsEnded(
       Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     List<Slot> outdated =

@@ -10,19 +10,16 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Delays rescheduling when many nodes fail together. The likely cause is then the network or this
- * manager, and moving all tasks would do more harm than waiting.
- *
- * <p>The end of this hold is stored with each Down node, so that it still applies when the other
- * nodes return.
+ * Delays rescheduling when many nodes fail together, since the likely cause is the network or this
+ * manager. Each Down node stores the end of this hold, so it still applies when other nodes return.
  */
 public final class MassFailure {
-  /** The length of the hold, counted from the last node's failure. */
+  /** How long rescheduling waits after the last node of a mass failure went Down. */
   static final Duration GRACE = Duration.ofSeconds(30);
 
   private MassFailure() {}
 
-  /** Returns when the last mass-failure hold ends; {@link Instant#MIN} if there is none. */
+  /** Returns until when a mass failure delays rescheduling, or {@link Instant#MIN}. */
   public static Instant heldUntil(Snapshot snapshot) {
     return snapshot.down().stream()
         .flatMap(id -> snapshot.nodes().find(id).stream())
@@ -68,7 +65,7 @@ public final class MassFailure {
     return last.equals(Instant.MIN) ? last : last.plus(GRACE);
   }
 
-  /** Whether the node's stored hold is long enough to stem from a confirmed mass failure. */
+  /** Whether the node's stored rescheduling delay is long enough to stem from a mass failure. */
   private static boolean hasStoredHold(Node node) {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));
   }

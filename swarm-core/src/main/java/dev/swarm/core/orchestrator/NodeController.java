@@ -15,10 +15,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The controller for nodes and for the leftover tasks of removed nodes, using {@link
- * NodeReconciler}.
- */
+/** The controller that reconciles each node's tasks, including those left by removed nodes. */
 public final class NodeController implements Controller<NodeKey> {
   /** The reconcile key for one node and its tasks. */
   public record NodeKey(NodeId node) implements Key {

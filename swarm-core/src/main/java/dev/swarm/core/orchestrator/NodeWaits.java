@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reports which replicas wait for which Down node, and until when. */
+/** Lists the replicas on Down nodes that are not yet rescheduled, with the reason and deadline. */
 @PublicApi
 public final class NodeWaits {
   private static final Comparator<Wait> ORDER =

@@ -30,7 +30,7 @@ import java.util.Optional;
  * capacity.
  */
 final class Rescheduler {
-  /** Each replacement takes up to four commands. */
+  /** Limits the slots per plan; each replacement takes up to four commands. */
   private static final int SLOTS_MAX = Plan.COMMANDS_MAX / 4;
 
   private final Snapshot snapshot;
@@ -116,10 +116,7 @@ final class Rescheduler {
             TaskStatus.of(TaskState.PENDING, now, "")));
   }
 
-  /**
-   * Adds the real commands for one result of the scheduler's dry run. Scheduling errors are
-   * dropped.
-   */
+  /** Adds a placement from the scheduler's dry run to the plan, ignoring scheduling errors. */
   private void adopt(Command command) {
     if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
       Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));

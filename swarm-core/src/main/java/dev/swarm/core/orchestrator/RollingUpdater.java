@@ -289,7 +289,7 @@ final class RollingUpdater {
             outdated, fresh, false, settled, failure, settled ? Instant.MAX : watched));
   }
 
-  /** Returns {@code then}, marked busy if {@code delayed} is in the future. */
+  /** Marks the slot's progress as busy until {@code delayed}. */
   private SlotProgress until(Instant delayed, SlotProgress then) {
     if (!delayed.isAfter(now)) {
       return then;

@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The controller for service-wide scaling and updates, using {@link ServiceReconciler}. */
+/** The controller that scales services and runs their rolling updates. */
 public final class ServiceController implements Controller<ServiceKey> {
   /** The reconcile key for one service, which may already be removed. */
   public record ServiceKey(ServiceId service) implements Key {

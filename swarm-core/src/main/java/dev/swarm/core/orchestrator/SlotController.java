@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The controller for the individual slots of services, using {@link SlotReconciler}. */
+/** The controller that restarts, replaces and prunes the tasks of each replica slot. */
 public final class SlotController implements Controller<SlotKey> {
   /**
    * The reconcile key for one slot. With no service, it stands for the network attachments of a
@@ -87,10 +87,7 @@ public final class SlotController implements Controller<SlotKey> {
     }
   }
 
-  /**
-   * Whether the spec changed or an update ended, so that tasks kept beyond the history limit can
-   * go.
-   */
+  /** Whether the spec changed or an update ended, so that old tasks can be pruned. */
   private static boolean releasesHistory(Changed<Service> changed) {
     Service after = changed.latest();
     return changed

@@ -84,7 +84,7 @@ public final class SlotReconciler {
 
   /**
    * Whether a network attachment task will get no detach request: its node is gone, it is orphaned,
-   * or it ended on a Swarm daemon node.
+   * or it ended on a node other than a Docker Engine.
    */
   private boolean isLeftBehind(Task task) {
     Node node = snapshot.nodes().get(task.node());

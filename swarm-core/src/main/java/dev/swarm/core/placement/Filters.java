@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs the scheduling filters for tasks with the same spec. Counts each rejected node against the
- * first filter that it fails, for the error message.
+ * Runs the scheduling filters for tasks with the same spec, and counts rejected nodes per filter
+ * for the error message.
  */
 public final class Filters {
   private static final List<Filter.OfNode> OF_NODE =

@@ -2,9 +2,7 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 
-/**
- * Rejects nodes that still have tasks on a removed network that conflicts with the task's networks.
- */
+/** Rejects nodes where a removed network, still in use, conflicts with the task's networks. */
 final class NetworkConflictFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

@@ -47,10 +47,7 @@ final class PluginFilter implements Filter.OfNode {
     return "missing plugin on %d node%s";
   }
 
-  /**
-   * Lists the missing plugins from the spec. Network drivers are omitted, since users cannot fix
-   * them.
-   */
+  /** Lists the missing plugins, except network drivers, which users cannot fix. */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     String missing =

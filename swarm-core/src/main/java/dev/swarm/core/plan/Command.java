@@ -44,7 +44,7 @@ public sealed interface Command {
     }
   }
 
-  /** Applies a fixed change that needs no generated IDs or secrets. */
+  /** Applies a change that needs no generated IDs or secrets. */
   record Make(Change change, Cause cause) implements Command {}
 
   /**

@@ -14,7 +14,7 @@ import java.util.List;
 public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
-  /** The command limit per plan, which limits the size of a loop iteration and of a Raft entry. */
+  /** Limits the size of a control loop iteration and of a Raft entry. */
   public static final int COMMANDS_MAX = 5_000;
 
   public static Builder builder() {

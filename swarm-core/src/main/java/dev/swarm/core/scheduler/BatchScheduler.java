@@ -198,7 +198,7 @@ final class BatchScheduler {
     return apart ? nativeNodes : fit;
   }
 
-  /** Counts per node the tasks that an update will replace, so that spreading ignores them. */
+  /** Counts per node the tasks that an update will replace, which spreading ignores. */
   private Map<NodeId, Integer> leaving() {
     Map<NodeId, Integer> counts = new HashMap<>();
     for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {

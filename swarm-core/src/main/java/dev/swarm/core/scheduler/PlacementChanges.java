@@ -82,8 +82,7 @@ public final class PlacementChanges {
   }
 
   /**
-   * Wakes services with node-local volumes, whose tasks may move once the volume's node is ruled
-   * out.
+   * Requeues services that may use node-local volumes, since their tasks may now be free to move.
    */
   private void withLocalVolumes() {
     for (ServiceId id : inOrder()) {

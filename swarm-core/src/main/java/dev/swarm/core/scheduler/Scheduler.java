@@ -86,7 +86,7 @@ public final class Scheduler {
   }
 
   /**
-   * The plan for tasks that do not exist yet, as if they were the only ones waiting.
+   * Plans the placement of hypothetical tasks, ignoring other pending tasks.
    *
    * @param proposed at least one task, all with the same template and without a node
    */
@@ -111,7 +111,10 @@ public final class Scheduler {
     return byAge != 0 ? byAge : a.id().compareTo(b.id());
   }
 
-  /** Copies the scheduling error of {@code told} to pending tasks beyond the per-pass limit. */
+  /**
+   * Copies the scheduling error of the first task in {@code told} to other pending tasks with its
+   * spec.
+   */
   private static void explainRest(
       Snapshot snapshot,
       Table<TaskId, TaskId> waiting,

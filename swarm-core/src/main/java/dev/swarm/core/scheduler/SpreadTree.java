@@ -50,7 +50,7 @@ final class SpreadTree {
     return new SpreadTree("", candidates, labels);
   }
 
-  /** Removes and returns the best candidate node; the caller must requeue the choice. */
+  /** Removes the best candidate node from the tree. The caller must requeue the result. */
   Optional<Choice> choose() {
     if (branches.isEmpty()) {
       int best = queue.poll();
@@ -82,8 +82,8 @@ final class SpreadTree {
     }
 
     /**
-     * Counts a placed task and requeues the path. Requeues the node only if {@code another} task
-     * fits.
+     * Counts a placed task and requeues the node's branches, and the node itself if {@code another}
+     * task fits.
      */
     void giveBack(boolean another) {
       if (another) {
@@ -92,7 +92,7 @@ final class SpreadTree {
       putBack(1);
     }
 
-    /** Drops the candidate node, which got no task, and requeues its path. */
+    /** Drops the chosen node, which got no task, and requeues its branches. */
     void passOver() {
       putBack(0);
     }

@@ -36,7 +36,7 @@ public final class HostAddresses {
    * @param protocol empty for every protocol
    */
   public record Entry(int published, String protocol, String address) {
-    /** Whether this entry names {@code port} by its number. */
+    /** Whether this entry applies to {@code port} by number. */
     public boolean names(PortConfig port) {
       return published != 0
           && published == port.getPublishedPort()
@@ -93,7 +93,7 @@ public final class HostAddresses {
     return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
   }
 
-  /** Whether one of the ports is published on a single address. */
+  /** Whether any port is bound to a specific host address. */
   public static boolean anyIn(List<PortConfig> ports) {
     return ports.stream().anyMatch(port -> !port.getHostIp().isEmpty());
   }

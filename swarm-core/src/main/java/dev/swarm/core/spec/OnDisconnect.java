@@ -24,7 +24,7 @@ public record OnDisconnect(Duration stopAfter) {
           + LABEL
           + ") must be like stop=30s, stop=5m or stop=1h, from 10s to 24h";
 
-  /** How long a restarted agent, which does not know its last contact, waits for a session. */
+  /** How long a restarted agent keeps such tasks running while it tries to reach a manager. */
   public static final Duration UNKNOWN_FOR = Duration.ofSeconds(5);
 
   /**

@@ -6,7 +6,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Set;
 
-/** The kind of persistent storage that a task writes, from least to most node-bound. */
+/** The kind of persistent storage that a task writes: none, shared or node-local. */
 public enum Storage {
   /** Nothing that outlives the task: no mounts, or read-only, anonymous or in-memory ones. */
   NONE,
@@ -20,7 +20,7 @@ public enum Storage {
   private static final Set<String> NETWORK_FILE_SYSTEMS =
       Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "ceph", "glusterfs", "lustre", "9p");
 
-  /** Returns the most node-bound storage kind among the task's mounts. */
+  /** Classifies the task's mounts; LOCAL takes precedence over SHARED. */
   public static Storage of(TaskSpec spec) {
     Storage highest = NONE;
     for (Mount mount : spec.getContainer().getMountsList()) {

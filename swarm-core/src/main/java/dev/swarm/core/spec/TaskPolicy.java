@@ -50,7 +50,7 @@ public record TaskPolicy(
 
   public static final String CONTAINER = "container";
 
-  /** The plugin that a Swarm daemon node advertises if its engine supports image mounts. */
+  /** The plugin that the Swarm daemon advertises if its engine supports image mounts. */
   public static final PluginDescription IMAGE_MOUNTS = plugin("Mount", "image");
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;

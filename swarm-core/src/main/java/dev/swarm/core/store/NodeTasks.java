@@ -23,10 +23,7 @@ public record NodeTasks(
     @Nullable Node node, Table<TaskId, TaskId> tasks, NodeLoad load, List<Failure> failures) {
   private static final int FAILURES_MAX = 16;
 
-  /**
-   * The number of a service version's failures in five minutes at which the scheduler avoids a
-   * node.
-   */
+  /** The scheduler avoids a node after this many failures of a service version in five minutes. */
   private static final int FAILURES_TOLERATED_MAX = 5;
 
   private static final Duration FAILURES_WINDOW = Duration.ofMinutes(5);

@@ -37,7 +37,7 @@ final class NodeTasksBuilder {
     node = base.node();
   }
 
-  /** Sets the node object; null if the node was removed. */
+  /** Sets the node; null if it was removed. */
   void put(@Nullable Node newest) {
     node = newest;
     forgetGone();

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the next snapshot by applying a batch of changes to the objects and their indexes. */
+/** Builds the next in-memory cluster state by applying changes to objects and indexes. */
 final class SnapshotEditor {
   private final long index;
   private final Instant at;
@@ -254,8 +254,8 @@ final class SnapshotEditor {
   }
 
   /**
-   * Returns the node's updated certificate history. It builds on {@code old}, because {@code put}
-   * may be stale.
+   * Updates the node's certificate history, starting from {@code old} because {@code put} may be
+   * stale.
    */
   private IssuedCertificates issued(@Nullable Node old, Node put) {
     IssuedCertificates before = old == null ? put.issued() : old.issued();

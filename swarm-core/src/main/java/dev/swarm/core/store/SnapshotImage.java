@@ -37,7 +37,7 @@ public record SnapshotImage(
     Rotation rotation,
     List<VolumeNode> volumeNodes) {
 
-  /** Creates an image with no volume locations. */
+  /** Creates the contents without volume locations. */
   public SnapshotImage(
       long index,
       Instant at,

@@ -32,8 +32,8 @@ public final class StoppingTasks {
   }
 
   /**
-   * Whether the engine failed to stop {@code task}, so its container may still run. The engine
-   * never reports again, so false once {@code next} has a spec newer than the failure.
+   * Whether the engine failed to stop {@code task}, whose container may still run. The engine never
+   * reports again, so a later spec for {@code next} clears this.
    */
   public static boolean failedToStop(Task task, Task next) {
     return !task.isRunnable()

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Applies task changes (create, advance, assign, attach, remove) while a snapshot is built. */
+/** Applies task changes while the next in-memory cluster state is built. */
 final class TaskEditor {
   private final Instant at;
   private final UnaryOperator<Meta> touch;

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the task table and its per-service and per-node indexes while a snapshot is built. */
+/** Updates the map of tasks and its per-service and per-node indexes as changes are applied. */
 final class TaskIndex {
   private final Instant at;
   private final Table.Builder<ServiceId, Service> services;
@@ -85,7 +85,7 @@ final class TaskIndex {
     return onDownNodes.build();
   }
 
-  /** Updates the index of replicas on Down nodes after the node became Down or ceased to be. */
+  /** Updates the index of replicas on Down nodes after a node went Down or returned. */
   void downChanged(NodeId node) {
     for (TaskId id : tasksOn(node).tasks.build().keys()) {
       Task task = tasks.get(id);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held a replica's local volume. Uses {@link Snapshot#volumeNodes}, or the
- * slot's task history if that table has no entry.
+ * Finds the node that last held a replica's local volume, from {@link Snapshot#volumeNodes} or else
+ * the task history.
  */
 public final class VolumeNodes {
   private VolumeNodes() {}
@@ -22,10 +22,7 @@ public final class VolumeNodes {
         .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
   }
 
-  /**
-   * Returns the last task that held the slot's volume, unless the volume's node is recorded. That
-   * task must not be pruned.
-   */
+  /** Returns the task that is the only record of the volume's node, and so must not be pruned. */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that every kind of task cause round-trips through the Raft log encoding. */
 class TaskCauseCodecTest {
   static Stream<Kind> kinds() {
     return Arrays.stream(Kind.values())

@@ -50,7 +50,6 @@ public final class ControlApiFixture {
   public Instant now = Instant.ofEpochSecond(1_700_000_000);
   private int drawn;
 
-  /** Adds the default ingress network. */
   public void addIngress() {
     accept(
         NetworkControl.create(

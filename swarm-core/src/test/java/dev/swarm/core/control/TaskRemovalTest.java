@@ -23,7 +23,6 @@ import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a task removed by an operator stops first, and keeps its resources until then. */
 class TaskRemovalTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final NodeId node = clusterFixture.node("n");

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the one-line summary of a plan in the daemon log. */
 class PlanSummaryTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

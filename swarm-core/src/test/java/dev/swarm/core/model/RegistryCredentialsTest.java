@@ -12,7 +12,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** New registry credentials replace only tasks that still have to pull their image. */
 class RegistryCredentialsTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private ServiceSpec spec = ServiceSpecFixtures.replicated("web", 1);

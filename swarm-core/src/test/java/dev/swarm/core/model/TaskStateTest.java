@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests all 14 × 14 task state transitions, for both reported and desired states. */
 class TaskStateTest {
   private static final Instant AT = Instant.parse("2026-01-01T00:00:00Z");
 

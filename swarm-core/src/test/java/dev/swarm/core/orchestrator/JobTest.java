@@ -20,7 +20,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** Tests replicated and global jobs, whose tasks run to completion. */
 class JobTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

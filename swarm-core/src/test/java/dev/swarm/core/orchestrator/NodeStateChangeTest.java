@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how tasks react when their node is drained, paused, Down, removed or changed. */
 class NodeStateChangeTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has stopped.
  */
 class OnDisconnectTest {
-  /** The timeout, plus the stop grace period, plus the margin. */
   private static final Duration ENDED = Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN);
 
   private final ClusterFixture clusterFixture = new ClusterFixture();

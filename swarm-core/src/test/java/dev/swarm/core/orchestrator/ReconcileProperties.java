@@ -35,7 +35,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Property tests of all controllers together, starting from random cluster states. */
 class ReconcileProperties {
 
   private static ServiceSpec randomSpec(Random dice, String name) {

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a task that writes storage waits for its Down node before it is replaced. */
 class RescheduleDelayTest {
   private static final ServiceSpec STATELESS = ServiceSpecFixtures.replicated("db", 1);
   private static final ServiceSpec DB = ServiceSpecFixtures.volume(STATELESS, "pgdata");

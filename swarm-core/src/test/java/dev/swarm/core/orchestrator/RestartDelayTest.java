@@ -33,7 +33,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the exponential restart backoff of tasks that fail repeatedly. */
 class RestartDelayTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

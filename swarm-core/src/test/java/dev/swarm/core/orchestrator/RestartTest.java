@@ -20,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests restart policies (condition, delay, maximum attempts) and the task history limit. */
 class RestartTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

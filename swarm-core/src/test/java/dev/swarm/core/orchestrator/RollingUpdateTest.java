@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests rolling updates and rollbacks, including their failure handling. */
 class RollingUpdateTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private ServiceSpec spec = ServiceSpecFixtures.replicated("web", 3);

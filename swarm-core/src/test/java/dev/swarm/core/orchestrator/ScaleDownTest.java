@@ -13,7 +13,6 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests which tasks are removed when a service is scaled down. */
 class ScaleDownTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

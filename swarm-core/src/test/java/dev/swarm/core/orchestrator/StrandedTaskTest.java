@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a task on a Down node is kept while its replacement fits on no other node. */
 class StrandedTaskTest {
   private static final ServiceSpec PINNED =
       ServiceSpecFixtures.constraint(

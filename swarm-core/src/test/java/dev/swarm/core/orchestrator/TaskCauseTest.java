@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a task records why it was shut down, and its replacement why it was created. */
 class TaskCauseTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final NodeId a = clusterFixture.node("a");

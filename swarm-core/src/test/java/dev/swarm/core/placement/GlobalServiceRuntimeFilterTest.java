@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a global service has tasks only on nodes that offer its runtime. */
 class GlobalServiceRuntimeFilterTest {
   private static final ServiceSpec SPEC = ServiceSpecFixtures.global("agent");
 

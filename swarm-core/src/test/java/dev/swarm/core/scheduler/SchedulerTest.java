@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Scenario tests of task scheduling. */
 class SchedulerTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

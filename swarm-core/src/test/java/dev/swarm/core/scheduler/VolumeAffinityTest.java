@@ -23,9 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests that a replacement task returns to the node that last held its slot's node-local volume.
- */
 class VolumeAffinityTest {
   private static final ServiceSpec DB =
       ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "pgdata");

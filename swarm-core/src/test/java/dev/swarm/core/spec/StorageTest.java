@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Classification of mounts, and the syntax of the label that overrides their delay. */
 class StorageTest {
   @ParameterizedTest
   @CsvSource({

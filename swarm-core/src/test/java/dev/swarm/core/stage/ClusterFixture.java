@@ -77,7 +77,6 @@ public final class ClusterFixture {
   private final Rules rules;
   private final KeyQueue keys;
 
-  /** Creates a cluster with the production controllers. */
   public ClusterFixture() {
     this(Controllers.ALL);
   }
@@ -87,7 +86,6 @@ public final class ClusterFixture {
     keys = new KeyQueue(rules, new FailOnErrorListener());
   }
 
-  /** Fails the test if a controller throws. */
   private static final class FailOnErrorListener implements KeyEvents {
     @Override
     public void planned(Key key, Plan plan, int count, Snapshot before) {}
@@ -273,17 +271,15 @@ public final class ClusterFixture {
     apply(new Change.PutNode(node.withDescription(description.build())));
   }
 
-  /** Makes the node a Docker Engine node with overlay support. */
   public NodeId makeDockerEngineNode(NodeId id) {
     return withNetworkPlugin(id, "overlay");
   }
 
-  /** Makes the node a native node with overlay support. */
+  /** Makes the node run the Swarm daemon, with overlay support. */
   public NodeId makeNativeNode(NodeId id) {
     return withNetworkPlugin(id, Node.OVERLAY_AS_TOLD);
   }
 
-  /** Makes the node advertise a network driver. */
   public NodeId withNetworkPlugin(NodeId id, String name) {
     Node node = node(id);
     NodeDescription.Builder description = node.description().toBuilder();
@@ -499,7 +495,6 @@ public final class ClusterFixture {
     return tasks.getFirst();
   }
 
-  /** The task as the API returns it. */
   public docker.swarmkit.v1.Task apiTask(TaskId id) {
     GetTaskRequest request = GetTaskRequest.newBuilder().setTaskId(id.value()).build();
     return accept((state, _) -> TaskControl.get(state, request)).getTask();

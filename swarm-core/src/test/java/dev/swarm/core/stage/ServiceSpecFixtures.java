@@ -129,12 +129,12 @@ public final class ServiceSpecFixtures {
     return with(spec, s -> s.getAnnotationsBuilder().putLabels(key, value));
   }
 
-  /** With a writable node-local named volume. */
+  /** Adds a writable node-local volume. */
   public static ServiceSpec volume(ServiceSpec spec, String name) {
     return mount(spec, Mount.Type.VOLUME, name);
   }
 
-  /** With a writable bind mount. */
+  /** Adds a writable bind mount. */
   public static ServiceSpec bind(ServiceSpec spec, String path) {
     return mount(spec, Mount.Type.BIND, path);
   }

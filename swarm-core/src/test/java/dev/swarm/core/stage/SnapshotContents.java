@@ -33,7 +33,6 @@ public final class SnapshotContents {
     return value;
   }
 
-  /** Describes the differences between two converted values. */
   public static String difference(Object a, Object b) {
     if (a instanceof Map<?, ?> left && b instanceof Map<?, ?> right) {
       List<String> found = new ArrayList<>();

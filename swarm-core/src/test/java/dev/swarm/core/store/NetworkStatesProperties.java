@@ -16,9 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/**
- * Property tests: incrementally updated network states equal those computed from a full snapshot.
- */
 class NetworkStatesProperties {
 
   private static void assertSame(NetworkStates wanted, NetworkStates got) {
@@ -61,7 +58,6 @@ class NetworkStatesProperties {
     }
   }
 
-  /** A node's view contains exactly the networks that list the node as a member. */
   @Property(tries = 100)
   void nodeReceivesStateOfExactlyItsAttachedNetworks(
       @ForAll @Size(max = 60) List<Integer> numbers) {

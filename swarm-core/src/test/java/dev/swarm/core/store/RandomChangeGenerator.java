@@ -53,7 +53,6 @@ final class RandomChangeGenerator {
   private final Map<String, Integer> generations = new HashMap<>();
   private int taskIds;
 
-  /** A generated Raft entry: its index, time and changes. */
   record Entry(long index, Instant at, List<Change> changes) {}
 
   Snapshot snapshot() {

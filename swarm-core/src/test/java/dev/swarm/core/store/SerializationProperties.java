@@ -22,10 +22,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/**
- * Property tests of serialization: Raft entries and snapshots round-trip, and equal states give
- * equal bytes.
- */
 class SerializationProperties {
 
   static byte[] image(Snapshot snapshot) throws IOException {

@@ -30,7 +30,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of applying changes: the indexes always agree with the objects. */
 class SnapshotProperties {
 
   @Property(tries = 120)

@@ -45,8 +45,8 @@ public final class Blacklist {
   }
 
   /**
-   * Returns the latest possible expiry of the node's certificates. A restored state may not know
-   * all of them, so this is at least one full certificate lifetime from now.
+   * Returns the latest possible expiry of the node's certificates: at least one certificate
+   * lifetime from now, because a backup may lack the newest.
    */
   private static Optional<Instant> expiry(Cluster cluster, Node node, Instant now) {
     if (node.issued().until().equals(Instant.EPOCH)) {

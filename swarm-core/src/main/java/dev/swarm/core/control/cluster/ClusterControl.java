@@ -112,8 +112,8 @@ public final class ClusterControl {
   }
 
   /**
-   * Clears the signing CA's certificate and key, which {@code RootCA} stores. Left in the spec,
-   * they would trigger a CA rotation on every update.
+   * Clears the signing CA's certificate and key from the spec, where they would trigger a CA
+   * rotation on every update.
    */
   private static ClusterSpec withoutKeys(ClusterSpec spec) {
     ClusterSpec.Builder kept = spec.toBuilder();
@@ -141,7 +141,6 @@ public final class ClusterControl {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(KIND, request.getClusterId())));
   }
 
-  /** Lists the cluster if it matches all filters. */
   public static ListClustersResponse list(Snapshot snapshot, ListClustersRequest request) {
     ListClustersRequest.Filters filters = request.getFilters();
     ListClustersResponse.Builder response = ListClustersResponse.newBuilder();

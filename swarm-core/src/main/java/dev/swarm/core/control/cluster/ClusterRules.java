@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Validates a cluster spec. */
+/** Validates the swarm settings in a {@code ClusterSpec}. */
 final class ClusterRules {
   private static final int SPEC_BYTES_MAX = 256 << 10;
   private static final Duration CERT_EXPIRY_MIN = Duration.ofHours(1);

@@ -28,7 +28,8 @@ public final class ExternalAuthorities {
   }
 
   /**
-   * Whether the CA signs for {@code cert}. A CA that names no certificate signs for {@code usual}.
+   * Whether the external CA signs for the root {@code cert}. The CA's root defaults to {@code
+   * usual}.
    */
   private static boolean signsFor(ExternalCA authority, ByteString cert, ByteString usual) {
     return authority.getCaCert().isEmpty()

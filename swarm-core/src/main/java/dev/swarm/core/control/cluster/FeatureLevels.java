@@ -32,7 +32,8 @@ public final class FeatureLevels {
   }
 
   /**
-   * Whether a leader that supports {@code known} should poll the other managers for their levels.
+   * Whether the cluster's data format version could rise, given that the leader supports {@code
+   * known}.
    */
   public static boolean couldRise(Snapshot snapshot, int known) {
     return snapshot.cluster().isPresent()
@@ -45,9 +46,9 @@ public final class FeatureLevels {
   }
 
   /**
-   * Raises the cluster's level as far as possible and replies with the resulting level.
+   * Raises the cluster's data format version as far as possible, and replies with the result.
    *
-   * @param known the level that each voting manager supports
+   * @param known the version that each voting manager supports
    */
   public static Decision<Integer> raise(Collection<Integer> known) {
     List<Integer> all = List.copyOf(known);
@@ -63,7 +64,7 @@ public final class FeatureLevels {
     };
   }
 
-  /** Rejects a would-be manager whose supported level, {@code known}, is below the cluster's. */
+  /** Rejects a new manager whose data format version, {@code known}, is below the cluster's. */
   public static Optional<Rejection> refusalOfManager(Snapshot snapshot, int known) {
     return FeatureLevel.said(known) >= snapshot.featureLevel()
         ? Optional.empty()
@@ -75,7 +76,7 @@ public final class FeatureLevels {
                         .formatted(FeatureLevel.said(known))));
   }
 
-  /** Rejects a requested level cap that is below the current level. */
+  /** Rejects a cap on the data format version below the current version. */
   static Optional<Rejection> refusalOfLimit(Cluster cluster, UpdateClusterRequest request) {
     int max = request.getFeatureLevelMax();
     return !request.hasFeatureLevelMax() || max == 0 || max >= cluster.featureLevel()

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The configured heartbeat period and the one it replaced. A node learns a new period only from the
- * reply to its next heartbeat, so a leader elected in between must allow for the former period.
+ * Tracks the current and former heartbeat period. Nodes learn a new period only from their next
+ * heartbeat reply, so a new leader must allow for the former one.
  */
 public final class HeartbeatPeriods {
   private HeartbeatPeriods() {}

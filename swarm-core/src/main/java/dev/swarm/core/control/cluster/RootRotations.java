@@ -122,8 +122,8 @@ public final class RootRotations {
   }
 
   /**
-   * Asks a registering node to renew again if it lost the certificate that the new root CA issued
-   * to it.
+   * Asks a registering node to renew its certificate again if it does not use the one from the new
+   * root CA.
    */
   public static Node reminded(Node node, Snapshot draft) {
     return draft

@@ -23,8 +23,8 @@ public final class UnlockKeys {
   }
 
   /**
-   * Returns {@code cluster} with the key that its spec requires: none without autolock, a new key
-   * if it has none or {@code rotate} is set, and otherwise the existing key.
+   * Removes the unlock key if autolock is off. Otherwise generates one if it is missing or {@code
+   * rotate} is set.
    */
   public static Cluster settle(Cluster cluster, boolean rotate, Supplier<ByteString> newKey) {
     boolean locked = cluster.getSpec().getEncryptionConfig().getAutoLockManagers();

@@ -69,7 +69,7 @@ public final class ConfigControl {
         found -> GetConfigResponse.newBuilder().setConfig(ToWire.config(found)).build());
   }
 
-  /** Lists the configs that match any name, prefix or ID, and all labels, sorted by ID. */
+  /** Lists the matching configs, sorted by ID. */
   public static ListConfigsResponse list(Snapshot snapshot, ListConfigsRequest request) {
     ListConfigsRequest.Filters filters = request.getFilters();
     ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();

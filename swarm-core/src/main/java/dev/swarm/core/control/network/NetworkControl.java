@@ -105,7 +105,7 @@ public final class NetworkControl {
     return response.build();
   }
 
-  /** Lists the networks that match all filters, sorted by ID. */
+  /** Lists the matching networks, sorted by ID. */
   public static ListNetworksResponse list(Snapshot snapshot, ListNetworksRequest request) {
     ListNetworksRequest.Filters filters = request.getFilters();
     ListNetworksResponse.Builder response = ListNetworksResponse.newBuilder();

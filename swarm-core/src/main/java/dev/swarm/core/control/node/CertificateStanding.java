@@ -20,11 +20,11 @@ public enum CertificateStanding {
   REMOVED,
   /** A manager certificate whose node was a worker at some time after it was issued. */
   DEMOTED,
-  /** The snapshot has no record of the node. */
+  /** The cluster state has no record of the node. */
   UNKNOWN,
   /**
-   * A manager certificate of a node that is recorded as a worker. It is newer than the snapshot, or
-   * forged.
+   * A manager certificate of a node recorded as a worker: the local state is stale, or the
+   * certificate is forged.
    */
   AHEAD;
 

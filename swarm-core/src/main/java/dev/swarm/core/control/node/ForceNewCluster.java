@@ -42,7 +42,7 @@ public final class ForceNewCluster {
         .withSpec(node.spec().toBuilder().setDesiredRole(NodeRole.WORKER).build());
   }
 
-  /** Sets the availability of the surviving manager, whose node ID is {@code self}. */
+  /** Sets the availability of the surviving manager {@code self}. */
   public static Decision<Snapshot> availability(String self, NodeSpec.Availability availability) {
     return (draft, context) ->
         Verdict.accept(

@@ -45,11 +45,7 @@ public final class InvitationControl {
 
   private InvitationControl() {}
 
-  /**
-   * Creates a token.
-   *
-   * @param secrets generates the secret, which appears only in the reply
-   */
+  /** Creates a join token, whose secret appears only in the reply. */
   public static Decision<CreateInvitationResponse> create(
       CreateInvitationRequest request, ClusterSecrets secrets) {
     Optional<Rejection> wrong =
@@ -123,7 +119,7 @@ public final class InvitationControl {
     return known.state(now, root) != Invitation.State.OPEN && ended.plus(RETENTION).isBefore(now);
   }
 
-  /** Lists all stored tokens, oldest first. */
+  /** Lists the stored join tokens, oldest first. */
   public static ListInvitationsResponse list(Snapshot snapshot, Instant now) {
     ListInvitationsResponse.Builder response = ListInvitationsResponse.newBuilder();
     String root = digest(snapshot);
@@ -234,7 +230,7 @@ public final class InvitationControl {
     };
   }
 
-  /** Returns the digest of the current root CA, as found in the regular worker token. */
+  /** Reads the root CA digest from the cluster's worker join token. */
   private static String digest(Snapshot snapshot) {
     return snapshot
         .cluster()

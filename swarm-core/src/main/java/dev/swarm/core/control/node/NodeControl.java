@@ -33,11 +33,7 @@ public final class NodeControl {
 
   private NodeControl() {}
 
-  /**
-   * Changes a node's labels, availability or desired role. The last manager cannot be demoted.
-   *
-   * @param voters the Raft group's membership
-   */
+  /** Changes a node's labels, availability or desired role. The last manager cannot be demoted. */
   public static Decision<UpdateNodeResponse> update(UpdateNodeRequest request, Voters voters) {
     Optional<Rejection> wrong =
         Checks.refuseIf(

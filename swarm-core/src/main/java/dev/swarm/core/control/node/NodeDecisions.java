@@ -23,9 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/**
- * The node state transitions that the dispatcher requests: Ready, Down, Disconnected and Unknown.
- */
+/** Marks nodes Ready, Down, Disconnected or Unknown for the dispatcher. */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
       "the container engine of this node does not respond: the node gets no new tasks until the"
@@ -36,7 +34,7 @@ public final class NodeDecisions {
 
   private NodeDecisions() {}
 
-  /** The size limit for the node records that one decision writes to a Raft entry. */
+  /** The size limit for the node records of one batch in a Raft entry. */
   private static final int BYTES_PER_DECISION = 512 << 10;
 
   /** Caps CPU and memory above any real machine, so that sums cannot overflow. */

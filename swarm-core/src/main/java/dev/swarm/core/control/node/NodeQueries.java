@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Answers queries about nodes. A manager's Raft status (leader, reachable) is not part of the
- * snapshot; {@code managers} supplies it.
+ * Handles requests to inspect and list nodes. The caller supplies each manager's Raft status, which
+ * the cluster state does not hold.
  */
 public final class NodeQueries {
   private NodeQueries() {}

@@ -24,7 +24,7 @@ import java.util.Optional;
  * certificate and the time, so it expires by itself and is invalid after use.
  */
 public final class Readmission {
-  /** A token is valid in the interval of this length in which it was issued, and in the next. */
+  /** A token is valid until the end of the next interval of this length. */
   public static final Duration PERIOD = Duration.ofMinutes(15);
 
   private Readmission() {}

@@ -31,9 +31,9 @@ public final class Restoration {
   private Restoration() {}
 
   /**
-   * Returns the first snapshot of the new generation.
+   * Returns the cluster state to start from after restoring the backup {@code kept}.
    *
-   * @param manager the only manager; the former managers are recorded as workers
+   * @param manager the only manager; the former managers become workers
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
     long index = ((kept.index() >>> GENERATION_BITS) + 1) << GENERATION_BITS;
@@ -58,7 +58,10 @@ public final class Restoration {
         .withStatus(new Node.Status(Node.State.UNKNOWN, AWAITED, node.status().addr(), at));
   }
 
-  /** A running task that cannot be adopted, and is stopped when orchestration resumes. */
+  /**
+   * A running task that is not in the backup and cannot be kept. It is stopped when the restore
+   * finishes.
+   */
   public record Unknown(NodeId node, Returned.Told task, String reason) {}
 
   /** Returns the tasks that will be stopped after {@link #finish}. */

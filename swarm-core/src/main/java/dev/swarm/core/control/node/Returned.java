@@ -69,7 +69,7 @@ public record Returned(NodeId node, List<Told> tasks) {
         .toList();
   }
 
-  /** Returns the node's running tasks that are not in the snapshot. */
+  /** Returns the node's running tasks that the restored state lacks. */
   List<Told> unknown(Snapshot snapshot) {
     return tasks.stream()
         .filter(Told::runs)
@@ -78,8 +78,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns why an unknown task cannot be adopted; empty if it can. The node is untrusted, so the
-   * task's spec comes from its service's version rather than from the node.
+   * Returns why a task missing from the backup cannot be kept; empty if it can. Nodes are
+   * untrusted, so the spec must come from the stored service.
    */
   Optional<String> objection(Snapshot snapshot, Told task) {
     Service service = snapshot.services().get(task.service());

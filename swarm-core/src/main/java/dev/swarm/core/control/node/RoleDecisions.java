@@ -26,19 +26,18 @@ public final class RoleDecisions {
     /** The leader is being demoted: it transfers leadership, and the new leader continues. */
     HAND_OVER,
     LEAVE_LOG_THEN_RECORD_WORKER,
-    /** The node votes but is not a manager, for example after an interrupted join. */
+    /** Remove a Raft voter that is not a manager, as after an interrupted join. */
     LEAVE_LOG
   }
 
-  /** Whether the node's role differs from its desired role. */
   public static boolean differs(Node node) {
     return node.role() != node.spec().getDesiredRole();
   }
 
   /**
-   * Returns the next step for a node, which may have been removed.
+   * Returns the next action in the role change of a node, which may have been removed.
    *
-   * @param votes whether the node is a voting Raft member
+   * @param votes whether the node is a Raft voter
    * @param leads whether the node is the leader
    */
   public static Step next(Optional<Node> node, boolean votes, boolean leads) {

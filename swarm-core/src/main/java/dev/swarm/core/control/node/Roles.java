@@ -8,8 +8,7 @@ public final class Roles {
   private Roles() {}
 
   /**
-   * Sets the node's role. Promoting a demoted node that still has its old, now invalid, manager
-   * certificate also requests a renewal.
+   * Sets the node's role. A re-promoted node is asked to renew its invalidated manager certificate.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

@@ -5,7 +5,7 @@ import dev.swarm.core.model.NodeId;
 
 /** Queries the Raft group's voting members, to validate role changes. Must not block. */
 public interface Voters {
-  /** For a single manager that no other manager can join. */
+  /** The membership of a single manager that no other can join. */
   Voters ALONE =
       new Voters() {
         @Override

@@ -73,9 +73,7 @@ public final class SecretControl {
         found -> GetSecretResponse.newBuilder().setSecret(shown(found)).build());
   }
 
-  /**
-   * Lists the non-internal secrets that match any name, prefix or ID, and all labels, sorted by ID.
-   */
+  /** Lists the matching non-internal secrets, sorted by ID. */
   public static ListSecretsResponse list(Snapshot snapshot, ListSecretsRequest request) {
     ListSecretsRequest.Filters filters = request.getFilters();
     ListSecretsResponse.Builder response = ListSecretsResponse.newBuilder();

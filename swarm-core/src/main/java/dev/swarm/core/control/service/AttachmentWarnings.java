@@ -22,7 +22,7 @@ public final class AttachmentWarnings {
   /**
    * Returns the warnings for a spec.
    *
-   * @param networks the service's networks, by the targets in its spec
+   * @param networks the service's networks, keyed by the name or ID in the spec
    */
   public static List<String> of(ServiceSpec spec, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>();

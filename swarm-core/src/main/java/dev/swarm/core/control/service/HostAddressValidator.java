@@ -48,8 +48,8 @@ final class HostAddressValidator {
   }
 
   /**
-   * Validates the publish-address label. Each port in it must be published, or a typo would leave a
-   * port open on every address.
+   * Validates the label that binds ports to host addresses. It may name only published ports, so
+   * that a typo cannot leave a port open on every address.
    */
   private static Optional<Rejection> label(ServiceSpec spec) {
     Optional<List<HostAddresses.Entry>> entries =
@@ -95,10 +95,7 @@ final class HostAddressValidator {
                         .formatted(text)));
   }
 
-  /**
-   * Rejects duplicate ports. A port may be listed once per address, if it always has the same
-   * target.
-   */
+  /** Rejects duplicate published ports, unless they differ only in their host address. */
   private static Optional<Rejection> distinct(List<PortConfig> ports) {
     Map<NodePort, PortConfig> first = new HashMap<>();
     Set<NodePort> bound = new HashSet<>();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Warns if some nodes cannot publish a service's ports on their host addresses. */
+/** Warns if some nodes cannot bind a service's published ports to a specific host IP. */
 public final class HostAddressWarning {
   private static final int NAMED_MAX = 5;
 

@@ -186,7 +186,7 @@ public final class ServiceControl {
         status.map(made::withUpdateStatus).orElse(made), context, ServiceControl::updated);
   }
 
-  /** Rejects changes to the service's name or mode, which existing tasks could not follow. */
+  /** Rejects changes to the service's name or mode. */
   private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {
     if (!old.getAnnotations().getName().equals(spec.getAnnotations().getName())) {
       return Optional.of(

@@ -43,7 +43,7 @@ public final class ServiceQueries {
     return Verdict.accept(List.of(), same -> response);
   }
 
-  /** Lists the services that match all filters, sorted by ID. */
+  /** Lists the matching services, sorted by ID. */
   public static ListServicesResponse list(Snapshot snapshot, ListServicesRequest request) {
     ListServicesRequest.Filters filters = request.getFilters();
     ListServicesResponse.Builder response = ListServicesResponse.newBuilder();

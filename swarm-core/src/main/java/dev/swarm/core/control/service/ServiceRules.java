@@ -24,7 +24,7 @@ final class ServiceRules {
 
   private ServiceRules() {}
 
-  /** Validates a spec in full, as for a new service. */
+  /** Validates the whole spec of a new service. */
   static Optional<Rejection> check(boolean present, ServiceSpec spec) {
     return check(present, spec, Optional.empty());
   }

@@ -34,7 +34,6 @@ record SpecField<T>(T requested, Optional<T> stored) {
     return stored.filter(requested::equals).isPresent() ? Checks.OK : rule.apply(requested);
   }
 
-  /** Applies {@code rule} to {@code field} if that field has changed. */
   <F> Optional<Rejection> check(Function<T, F> field, Function<F, Optional<Rejection>> rule) {
     return at(field).check(rule);
   }

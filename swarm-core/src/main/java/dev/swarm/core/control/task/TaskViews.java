@@ -33,8 +33,8 @@ public final class TaskViews {
   }
 
   /**
-   * Converts a task to its API message. If the node reported no error, the error field says why the
-   * task waits, when it restarts, or which failure shut it down.
+   * Converts a task to its API message. An empty error field is filled with the reason for a wait,
+   * restart or shutdown.
    */
   static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
     docker.swarmkit.v1.Task.Builder told =
@@ -106,9 +106,7 @@ public final class TaskViews {
         .format(due.plusMillis(999).atOffset(ZoneOffset.UTC));
   }
 
-  /**
-   * Describes the next restart. The time comes first, because clients truncate after 30 characters.
-   */
+  /** Describes the next restart, time first, because clients show only 30 characters. */
   private static String nextTry(Task task) {
     String when = time(RestartDelay.dueAt(task), task.meta().createdAt());
     int failures = task.attempt().failures();

@@ -161,7 +161,6 @@ class ClusterControlTest {
     return controlApiFixture.reject(ClusterControl.update(request, secrets));
   }
 
-  /** Deterministic fake tokens, keys and certificates. */
   private final class FakeClusterSecrets implements ClusterSecrets {
     @Override
     public String joinToken(RootCA root) {

@@ -25,7 +25,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of feature levels: managers write only a format that all of them can read. */
+/** Checks that managers write only a format that all of them can read. */
 class FeatureLevelsProperties {
   private static final int FIRST = FeatureLevel.FIRST;
 

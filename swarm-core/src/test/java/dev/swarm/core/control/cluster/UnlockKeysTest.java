@@ -9,7 +9,6 @@ import docker.swarmkit.v1.EncryptionKey;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the unlock key follows the cluster's autolock setting. */
 class UnlockKeysTest {
   private static final ByteString OLD = ByteString.copyFromUtf8("old");
   private static final ByteString NEW = ByteString.copyFromUtf8("new");

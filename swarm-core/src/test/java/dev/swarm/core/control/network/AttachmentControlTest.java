@@ -23,7 +23,6 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RemoveNetworkRequest;
 import org.junit.jupiter.api.Test;
 
-/** Tests attaching standalone containers to swarm networks. */
 class AttachmentControlTest {
   private final ControlApiFixture controlApiFixture = new ControlApiFixture();
   private final NodeId node = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the warnings about network, attachment and port options that have no effect. */
 class IneffectiveOptionsTest {
   private final ServiceSpec.Builder service = ServiceSpec.newBuilder();
   private final Map<String, Network> networks = new HashMap<>();

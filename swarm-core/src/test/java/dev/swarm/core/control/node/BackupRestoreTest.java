@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Tests restoring a cluster from a backup while its nodes keep running their tasks. */
 class BackupRestoreTest {
   private static final NodeId MANAGER = new NodeId("manager");
 

@@ -39,10 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how managers with current or stale state classify a node's certificates across role
- * changes.
- */
 class CertificateStatusTest {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final KeyPair KEYS = PrivateKeys.generate(RANDOM);
@@ -232,7 +228,6 @@ class CertificateStatusTest {
     assertStands(CertificateStanding.REMOVED, controlApiFixture.snapshot, never);
   }
 
-  /** A manager renews its certificate over and over. */
   @Test
   void certificateHistoryIsLimitedAndPruned() {
     joins(NodeRole.MANAGER);

@@ -36,13 +36,11 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of join tokens that have an expiry or a use limit. */
 class LimitedJoinTokenProperties {
   private final FakeClusterSecrets secrets = new FakeClusterSecrets();
   private final ControlApiFixture controlApiFixture = new ControlApiFixture();
   private int joined;
 
-  /** Generates fake join tokens for one root CA, with a counter as the secret. */
   private static final class FakeClusterSecrets implements ClusterSecrets {
     private char root = '0';
     private int made;

@@ -34,7 +34,7 @@ class NodeControlTest {
   private final FakeVoters voters = new FakeVoters(true);
   private final FakeVoters ineligibleVoters = new FakeVoters(false);
 
-  /** A fake Raft membership in which all managers vote, and some may be needed for quorum. */
+  /** All managers vote; some may be needed for quorum. */
   private final class FakeVoters implements Voters {
     private final boolean any;
     private Set<NodeId> needed = Set.of();

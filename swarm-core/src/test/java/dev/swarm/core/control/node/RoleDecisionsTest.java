@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Table-driven tests of the steps of a role change, and of which nodes may join the Raft group. */
 class RoleDecisionsTest {
   private static Node node(NodeRole role, NodeRole desired) {
     return new Node(

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that invalid service specs are rejected with a one-line error and change nothing. */
 class BadServiceSpecTest {
   private static final Duration NEGATIVE = Duration.newBuilder().setSeconds(-1).build();
   private static final Duration AGES = Duration.newBuilder().setSeconds(Long.MAX_VALUE).build();

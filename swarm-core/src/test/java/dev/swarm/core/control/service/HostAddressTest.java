@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests publishing a port on one host address. */
 class HostAddressTest {
   private static final String LOOPBACK = "127.0.0.1";
 

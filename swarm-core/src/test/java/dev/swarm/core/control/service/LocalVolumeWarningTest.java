@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the warning that a service could be rescheduled away from its node-local volume. */
 class LocalVolumeWarningTest {
   private static final ServiceSpec DB =
       ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("db", 1), "pgdata");
