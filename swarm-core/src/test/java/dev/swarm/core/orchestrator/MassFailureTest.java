@@ -66,7 +66,7 @@ class MassFailureTest {
   }
 
   @Test
-  void nodeThatStaysDownIsHeldForThirtySecondsDespiteALeaderChange() {
+  void massFailureDelaysReschedulingThirtySecondsAcrossLeaderChange() {
     bothFail();
     Instant until = clusterFixture.now().plus(MassFailure.GRACE);
     clusterFixture.state(b, Node.State.READY);

@@ -306,7 +306,7 @@ class NodeStateChangeTest {
   }
 
   @Test
-  void aGlobalServiceObeysConstraints() {
+  void globalServiceRunsOnlyOnNodesThatMeetItsConstraint() {
     NodeId a = clusterFixture.node("a");
     NodeId b = clusterFixture.node("b");
     clusterFixture.label(a, "zone", "x");

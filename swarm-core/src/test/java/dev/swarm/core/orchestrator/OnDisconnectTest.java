@@ -92,7 +92,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void startFirstUpdateStillStartsFirstAfterNodeLoss() {
+  void startFirstUpdateAfterNodeLossStartsNewTaskImmediately() {
     ServiceId id = atMostOneService();
     clusterFixture.state(clusterFixture.only(clusterFixture.liveTasks(id)).node(), Node.State.DOWN);
     clusterFixture.settle();

@@ -126,7 +126,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void reconcilingServiceAgainYieldsOnlyUpdateCommands(@ForAll int seed) {
+  void reconcilingServiceTwicePlansNothingButRollingUpdateSteps(@ForAll int seed) {
     ClusterFixture clusterFixture = randomCluster(new Random(seed));
     for (Service service : List.copyOf(clusterFixture.snapshot().services().values())) {
       Key key = new ServiceKey(service.id());

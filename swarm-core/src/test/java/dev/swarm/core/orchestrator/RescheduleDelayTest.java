@@ -91,7 +91,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void sameTaskContinuesIfItsNodeReturnsInTime() {
+  void taskIsKeptIfItsNodeReturnsWithinRescheduleDelay() {
     Task task = lose(DB);
     clusterFixture.advanceTime(Duration.ofMinutes(4));
     clusterFixture.state(task.node(), Node.State.READY);
@@ -124,7 +124,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void waitIsReportedAndTheTaskDoesNotCountAsRunning() {
+  void taskOnDownNodeReportsRescheduleTimeAndIsNotCountedAsRunning() {
     Task task = lose(DB);
     Instant until = clusterFixture.now().plus(Duration.ofMinutes(5));
     String node = task.node().value();
@@ -159,7 +159,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void changedLabelAppliesToATaskThatIsAlreadyWaiting() {
+  void settingRescheduleDelayToZeroReplacesTaskOnDownNode() {
     Task task = lose(after(DB, "never"));
     clusterFixture.update(task.serviceId(), after(DB, "0s"));
     clusterFixture.settle();

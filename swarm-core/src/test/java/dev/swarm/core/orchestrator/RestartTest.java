@@ -113,7 +113,7 @@ class RestartTest {
   }
 
   @Test
-  void onlyAttemptsWithinTheWindowCount() {
+  void restartsBeforeTheWindowDoNotCountTowardsMaxAttempts() {
     ServiceId id =
         running(
             ServiceSpecFixtures.attempts(

@@ -533,7 +533,7 @@ class RollingUpdateTest {
   }
 
   @Test
-  void updateCompletesIfOrderChangesMidway() {
+  void updateCompletesIfSwitchedToStartFirstMidway() {
     ServiceId id = running(1, u -> {});
     update(id, "two");
     spec = ServiceSpecFixtures.update(spec, u -> u.setOrder(UpdateOrder.START_FIRST));

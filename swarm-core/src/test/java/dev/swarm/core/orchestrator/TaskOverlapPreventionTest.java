@@ -182,7 +182,7 @@ class TaskOverlapPreventionTest {
   }
 
   @Test
-  void writerOfSharedStorageWaitsIfTheNodeFailsDuringTheShutdown() {
+  void bindMountReplacementStartsAfterDelayIfDrainingNodeGoesDown() {
     ServiceId id = clusterFixture.running(ServiceSpecFixtures.bind(WEB, "/nfs"));
     clusterFixture.node("b");
     clusterFixture.availability(a, Availability.DRAIN);

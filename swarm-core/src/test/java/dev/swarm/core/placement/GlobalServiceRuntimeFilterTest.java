@@ -55,7 +55,7 @@ class GlobalServiceRuntimeFilterTest {
   }
 
   @Test
-  void tasksFollowTheRuntimesThatANodeReports() {
+  void globalTaskRunsOnlyWhileNodeReportsItsRuntime() {
     ServiceId id = running(SPEC);
     clusterFixture.runtimes(first, "none");
     clusterFixture.run();

@@ -259,7 +259,7 @@ class SchedulerTest {
   }
 
   @Test
-  void globalServiceObeysConstraintAndResourceFilters() {
+  void globalServiceSkipsExcludedNodeAndStaysPendingOnTooSmallNode() {
     NodeId small = clusterFixture.node("small", 1, spec -> spec);
     clusterFixture.node("big", 2, spec -> spec);
     clusterFixture.label(clusterFixture.node("other", 2, spec -> spec), "zone", "b");

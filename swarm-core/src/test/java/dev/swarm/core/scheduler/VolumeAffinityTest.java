@@ -83,7 +83,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void volumeOfTaskFromOlderFeatureLevelIsRecordedOnStop() {
+  void replicaStartedBeforeUpgradeReturnsToVolumeNodeAfterScaleToZero() {
     clusterFixture.cluster(FeatureLevel.INVITATIONS, 0);
     ServiceId id = start(DB);
     clusterFixture.cluster(FeatureLevel.SAFE_FAILOVER, 0);
@@ -149,7 +149,7 @@ class VolumeAffinityTest {
   }
 
   @Test
-  void taskRescheduledFromADownNodeSaysThatTheVolumeStayedBehind() {
+  void taskRescheduledFromDownNodeReportsAbandonedVolume() {
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DOWN);
     clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME);

@@ -39,7 +39,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void updateChangesSettingsAndResponsesOmitKeys() {
+  void updateStoresSettingsAndResponsesOmitPrivateKeys() {
     Cluster updated =
         accept(
             request(

@@ -59,7 +59,7 @@ class FeatureLevelsProperties {
   }
 
   @Property
-  void levelRisesToCommonSupportedLevelWithinCapAndNeverFalls(
+  void featureLevelRisesToWhatAllManagersSupportUpToCapAndNeverFalls(
       @ForAll @IntRange(min = 4, max = 9) int level,
       @ForAll @IntRange(max = 9) int max,
       @ForAll @Size(min = 1, max = 7) List<@IntRange(max = 9) Integer> known) {

@@ -53,7 +53,7 @@ class UnlockKeysTest {
   }
 
   @Test
-  void aLockedClusterKeepsItsKey() {
+  void existingUnlockKeyIsKeptWhileAutolockIsOn() {
     Cluster locked = withKey(cluster(true));
     assertSame(locked, UnlockKeys.settle(locked, false, this::make));
     assertEquals(0, made);
@@ -61,14 +61,14 @@ class UnlockKeysTest {
   }
 
   @Test
-  void rotationReplacesTheKey() {
+  void rotationGeneratesNewUnlockKey() {
     Cluster rotated = UnlockKeys.settle(withKey(cluster(true)), true, this::make);
     assertEquals(Optional.of(NEW), UnlockKeys.of(rotated));
     assertEquals(1, rotated.getUnlockKeysCount());
   }
 
   @Test
-  void keyOfAnotherSubsystemIsIgnored() {
+  void keyOfAnotherSubsystemIsNotUsedAsUnlockKey() {
     Cluster other =
         cluster(true).toBuilder()
             .addUnlockKeys(EncryptionKey.newBuilder().setSubsystem("other").setKey(OLD))

@@ -61,7 +61,7 @@ class IneffectiveOptionsTest {
   }
 
   @Test
-  void eachDriverWarnsOfTheOptionsThatItDoesNotRead() {
+  void optionIgnoredByNetworkDriverCausesWarning() {
     String mtu = "com.docker.network.driver.mtu";
     assertWarns(network("overlay", mtu, "encrypted", "parent"), "--opt parent has no effect");
     assertWarns(
@@ -97,7 +97,7 @@ class IneffectiveOptionsTest {
   }
 
   @Test
-  void aliasesOutsideOverlaysWarnUnlessAStackAddedThem() {
+  void aliasOnBridgeNetworkWarnsUnlessAddedByStackDeploy() {
     service
         .getAnnotationsBuilder()
         .setName("app_web")

@@ -69,7 +69,7 @@ class BackupRestoreTest {
   }
 
   @Test
-  void restoreStartsVersionsAboveAllEarlierOnes() {
+  void objectVersionsAfterRestoreExceedAllEarlierVersions() {
     assertEquals(0, Restoration.generation(backup));
     clusterFixture.restore(backup, MANAGER);
     long first = clusterFixture.snapshot().index();

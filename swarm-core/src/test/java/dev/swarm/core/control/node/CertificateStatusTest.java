@@ -161,7 +161,7 @@ class CertificateStatusTest {
   }
 
   @Test
-  void snapshotOfDemotedNodeDistinguishesOldAndNewManagerCertificates() {
+  void staleStateTreatsOldManagerCertificateAsDemotedButNotNewOne() {
     PeerCertificate old = joins(NodeRole.MANAGER);
     Snapshot before = controlApiFixture.snapshot;
     becomes(NodeRole.WORKER);
@@ -229,7 +229,7 @@ class CertificateStatusTest {
   }
 
   @Test
-  void certificateHistoryIsLimitedAndPruned() {
+  void certificateHistoryKeepsAtMost64EntriesAndDropsExpiredOnes() {
     joins(NodeRole.MANAGER);
     PeerCertificate last = renews();
     for (int i = 0; i < 200; i++) {

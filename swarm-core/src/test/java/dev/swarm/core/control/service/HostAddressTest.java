@@ -71,7 +71,7 @@ class HostAddressTest {
   }
 
   @Test
-  void anUpdateThatOmitsTheAddressesKeepsThem() {
+  void updateWithoutHostAddressesKeepsStoredAddresses() {
     PortConfig[] ports = {
       port(LOOPBACK, 5432, 5432), port("192.0.2.1", 5432, 5432), port("", 80, 5432)
     };
@@ -87,7 +87,7 @@ class HostAddressTest {
   }
 
   @Test
-  void aPortWithANewNumberOrTargetKeepsTheAddress() {
+  void changingPublishedOrTargetPortKeepsHostAddress() {
     controlApiFixture.create(ControlApiFixture.spec("db", ports(port(LOOPBACK, 5432, 5432))));
     update(ports(port("", 5433, 5432)));
     assertEquals(List.of(port(LOOPBACK, 5433, 5432)), published());
@@ -104,7 +104,7 @@ class HostAddressTest {
   }
 
   @Test
-  void theLabelSetsAddressesUntilItIsRemoved() {
+  void serviceLabelBindsPortsToHostAddressesUntilLabelIsRemoved() {
     PortConfig[] open = {port("", 5432, 5432), port("", 0, 80)};
     controlApiFixture.create(
         ControlApiFixture.spec("db", ports(open).andThen(label("192.0.2.1, 5432/tcp=127.0.0.1"))));
@@ -137,7 +137,7 @@ class HostAddressTest {
   }
 
   @Test
-  void aServiceOnTheHostNetworkCannotHaveAnAddress() {
+  void hostAddressIsRejectedForServiceOnHostNetwork() {
     controlApiFixture.apply(
         new Change.PutNetwork(new Network("hostid", Meta.NONE, NetworkPlan.predefined("host"))));
     assertRefused(
@@ -147,7 +147,7 @@ class HostAddressTest {
   }
 
   @Test
-  void aClusterWithOlderManagersRefusesAnAddress() {
+  void hostAddressIsRejectedInClusterWithOlderManagers() {
     ClusterFixture old = new ClusterFixture();
     old.cluster(FeatureLevel.HOST_ADDRESSES - 1, 5);
     controlApiFixture.snapshot = old.snapshot();

@@ -28,7 +28,7 @@ class LocalVolumeWarningTest {
   }
 
   @Test
-  void unpinnedSingleReplicaIsWarnedAboutWithTheRemedies() {
+  void unpinnedReplicaWithLocalVolumeCausesWarningWithRemedies() {
     String warning = warning(DB).orElseThrow();
     for (String part :
         List.of("service db", "volume pgdata", "--constraint", "--reschedule-after never")) {

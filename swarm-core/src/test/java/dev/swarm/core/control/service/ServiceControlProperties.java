@@ -92,7 +92,7 @@ class ServiceControlProperties {
   }
 
   @Property(tries = 200)
-  void anUnrelatedUpdateKeepsEveryPort(@ForAll("steps") @Size(max = 8) List<Step> steps) {
+  void scalingServiceKeepsItsPublishedPorts(@ForAll("steps") @Size(max = 8) List<Step> steps) {
     ControlApiFixture controlApiFixture = new ControlApiFixture();
     for (Step step : steps) {
       run(
@@ -134,7 +134,7 @@ class ServiceControlProperties {
   }
 
   @Property
-  void addingListFiltersNeverMatchesMore(
+  void addingListFiltersNeverWidensTheResult(
       @ForAll("words") List<String> names,
       @ForAll("words") List<String> prefixes,
       @ForAll("words") List<String> more,
@@ -165,7 +165,7 @@ class ServiceControlProperties {
   }
 
   @Property(tries = 2000)
-  void checkingAnyNameDoesNotThrow(@ForAll("nameLike") String name) {
+  void nameValidationNeverThrows(@ForAll("nameLike") String name) {
     NameRules.dnsLabel("service", name);
     NameRules.fileName("secret", name);
     ImageReference.flaw(name);

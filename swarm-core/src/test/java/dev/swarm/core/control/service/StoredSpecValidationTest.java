@@ -73,7 +73,7 @@ class StoredSpecValidationTest {
   }
 
   @Test
-  void aChangedOrAddedValueIsStillValidated() {
+  void updateThatSetsNewInvalidValueIsRejected() {
     store(s -> limits(publish(process(s), 80)).setMemoryBytes(64 << 20));
 
     reject("does not support resource limits", s -> limits(s).setMemoryBytes(128 << 20));
