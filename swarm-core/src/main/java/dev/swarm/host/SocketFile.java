@@ -11,7 +11,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The file of a Unix socket: removes a stale file before the bind, and restricts access afterwards.
+ * Manages a Unix socket's file: removes a stale file before the bind, and restricts access
+ * afterwards.
  *
  * @param flag the option that selects another path, for error messages
  */

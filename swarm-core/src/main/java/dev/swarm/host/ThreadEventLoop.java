@@ -21,7 +21,8 @@ public final class ThreadEventLoop implements EventLoop, AutoCloseable {
   private volatile Optional<Thread> thread = Optional.empty();
 
   /**
-   * @param name the thread's name
+   * Creates a loop whose thread is called {@code name}.
+   *
    * @param faults receives each exception that a task throws, on the loop's thread
    */
   public ThreadEventLoop(String name, Consumer<Throwable> faults) {

@@ -12,7 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the content and permissions of durably written files. */
 class DurableFilesTest {
   @TempDir Path directory;
 

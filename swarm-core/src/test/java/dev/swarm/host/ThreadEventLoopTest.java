@@ -12,7 +12,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** Tests the event loop's exception handling and shutdown. */
 class ThreadEventLoopTest {
   @Test
   void taskExceptionIsReportedAndLoopContinues() throws Exception {

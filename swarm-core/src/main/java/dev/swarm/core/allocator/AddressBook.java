@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Allocates free IP addresses from one snapshot of the cluster state, and never returns an address
+ * Allocates free IP addresses from an immutable copy of the cluster state, never the same address
  * twice.
  */
 public final class AddressBook {

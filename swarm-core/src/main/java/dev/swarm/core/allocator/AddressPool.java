@@ -16,9 +16,8 @@ final class AddressPool {
   private final List<SubnetRange> parts = new ArrayList<>();
 
   /**
-   * One subnet of the network.
+   * The allocatable addresses of one subnet, from {@code first} to {@code last} inclusive.
    *
-   * @param first the lowest allocatable address; {@code last} is the highest
    * @param kept the addresses that are never allocated: the gateway and the user's reserved
    *     addresses
    */

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The controller that attaches nodes to overlay networks. {@link NodeAttachments} holds the logic.
+ * Reconciles each node's own addresses on overlay networks when tasks, networks or nodes change.
  */
 public final class AttachmentController implements Controller<AttachmentsKey> {
   /** Identifies the node whose network attachments are reconciled. */

@@ -10,10 +10,7 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * The controller that creates and rotates the gossip and IPsec keys. {@link BootstrapKeys} holds
- * the logic.
- */
+/** The controller that creates and rotates the encryption keys for gossip and IPsec. */
 public final class BootstrapKeyController implements Controller<ClusterKey> {
   /** The controller's only work queue key: the whole cluster. */
   public record ClusterKey() implements Key {

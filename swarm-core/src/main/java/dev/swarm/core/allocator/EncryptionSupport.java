@@ -8,12 +8,12 @@ import dev.swarm.core.store.Snapshot;
 
 /** Decides which nodes can be attached to encrypted networks. */
 public enum EncryptionSupport {
-  /** Docker Engine nodes, and Swarm daemon nodes whose kernel supports IPsec. */
+  /** Docker Engine nodes, and nodes that run the Swarm daemon on a kernel with IPsec. */
   CAPABLE_NODES(
       "the task's networks are encrypted, which %d node%s cannot do: run 'swarm doctor' there"),
   /**
-   * Docker Engine nodes only. An older manager could still become the leader, and would describe
-   * the network to Swarm daemon nodes as unencrypted.
+   * Docker Engine nodes only. An older manager could still become the leader, and would send the
+   * network to Swarm daemons as unencrypted.
    */
   DOCKER_ONLY(
       "the task's networks are encrypted, which %d 'swarm daemon' node%s cannot do until all"
@@ -32,8 +32,8 @@ public enum EncryptionSupport {
   }
 
   /**
-   * Whether {@code delta} raises the cluster's feature level so that Swarm daemon nodes can
-   * encrypt.
+   * Whether {@code delta} raises the cluster's feature level to one at which the Swarm daemon may
+   * encrypt networks.
    */
   public static boolean isExtendedBy(Delta delta) {
     return delta.clusters().stream()
@@ -48,7 +48,10 @@ public enum EncryptionSupport {
         || (this == CAPABLE_NODES && node.hasNetworkPlugin(Node.OVERLAY_ENCRYPTION));
   }
 
-  /** The message format for a pending task: %d is the number of excluded nodes, %s a plural s. */
+  /**
+   * Returns the format of a pending task's error: %d is the number of excluded nodes, %s is "s" or
+   * empty.
+   */
   public String refusal() {
     return refusal;
   }

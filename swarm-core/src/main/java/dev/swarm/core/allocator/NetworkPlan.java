@@ -32,7 +32,7 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
 
   static final String VXLAN_IDS = Network.VXLAN_IDS;
 
-  /** Lower IDs are left for manually configured VXLANs. */
+  /** The lowest VXLAN ID to allocate. Lower IDs are left for manual configuration. */
   static final int VXLAN_ID_MIN = 4096;
 
   static final int VXLAN_ID_MAX = (1 << 24) - 1;
@@ -61,7 +61,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
     return nodeLocal(spec.build());
   }
 
-  /** Plans a network whose automatic subnet avoids the networks of the nodes' hosts. */
+  /**
+   * Allocates a new network's subnets and VXLAN IDs. An automatic subnet avoids every node's host
+   * networks.
+   */
   public static NetworkPlan of(NetworkSpec spec, Snapshot snapshot) {
     return of(
         spec,
@@ -70,8 +73,8 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   }
 
   /**
-   * Plans a network whose automatic subnet avoids {@code hostNetworks}. If they cover all free
-   * subnets of the address pool, it avoids at least the hosts' own addresses.
+   * Allocates a new network's subnets and VXLAN IDs. An automatic subnet avoids {@code
+   * hostNetworks}, or only the hosts' addresses if no other subnet is free.
    *
    * @param hostNetworks in CIDR notation with the host's address, such as {@code 10.0.0.7/24}
    */

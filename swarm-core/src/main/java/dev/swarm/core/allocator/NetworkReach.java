@@ -7,18 +7,18 @@ import dev.swarm.core.store.Snapshot;
 import java.util.List;
 
 /**
- * Restricts the tasks of an overlay network to nodes that can reach each other. Docker Engine nodes
- * learn endpoints only from gossip, so they never share a network with a Swarm daemon node that
- * does not gossip.
+ * Restricts the tasks of an overlay network to nodes that can reach each other. Docker Engine
+ * learns endpoints only from gossip, so it never shares a network with a Swarm daemon that does not
+ * gossip.
  */
 public enum NetworkReach {
   /** Any node with overlay support: no attached node restricts the networks yet. */
   OPEN("the task's networks are not available on %d node%s"),
-  /** Swarm daemon nodes only, because an attached node does not gossip. */
+  /** Only nodes that run the Swarm daemon, because an attached node does not gossip. */
   AS_TOLD(
       "the task's networks are in use on 'swarm daemon' nodes that run without network gossip,"
           + " which %d Docker Engine node%s cannot reach"),
-  /** Docker Engine nodes, and Swarm daemon nodes that gossip. */
+  /** Only nodes that gossip, whether they run Docker Engine or the Swarm daemon. */
   BY_GOSSIP(
       "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
           + " without network gossip cannot reach"),
@@ -61,7 +61,10 @@ public enum NetworkReach {
     return node.carriesOverlaysAsTold() && !node.tellsStock();
   }
 
-  /** Whether a node update has no effect on which other nodes may share its networks. */
+  /**
+   * Whether a node's old and new versions put the same restriction on which nodes may share its
+   * networks.
+   */
   public static boolean bindAlike(Node before, Node after) {
     return isVacated(before) == isVacated(after)
         && isAlone(before) == isAlone(after)
@@ -93,7 +96,10 @@ public enum NetworkReach {
     };
   }
 
-  /** The message format for a pending task: %d is the number of excluded nodes, %s a plural s. */
+  /**
+   * Returns the format of a pending task's error: %d is the number of excluded nodes, %s is "s" or
+   * empty.
+   */
   public String sentence() {
     return sentence;
   }

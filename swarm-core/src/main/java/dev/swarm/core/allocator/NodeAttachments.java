@@ -52,7 +52,10 @@ public final class NodeAttachments {
     return node.networks().stream().anyMatch(place -> place.network().equals(network.id()));
   }
 
-  /** Plans a node's attachments. Idempotent, but schedules a retry if a network is full. */
+  /**
+   * Plans the changes to a node's network attachments, and a retry if a network is full.
+   * Idempotent.
+   */
   public static Plan reconcile(Snapshot snapshot, NodeId id, Instant now) {
     Node node = snapshot.nodes().get(id);
     if (node == null

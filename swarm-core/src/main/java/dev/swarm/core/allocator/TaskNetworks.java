@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * The networks of one task template: checks which nodes support them, and allocates each task's
- * attachments.
+ * Checks which nodes support the networks of a task spec, and allocates each task's addresses on
+ * those networks.
  */
 public final class TaskNetworks {
   public static final TaskNetworks NONE =
@@ -155,7 +155,6 @@ public final class TaskNetworks {
     return found;
   }
 
-  /** Finds a network by ID or name. */
   public static Optional<Network> find(Snapshot snapshot, String target) {
     return snapshot
         .networks()
@@ -194,7 +193,6 @@ public final class TaskNetworks {
     return encryption;
   }
 
-  /** Whether {@code node} can provide the encryption that the networks need, if any. */
   public boolean canBeEncryptedOn(Node node) {
     return encryption.isEmpty() || encryption.get().includes(node);
   }
@@ -210,7 +208,10 @@ public final class TaskNetworks {
         .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
   }
 
-  /** Whether no attached node limits yet which kinds of node may use the overlay networks. */
+  /**
+   * Whether both Docker Engine and the Swarm daemon, with or without gossip, may still use the
+   * networks.
+   */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));
   }

@@ -45,7 +45,6 @@ public record BackupHead(SequencedMap<String, String> facts) {
     return text.toString();
   }
 
-  /** Returns the header as it is stored in the file. */
   public byte[] bytes() {
     return (WHAT + FORMAT + "\n" + text() + "\n").getBytes(StandardCharsets.UTF_8);
   }
@@ -79,7 +78,8 @@ public record BackupHead(SequencedMap<String, String> facts) {
   }
 
   /**
-   * Reads the first line. A checksum error here most likely means that the file is not a backup.
+   * Reads the header's first line. A checksum error here most likely means that the file is not a
+   * backup.
    */
   private static String first(InputStream in) throws IOException {
     try {

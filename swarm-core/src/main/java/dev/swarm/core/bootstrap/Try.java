@@ -92,7 +92,7 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
         .count();
   }
 
-  /** Returns whether the proposer's own machine has responded. */
+  /** Whether the proposer's own machine has responded. */
   public boolean isAsked() {
     return answers.values().stream().anyMatch(heard -> heard.machine().equals(self));
   }

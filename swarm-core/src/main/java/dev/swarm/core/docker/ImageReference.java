@@ -87,7 +87,6 @@ public record ImageReference(
         && hex.chars().allMatch(c -> "0123456789abcdef".indexOf(c) >= 0);
   }
 
-  /** Returns whether the registry is Docker Hub, explicitly or by default. */
   public boolean isOnHub() {
     return registry.isEmpty() || registry.equals("docker.io") || registry.equals("index.docker.io");
   }

@@ -28,7 +28,6 @@ public record LogFrame(Stream stream, byte[] bytes) {
     SYSTEM_ERROR
   }
 
-  /** Returns the header and payload in wire format. */
   public byte[] encoded() {
     return ByteBuffer.allocate(HEADER_BYTES + bytes.length)
         .put((byte) stream.ordinal())

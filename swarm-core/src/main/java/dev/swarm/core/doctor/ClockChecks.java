@@ -23,7 +23,7 @@ public final class ClockChecks {
     };
   }
 
-  /** Checks how far the host's clock is {@code ahead} of a manager's. */
+  /** Returns a failure if the host's clock is too far ahead of or behind a manager's clock. */
   public static Finding offset(String host, Duration ahead) {
     String message =
         "the clock of %s is %d s %s"

@@ -33,7 +33,6 @@ public record Finding(String check, Status status, String message, String remedy
     return new Finding(check, Status.FAILED, message, remedy);
   }
 
-  /** Returns the message and the remedy in one line. */
   public String text() {
     return remedy.isEmpty() ? message : message + ": " + remedy;
   }

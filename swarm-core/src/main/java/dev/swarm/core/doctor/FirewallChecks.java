@@ -19,7 +19,7 @@ public final class FirewallChecks {
   /**
    * A firewall that blocks incoming traffic by default.
    *
-   * @param allowed the rules that accept traffic, one each
+   * @param allowed the rules that accept traffic
    * @param open returns the instructions for opening ports
    */
   private record Firewall(

@@ -5,14 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the kernel by using each feature of overlay networks in a temporary network namespace. */
+/**
+ * Checks that the kernel supports overlay networks, by trying each required feature in a temporary
+ * network namespace.
+ */
 public final class KernelChecks {
   private static final String CHECK = "kernel";
   private static final String ENCRYPTION = "encryption";
   private static final SoftwareVersion OLDEST = new SoftwareVersion(5, 4, 0);
   private static final String BRIDGE_NETFILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
-  /** Uses each kind of expression that load balancing needs. */
+  /** Test rules with each kind of nftables expression that load balancing needs. */
   private static final String RULES =
       """
       table ip probe {

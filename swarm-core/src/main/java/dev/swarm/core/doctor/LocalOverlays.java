@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads the overlay networks in a host's kernel. They exist while the daemon is stopped, and
- * include the ingress network, which a worker's API does not list.
+ * Reads a host's overlay networks from its kernel. Unlike a worker's API, this works while the
+ * daemon is stopped and includes the ingress network.
  */
 public final class LocalOverlays {
   private static final Pattern NAMESPACE = Pattern.compile("(?m)^(swarm-\\S+)");

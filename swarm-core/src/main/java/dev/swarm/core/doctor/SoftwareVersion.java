@@ -9,7 +9,6 @@ record SoftwareVersion(int major, int minor, int patch) {
   private static final Pattern NUMBER =
       Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:\\.(\\d{1,6}))?");
 
-  /** Returns the first version number in the text. */
   static Optional<SoftwareVersion> in(String text) {
     Matcher found = NUMBER.matcher(text);
     if (!found.find()) {

@@ -41,7 +41,7 @@ public final class GossipMember {
   private long nextExchange;
   private long now;
 
-  /** The time of the next attempt to contact a peer, and the backoff after it. */
+  /** The time of the next attempt to contact a peer, and the backoff delay that follows. */
   private record JoinRetry(long at, long pause) {
     static JoinRetry from(long now) {
       return new JoinRetry(now, SOUGHT_AGAIN_AFTER);
@@ -82,7 +82,6 @@ public final class GossipMember {
     partners.forEach(partner -> sought.putIfAbsent(partner, JoinRetry.from(now)));
   }
 
-  /** Returns the live NetworkDB entries of a joined network. */
   Set<TableRow> rowsOn(String network) {
     return tables.rowsOn(network);
   }

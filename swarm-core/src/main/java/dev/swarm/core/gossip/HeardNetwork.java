@@ -30,7 +30,10 @@ public final class HeardNetwork {
   private final List<TableRow> rows;
   private final NetworkState heard;
 
-  /** On the ingress network, a Swarm daemon node gossips all its services under one address. */
+  /**
+   * Endpoints by address. On the ingress network, the Swarm daemon gossips all of a node's services
+   * under one address.
+   */
   private final Map<Ipv4, List<NetworkEndpoint>> byAddress;
 
   /** Builds the state from the other members' NetworkDB entries, given oldest first. */

@@ -19,7 +19,6 @@ import javax.crypto.spec.SecretKeySpec;
  * @param keys at least one; the first encrypts, and any of them may decrypt
  */
 public record Keyring(List<ByteString> keys) {
-  /** The length of each message's random nonce. */
   public static final int NONCE_BYTES = 12;
 
   /** The length of a TCP stream's header: a type byte and the message length. */
@@ -56,7 +55,7 @@ public record Keyring(List<ByteString> keys) {
     return Optional.of(new Keyring(keys));
   }
 
-  /** Returns only the number of keys, never their content. */
+  /** Omits the keys, which are secret. */
   @Override
   public String toString() {
     return keys.size() + " keys";

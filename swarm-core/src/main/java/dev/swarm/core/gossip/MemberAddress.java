@@ -11,12 +11,11 @@ public record MemberAddress(IpAddress ip, int port) implements Comparable<Member
 
   private static final int PORT_MAX = 65_535;
 
-  /** Returns a host's address with the default gossip port. */
   public static MemberAddress at(IpAddress ip) {
     return new MemberAddress(ip, PORT);
   }
 
-  /** Returns empty if the IP address or port is invalid. */
+  /** Parses a received IP address and port; empty if either is invalid. */
   static Optional<MemberAddress> read(byte[] ip, long port) {
     if (port < 1 || port > PORT_MAX) {
       return Optional.empty();

@@ -47,7 +47,10 @@ public final class MessageCodec {
   private static final int PEERS_MAX = 100_000;
   private static final int NESTED_MAX = 4;
 
-  /** Protocol versions: minimum 1, maximum 5, current 2; and no delegate versions. */
+  /**
+   * The memberlist protocol versions: minimum 1, maximum 5, current 2. The delegate versions are
+   * unused.
+   */
   private static final byte[] VERSIONS = {1, 5, 2, 0, 0, 0};
 
   private final List<Message> read = new ArrayList<>();

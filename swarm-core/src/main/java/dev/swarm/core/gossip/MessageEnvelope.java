@@ -12,7 +12,6 @@ final class MessageEnvelope {
     return GossipMessage.newBuilder().setType(type).setData(data.toByteString()).build();
   }
 
-  /** Wraps a NetworkDB message in a memberlist user message. */
   static User user(GossipMessage.Type type, MessageLite data) {
     return new User(of(type, data).toByteString());
   }

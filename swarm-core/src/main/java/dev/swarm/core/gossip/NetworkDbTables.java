@@ -42,8 +42,8 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private static final int DELETED_FOR = 1_800_000;
 
   /**
-   * A deletion marker for an unknown entry is stored only if it has this many milliseconds left.
-   * Otherwise markers that are about to expire would circulate forever.
+   * The minimum remaining lifetime, in milliseconds, for storing a tombstone of an unknown entry.
+   * Otherwise nearly expired tombstones would circulate forever.
    */
   private static final int DELETED_LEARNT_FOR = DELETED_FOR / 6;
 
@@ -75,8 +75,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private final Map<String, BroadcastQueue> broadcasts = new HashMap<>();
 
   /**
-   * This member's deletion markers on networks that it left, kept in case it rejoins before peers
-   * notice.
+   * This member's tombstones on networks that it left, kept in case it rejoins before peers notice.
    */
   private final Map<String, Map<RowKey, Row>> left = new HashMap<>();
 

@@ -166,7 +166,7 @@ final class NetworkMemberships {
   /**
    * Serializes all memberships for a push/pull sync.
    *
-   * @param joins whether to give this member's entries a new Lamport time, so that others accept
+   * @param joins whether to give this member's entries a new Lamport time, so that peers accept
    *     them again
    */
   ByteString state(boolean joins) {

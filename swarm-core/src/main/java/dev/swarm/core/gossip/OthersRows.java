@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Adds the gossiped endpoints of other nodes to a network's local state, if the managers send no
- * remote endpoints. Local state overrides gossip. Gossip does not identify the kind of node, so all
- * peers are treated as Docker Engine nodes.
+ * Adds other nodes' gossiped endpoints to a network's local state, for managers that send no remote
+ * endpoints. Local state overrides gossip. All peers are treated as Docker Engine nodes, because
+ * gossip does not give the kind of node.
  */
 public final class OthersRows {
   // IDs become nftables names, and gossiped values are untrusted.
@@ -216,8 +216,8 @@ public final class OthersRows {
   }
 
   /**
-   * Adds a service with the union of its tasks' ports, which differ during an update. For each
-   * port, the local tasks' mapping wins, and otherwise the newest entry's.
+   * Adds a service with the ports of all its tasks, which differ during an update. If ports
+   * conflict, local tasks win, then the newest gossip entry.
    */
   private void service(ServiceRow said) {
     ServiceId id = new ServiceId(said.getServiceId());

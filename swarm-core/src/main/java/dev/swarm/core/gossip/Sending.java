@@ -9,7 +9,7 @@ public sealed interface Sending {
 
   record Datagram(MemberAddress to, byte[] plain) implements Sending {}
 
-  /** A TCP message without a reply. */
+  /** A TCP message that expects no reply. */
   record Telling(MemberAddress to, Message message) implements Sending {}
 
   /** A TCP request, whose reply must be passed to {@link GossipMember#answered}. */

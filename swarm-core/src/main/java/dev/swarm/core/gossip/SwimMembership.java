@@ -75,7 +75,6 @@ final class SwimMembership {
     }
   }
 
-  /** An unanswered probe of {@code node}. */
   private record Probe(Member node, long sequence, long askedAt, boolean inPlaceAsked) {}
 
   /** An unanswered ping that was sent on behalf of another member. */
@@ -98,8 +97,8 @@ final class SwimMembership {
   private boolean leaving;
 
   /**
-   * Creates a list with only this member; {@code gone} is called for each member that dies or
-   * leaves.
+   * Creates a member list with only this member. {@code gone} is called for each member that dies
+   * or leaves.
    */
   SwimMembership(
       String self,
@@ -145,7 +144,7 @@ final class SwimMembership {
         .map(member -> member.address);
   }
 
-  /** Returns up to {@code count} random members that are alive or suspected. */
+  /** Returns up to {@code count} random live or suspected members. */
   List<String> randomMembers(int count) {
     List<String> names = new ArrayList<>();
     others.values().stream().filter(Member::isLive).forEach(member -> names.add(member.name));

@@ -8,7 +8,10 @@ import java.time.Instant;
 final class DownNodeWaitMessage {
   private DownNodeWaitMessage() {}
 
-  /** Returns the message; {@code node} is the name or ID to use in suggested commands. */
+  /**
+   * Describes why tasks wait for a Down node. {@code node} is its name or ID for suggested
+   * commands.
+   */
   static String describe(Wait wait, String node, Instant now) {
     String drain =
         "to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"

@@ -11,7 +11,7 @@ import java.util.List;
  * space.
  */
 final class ManagerHealthRules {
-  /** A commit waits for the disks of a majority. A delay this long can cause an election. */
+  /** The commit latency that is reported as slow, because it can cause a leader election. */
   private static final Duration SLOW = Duration.ofSeconds(1);
 
   private static final long DISK_FREE_BYTES_MIN = 512L << 20;
@@ -60,7 +60,7 @@ final class ManagerHealthRules {
     }
   }
 
-  /** Whether the disk is nearly full. A snapshot needs about as much space as the Raft log. */
+  /** Whether the disk is nearly full. A Raft snapshot needs about as much space as the Raft log. */
   private static boolean isShort(Disk disk) {
     return disk.sizeBytes() > 0
         && disk.freeBytes() < Math.max(DISK_FREE_BYTES_MIN, 2 * disk.logBytes());

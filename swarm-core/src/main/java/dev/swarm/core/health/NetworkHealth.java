@@ -34,10 +34,10 @@ public record NetworkHealth(
     long addresses,
     boolean removed,
     Optional<Overlap> overlap) {
-  /** The network, gateway and broadcast addresses cannot be allocated. */
+  /** The number of unallocatable addresses in a subnet: network, gateway and broadcast. */
   private static final BigInteger RESERVED = BigInteger.valueOf(3);
 
-  /** A network without an overlap. */
+  /** Creates the facts of a network that overlaps no host network. */
   public NetworkHealth(
       String name, int nodes, long addressesTaken, long addresses, boolean removed) {
     this(name, nodes, addressesTaken, addresses, removed, Optional.empty());
@@ -79,7 +79,6 @@ public record NetworkHealth(
         overlap);
   }
 
-  /** Returns the distinct host networks of all nodes. */
   private static Collection<HostNetwork> hostNetworks(Snapshot state) {
     Map<String, HostNetwork> hosts = new LinkedHashMap<>();
     for (Node node : state.nodes().stream().sorted(Comparator.comparing(Node::name)).toList()) {

@@ -4,7 +4,10 @@ import java.util.List;
 
 /** Reports an overlay network that is nearly out of addresses or overlaps a host's network. */
 final class NetworkHealthRules {
-  /** A twentieth should be free: an update allocates new addresses before it releases old ones. */
+  /**
+   * 1/20 of the addresses should be free: a rolling update allocates new ones before it releases
+   * old ones.
+   */
   private static final int FREE_FRACTION = 20;
 
   private NetworkHealthRules() {}

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Derives the health of one slot of a service from the slot's tasks. */
+/** Derives the health of one replica slot of a service from the slot's tasks. */
 final class SlotHealth {
   /** How long a slot may lack a running task: enough for a pull and a first health check. */
   private static final Duration START_GRACE = Duration.ofMinutes(1);
@@ -27,7 +27,7 @@ final class SlotHealth {
   private final Slot slot;
   private final Instant now;
 
-  /** Oldest first. */
+  /** The slot's tasks, oldest first. */
   private final List<Task> tasks;
 
   /** The newest task that should run, now or after a delay. */
@@ -140,7 +140,10 @@ final class SlotHealth {
     return uptime.compareTo(RestartDelay.HEALTHY.plus(longestRun.multipliedBy(2))) < 0;
   }
 
-  /** A short successful run with a long restart delay is a periodic task, not a crash. */
+  /**
+   * Whether the task failed, or exited early. An early exit with a long restart delay counts as a
+   * periodic task instead.
+   */
   private boolean hasCrashed(Task task) {
     return hasFailed(task)
         || (task.state() == TaskState.COMPLETE

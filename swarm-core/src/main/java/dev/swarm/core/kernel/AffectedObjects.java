@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The addresses, ports and services that a network change can affect: the changed objects, and
- * those that share a service, address or port with them. It may include too many, but never too
- * few.
+ * Selects the addresses, ports and services that a network change can affect. These are the changed
+ * objects and all that share a service, address or port with one. It may select too many, but never
+ * too few.
  */
 final class AffectedObjects {
   private final Set<Ipv4> addresses;

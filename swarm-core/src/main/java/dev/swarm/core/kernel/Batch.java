@@ -29,7 +29,6 @@ public record Batch(Tool tool, String namespace, List<String> lines, boolean row
     lines = List.copyOf(lines);
   }
 
-  /** Returns the text for the tool's standard input. */
   public String text() {
     return String.join("\n", lines) + "\n";
   }

@@ -20,10 +20,11 @@ import java.util.TreeMap;
 public record ChangedParts(NetworkView before, NetworkView after) {
 
   /**
-   * Reduces both states, unless the node's own configuration changed.
+   * Reduces both network states to the affected objects, or keeps them whole if the node's
+   * configuration changed.
    *
-   * @param had the node's configuration at the time of {@code before}
-   * @param has the node's configuration at the time of {@code after}
+   * @param had the node's configuration before the change
+   * @param has the node's configuration after the change
    */
   public static ChangedParts of(
       NetworkView before, NodeFacts had, NetworkView after, NodeFacts has) {

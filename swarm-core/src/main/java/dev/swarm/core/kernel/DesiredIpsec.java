@@ -120,7 +120,7 @@ public record DesiredIpsec(
         want);
   }
 
-  /** The number of peers to which the node cannot send in {@code state}. */
+  /** Returns how many peers this node cannot send encrypted traffic to in {@code state}. */
   public int unreachablePeers(XfrmState state) {
     Set<IpAddress> missing = new HashSet<>(peers);
     state.policies().stream()

@@ -22,7 +22,6 @@ import java.util.TreeSet;
  * thread-safe.
  */
 public final class DesiredKernel {
-  /** A cached namespace, with the inputs from which it was computed. */
   private record CachedNamespace(
       NetworkState from, NodeFacts facts, SortedMap<Ipv4, String> ports, Namespace namespace) {}
 
@@ -66,7 +65,6 @@ public final class DesiredKernel {
     return view.networks().values().stream().filter(state -> state.shape().ingress()).findFirst();
   }
 
-  /** Returns the data path addresses of all nodes on the networks. */
   static SortedSet<IpAddress> dataPaths(NetworkView view) {
     TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress::compare);
     view.networks()

@@ -63,7 +63,10 @@ public final class GoneBackends {
         .toList();
   }
 
-  /** Whether a backend keeps its flows. A draining one does; one that became unhealthy does not. */
+  /**
+   * Whether a backend keeps its conntrack entries: true while draining, false once it turns
+   * unhealthy or is gone.
+   */
   private static boolean lives(NetworkState state, NetworkEndpoint before) {
     NetworkEndpoint now = state.endpoints().get(before.task());
     return now != null

@@ -18,8 +18,8 @@ import java.util.TreeMap;
  */
 final class HostNamespace {
   /**
-   * The nftables matches for packets from local containers. Separate, because nft 1.0.2 allows no
-   * wildcard in a set.
+   * The nftables matches for packets from local containers. They are not one set, because nft 1.0.2
+   * allows no wildcard in a set.
    */
   static final List<String> FROM_CONTAINERS =
       List.of(

@@ -16,8 +16,8 @@ import java.util.TreeMap;
  */
 final class IngressIsolation {
   /**
-   * Marks frames from local containers, which IP rules cannot otherwise identify. Lies above the 16
-   * bits of the routing marks.
+   * The firewall mark for frames from local containers, which IP rules cannot otherwise identify.
+   * The low 16 bits are reserved for routing.
    */
   private static final String CONTAINER_MARK = "0x10000";
 
@@ -61,7 +61,7 @@ final class IngressIsolation {
   /**
    * Filters the frames that pass from one bridge port to another.
    *
-   * @param nodes the ingress addresses of the other Swarm daemon nodes
+   * @param nodes the ingress addresses of the other nodes that run the Swarm daemon
    */
   static void addBridged(SortedMap<String, String> nodes, Namespace.Builder into) {
     NftTableBuilder table = new NftTableBuilder();

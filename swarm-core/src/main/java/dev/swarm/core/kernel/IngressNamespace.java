@@ -157,8 +157,8 @@ final class IngressNamespace {
   }
 
   /**
-   * Returns the rules that dispatch packets for published ports, from the host or from Docker
-   * Engine nodes. DNS queries from tasks and Swarm daemon nodes must not match a published port 53.
+   * Returns the rules that route packets from the host or from Docker Engine nodes to published
+   * ports. DNS queries from tasks and other Swarm daemons must not match a published port 53.
    */
   private List<String> arriving() {
     List<String> rules = new ArrayList<>();
@@ -177,7 +177,7 @@ final class IngressNamespace {
     return rules;
   }
 
-  /** The ingress addresses of the other Swarm daemon nodes. */
+  /** Returns the ingress addresses of the other nodes that run the Swarm daemon. */
   private SortedMap<String, String> nativeNodes() {
     SortedMap<String, String> addresses = new TreeMap<>();
     entryNodes().stream()

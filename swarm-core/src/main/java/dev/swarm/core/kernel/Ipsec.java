@@ -3,17 +3,20 @@ package dev.swarm.core.kernel;
 import java.util.List;
 
 /**
- * Parameters of overlay encryption. As in Docker, VXLAN datagrams are wrapped in ESP in transport
- * mode, without key negotiation.
+ * Constants and kernel probes for encrypting overlay networks with IPsec. As in Docker, VXLAN
+ * datagrams are wrapped in ESP in transport mode, without key negotiation.
  */
 public final class Ipsec {
-  /** Selects datagrams for encryption, and identifies this daemon's xfrm policies. */
+  /**
+   * The firewall mark that selects datagrams for encryption and identifies this daemon's xfrm
+   * policies.
+   */
   static final String MARK = "0x53574d";
 
-  /** Identifies this daemon's xfrm states. Like the mark, it is never sent to a peer. */
+  /** The reqid that identifies this daemon's xfrm states. It is never sent to a peer. */
   static final int REQUEST_ID = 0x53574d;
 
-  /** SPI, sequence number, IV, padding length, next header and ICV. */
+  /** The bytes that ESP adds: SPI, sequence number, IV, padding length, next header and ICV. */
   private static final int ESP_OVERHEAD = 26;
 
   private static final int ESP_ALIGNMENT = 4;

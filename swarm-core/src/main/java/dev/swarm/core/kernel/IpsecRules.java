@@ -31,7 +31,10 @@ public final class IpsecRules {
    */
   public record Table(String family, String script) {}
 
-  /** The host's table, for the encrypted networks with these VXLAN IDs (at least one). */
+  /**
+   * Returns the host's nftables table for the encrypted networks with these VXLAN IDs (at least
+   * one).
+   */
   public static Table host(int port, Collection<Integer> vxlanIds) {
     String ids = vxlanIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
     String vxlan = "udp dport " + port + " @th,96,24 { " + ids + " } ";
@@ -61,7 +64,7 @@ public final class IpsecRules {
         chain("postrouting", 300, List.of(vxlan + "rt ipsec missing counter drop")));
   }
 
-  /** The table in an encrypted network's namespace. */
+  /** Returns the nftables table for an encrypted network's namespace. */
   public static Table overlay() {
     String tunnel = "\"" + KernelNames.TUNNEL + "\" ";
     return table(

@@ -80,7 +80,10 @@ public final class KernelDifference {
         });
   }
 
-  /** Deletes the devices that must be recreated, including both ends of an uplink. */
+  /**
+   * Deletes the devices that must be recreated, including both ends of the host-to-ingress veth
+   * pair.
+   */
   private void dropChangedLinks() {
     want.namespaces()
         .forEach(
@@ -101,7 +104,10 @@ public final class KernelDifference {
     return have.getOrDefault(namespace, Namespace.EMPTY);
   }
 
-  /** Whether an uplink's peer is in the right namespace. True for other devices. */
+  /**
+   * Whether the other end of a host-to-ingress veth pair is in the right namespace. True for other
+   * devices.
+   */
   private boolean isWhole(String namespace, Link link) {
     if (!(link.kind() instanceof Link.Uplink uplink)) {
       return true;

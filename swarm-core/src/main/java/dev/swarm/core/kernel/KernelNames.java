@@ -11,7 +11,10 @@ public final class KernelNames {
   /** The name prefix of the bridge's end of a container's veth pair. */
   public static final String PORT_PREFIX = "swp";
 
-  /** The name prefix of the container's end, until the engine moves it into the container. */
+  /**
+   * The name prefix of the container's end of a veth pair, until the engine moves it into the
+   * container.
+   */
   public static final String PEER_PREFIX = "swc";
 
   /** The host's end of the veth pair to the ingress namespace. */

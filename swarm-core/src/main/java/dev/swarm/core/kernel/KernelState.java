@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * @param namespaces by name; {@link #HOST} includes only the objects that the daemon manages
  */
 public record KernelState(SortedMap<String, Namespace> namespaces) {
-  /** The network namespace of the node itself, which has no name. */
+  /** The key of the host's own network namespace, which has no name. */
   public static final String HOST = "";
 
   public static final KernelState EMPTY = new KernelState(new TreeMap<>());

@@ -78,7 +78,6 @@ public record Link(
     public static final Port TUNNEL = new Port(false, false, false);
   }
 
-  /** Returns a device that is up and has no bridge. */
   public static Link of(Kind kind, int mtu) {
     return new Link(kind, mtu, Optional.empty(), "", Port.NONE, true);
   }

@@ -43,7 +43,6 @@ final class MapDifference {
     }
   }
 
-  /** Reports the elements that are in {@code all} but not in {@code known}. */
   static <T> void only(SortedSet<T> all, SortedSet<T> known, Consumer<T> consumer) {
     if (all != known) {
       all.forEach(

@@ -120,7 +120,6 @@ public record Namespace(
     return copy;
   }
 
-  /** Returns a copy without the ARP entries of these devices. */
   Namespace withoutNeighbours(Set<String> through) {
     if (through.isEmpty()) {
       return this;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Builds a table of nftables from sets and chains. */
+/** Builds an nftables table from sets and chains. */
 final class NftTableBuilder {
   static final Hook RAW = new Hook("filter", "prerouting", -300);
   static final Hook MANGLE = new Hook("filter", "prerouting", -150);

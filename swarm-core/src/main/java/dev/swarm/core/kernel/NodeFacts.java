@@ -95,7 +95,6 @@ public record NodeFacts(
     return "swarm-" + start(node.value(), PREFIX_NODE_MAX) + "-";
   }
 
-  /** Returns the name of a network's namespace on this node. */
   public String namespaceOf(String network) {
     return namespacePrefix() + start(network, PREFIX_NETWORK_MAX);
   }
@@ -128,7 +127,7 @@ public record NodeFacts(
     return settings.contains(Settings.FILTER_BRIDGES);
   }
 
-  /** Whether {@code later} differs at most in its containers and published ports. */
+  /** Whether {@code later} equals this configuration, ignoring containers and published ports. */
   boolean isOfSameNode(NodeFacts later) {
     return node.equals(later.node)
         && dataPath.equals(later.dataPath)
@@ -153,8 +152,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the port numbers in {@code localPorts} and {@code heldPorts}, old and new, if either
-   * set changed.
+   * Returns all old and new port numbers in {@code localPorts} and {@code heldPorts}; empty if
+   * neither set changed.
    */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();

@@ -95,7 +95,6 @@ final class OverlayNamespace {
                                 new LinkAddress(KernelNames.BRIDGE, Ipv4Prefix.alone(ip)))));
   }
 
-  /** Adds the ARP and forwarding entries of other nodes and remote endpoints. */
   private void others() {
     for (NetworkNode node : members.others()) {
       node.address().ifPresent(address -> other(address, MacAddress.of(address), node));

@@ -24,7 +24,7 @@ final class VirtualIpTable {
   private VirtualIpTable() {}
 
   /**
-   * Adds the table to a namespace.
+   * Adds the load balancing rules to a namespace.
    *
    * @param repliesSeen whether netfilter sees bridged replies; if not, source NAT makes replies
    *     return through the node
@@ -71,8 +71,8 @@ final class VirtualIpTable {
   }
 
   /**
-   * Returns the DNAT rules for VIPs, and one that redirects TCP for ended tasks to a closed port to
-   * cause a reset.
+   * Returns the DNAT rules for VIPs. One more rule resets TCP connections to ended tasks, by
+   * redirecting them to a closed port.
    */
   private static List<String> destinations(NetworkMembers members) {
     List<String> rules = new ArrayList<>(List.of("ip daddr vmap @vips"));
@@ -85,8 +85,8 @@ final class VirtualIpTable {
   }
 
   /**
-   * Returns the addresses of ended tasks, and keeps answering ARP requests for them: otherwise a
-   * container with an expired ARP entry would never send the segment that gets the reset.
+   * Returns the addresses of ended tasks, and keeps answering ARP requests for them. A container
+   * needs the ARP reply to send the TCP segment that triggers a reset.
    */
   private static SortedMap<String, String> tombstones(
       NetworkMembers members, Namespace.Builder into) {

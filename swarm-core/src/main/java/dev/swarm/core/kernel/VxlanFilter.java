@@ -14,10 +14,13 @@ import java.util.TreeMap;
 final class VxlanFilter {
   private static final Hook INPUT = new Hook("filter", "input", -10);
 
-  /** After source NAT, which gives containers the node's address. */
+  /**
+   * The hook for outgoing packets. It follows source NAT, which gives containers the node's
+   * address.
+   */
   private static final Hook OUTPUT = new Hook("filter", "postrouting", 110);
 
-  /** The VXLAN ID follows the UDP header and four bytes of flags. */
+  /** The nftables expression for the VXLAN ID, which follows the UDP header and four flag bytes. */
   private static final String VXLAN_ID = "@th,96,24";
 
   private VxlanFilter() {}

@@ -74,7 +74,6 @@ public final class XfrmCommands {
     return add(association, new byte[16]) + "\n" + update(new Policy(association, 1)) + "\n";
   }
 
-  /** Returns the set difference, in a stable order. */
   private static <T> List<T> without(Set<T> all, Set<T> excluded) {
     return all.stream()
         .filter(element -> !excluded.contains(element))

@@ -23,7 +23,7 @@ public final class XfrmListing {
 
   private XfrmListing() {}
 
-  /** Parses the output of {@link #COMMANDS}, ignoring other programs such as a VPN. */
+  /** Parses the output of {@link #COMMANDS}, ignoring entries of other programs such as a VPN. */
   public static XfrmState parse(String listing) {
     Set<Association> associations = new HashSet<>();
     Set<Association> unusable = new HashSet<>();
@@ -69,7 +69,6 @@ public final class XfrmListing {
     return IpAddress.parse(prefix.split("/", -1)[0]);
   }
 
-  /** The word after the first {@code keyword}, or an empty string. */
   private static String after(String keyword, List<String> words) {
     int index = words.indexOf(keyword);
     return index < 0 || index + 1 == words.size() ? "" : words.get(index + 1);

@@ -85,7 +85,6 @@ public final class Names {
                 network, asking, its.stream().map(NetworkDnsZone::shape).toList()));
   }
 
-  /** Answers a reverse lookup; empty if the address is unknown. */
   private static Optional<Answer> pointer(List<NetworkDnsZone> networks, Ipv4 address) {
     return networks.stream()
         .flatMap(names -> names.nameOf(address).stream())
@@ -93,7 +92,6 @@ public final class Names {
         .map(Answer.Pointer::new);
   }
 
-  /** Answers a lookup by name; empty if the name is unknown. */
   private static Optional<Answer> named(
       List<NetworkDnsZone> networks, Question question, int turn) {
     boolean known = false;

@@ -107,7 +107,6 @@ final class NetworkDnsZone {
     return called;
   }
 
-  /** Returns the services that changed, or whose endpoints changed. */
   private static Set<ServiceId> services(
       NetworkState before, NetworkState after, NetworkChange change) {
     Set<ServiceId> services = new HashSet<>(change.services().keySet());

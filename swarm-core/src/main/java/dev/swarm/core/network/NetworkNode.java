@@ -17,7 +17,7 @@ public record NetworkNode(
     NodeId id, IpAddress tunnelEndpoint, Optional<Ipv4> address, boolean stock) {
   static final Ipv4 NOWHERE = new Ipv4(0);
 
-  /** A node with an IPv4 data path. */
+  /** Creates a node with an IPv4 data path address. */
   public NetworkNode(NodeId id, Ipv4 dataPath, Optional<Ipv4> address, boolean stock) {
     this(id, (IpAddress) dataPath, address, stock);
   }
@@ -27,7 +27,7 @@ public record NetworkNode(
     this(id, tunnelEndpoint, address, false);
   }
 
-  /** Creates a Swarm daemon node with an IPv4 data path. */
+  /** Creates a node that runs the Swarm daemon and has an IPv4 data path address. */
   public NetworkNode(NodeId id, Ipv4 dataPath, Optional<Ipv4> address) {
     this(id, dataPath, address, false);
   }

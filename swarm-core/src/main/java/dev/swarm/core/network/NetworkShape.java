@@ -29,7 +29,7 @@ public record NetworkShape(
     subnets = List.copyOf(subnets);
   }
 
-  /** A network without encryption. */
+  /** Creates the configuration of an unencrypted network. */
   public NetworkShape(
       String id,
       String name,

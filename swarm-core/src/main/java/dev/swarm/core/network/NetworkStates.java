@@ -46,7 +46,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     }
   }
 
-  /** Builds all states from a snapshot by scanning every object. */
+  /** Builds all network states by scanning the whole cluster state. */
   public static NetworkStates of(Snapshot snapshot) {
     DirtyObjects dirtyObjects = new DirtyObjects();
     dirtyObjects.networks.addAll(snapshot.networks().keys());
@@ -56,7 +56,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return EMPTY.after(snapshot, dirtyObjects).states;
   }
 
-  /** Applies the deltas that produced {@code snapshot}. */
+  /** Updates the network states with the changes that led to the cluster state {@code snapshot}. */
   public Step after(Snapshot snapshot, List<Delta> deltas) {
     DirtyObjects dirtyObjects = new DirtyObjects();
     deltas.forEach(delta -> touch(snapshot, delta, dirtyObjects));
@@ -213,7 +213,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       }
     }
 
-    /** Marks all objects of a new network, which is usually still empty. */
+    /** Marks all objects of a new network for recomputation. The network is usually still empty. */
     void all(Snapshot snapshot, String network) {
       snapshot.services().values().forEach(service -> service(snapshot, service));
       for (Node node : snapshot.nodes().values()) {

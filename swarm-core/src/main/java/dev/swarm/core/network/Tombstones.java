@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * until its address is used again. Not thread-safe.
  */
 public final class Tombstones {
-  /** The limit for each network; the oldest tombstones are dropped. */
+  /** The maximum number of tombstones per network; the oldest are dropped. */
   static final int PER_NETWORK_MAX = 256;
 
   private final Map<String, History> networks = new HashMap<>();
@@ -166,8 +166,8 @@ public final class Tombstones {
     }
 
     /**
-     * Rebuilds the output. Evicts only tombstones that were already returned, so that none misses
-     * its reset.
+     * Recomputes the network state with its tombstones. Evicts only tombstones that a caller has
+     * seen, so that each causes its TCP reset.
      */
     private NetworkState rebuild() {
       while (ended.size() > PER_NETWORK_MAX && wasReturned(ended.firstEntry().getValue())) {

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Writes changes of a node's networks as messages of bounded size. */
+/** Splits changes to a node's overlay networks into protobuf messages of limited size. */
 public final class UpdateWriter {
   /** The maximum number of endpoints, services and nodes in one message. */
   static final int OBJECTS_MAX = 500;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * An incremental update to the state of all networks to which one node is attached.
  *
- * @param index the last Raft log index that the updated view includes
+ * @param index the last Raft log index that the update includes
  * @param networks the updates by network ID
  */
 @PublicApi

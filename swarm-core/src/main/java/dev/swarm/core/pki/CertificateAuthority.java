@@ -168,7 +168,7 @@ public final class CertificateAuthority {
     return new CertificateAuthority(root, key, cross.certificates());
   }
 
-  /** Shows only the certificate's digest, never the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "CertificateAuthority[" + root.digest() + "]";

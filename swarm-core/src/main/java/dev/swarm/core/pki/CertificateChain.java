@@ -24,7 +24,6 @@ record CertificateChain(List<X509Certificate> certificates) {
   /** The most certificates accepted in a peer's chain; a root CA rotation needs two. */
   static final int LENGTH_MAX = 8;
 
-  /** The largest chain accepted in PEM, in bytes. */
   static final int BYTES_MAX = 64 * 1024;
 
   /** The accepted signature algorithms, which Docker Engine accepts too. */

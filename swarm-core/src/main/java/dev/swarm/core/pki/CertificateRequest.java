@@ -35,7 +35,6 @@ public final class CertificateRequest {
     this.publicKey = publicKey;
   }
 
-  /** Creates a CSR with an empty subject, signed by {@code keys}. */
   public static CertificateRequest create(KeyPair keys, SecureRandom random) {
     try {
       var signer =

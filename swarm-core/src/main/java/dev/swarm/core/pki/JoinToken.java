@@ -33,7 +33,6 @@ public record JoinToken(String rootDigest, String secret) {
     }
   }
 
-  /** Generates a token with a random secret and the digest of {@code root}. */
   public static JoinToken generate(RootCertificate root, SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);

@@ -116,9 +116,9 @@ public final class NodeIdentity {
   }
 
   /**
-   * Checks the dates of the chain and its root.
+   * Checks the validity periods of the chain and its root CA.
    *
-   * @throws CredentialException saying which is not yet, or no longer, valid
+   * @throws CredentialException naming the certificate that is expired or not yet valid
    */
   public void requireValidAt(Instant now) throws CredentialException {
     chain.requireValid(root, now);

@@ -79,7 +79,7 @@ public interface AgentLink extends AutoCloseable {
 
   /**
    * Announces that the daemon is stopping gracefully and will return soon. The session ends, and
-   * the tasks stay. A no-op by default.
+   * the node keeps its tasks. A no-op by default.
    */
   default CompletionStage<TakeBreakResponse> takeBreak(TakeBreakRequest request) {
     return CompletableFuture.completedFuture(TakeBreakResponse.getDefaultInstance());

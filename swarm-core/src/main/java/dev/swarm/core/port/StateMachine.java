@@ -15,7 +15,7 @@ public interface StateMachine {
   /** Applies one committed entry. Must be deterministic and must not block on the network. */
   void committed(byte[] entry);
 
-  /** Replaces the whole state with one that {@link Image#write} once wrote. */
+  /** Replaces the whole state with a Raft snapshot that {@link Image#write} wrote. */
   void restore(InputStream image) throws IOException;
 
   /**

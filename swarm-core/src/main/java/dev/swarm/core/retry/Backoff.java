@@ -15,7 +15,6 @@ public record Backoff(Duration first, Duration max) {
     }
   }
 
-  /** Returns the delay that follows {@code last}. */
   public Duration after(Duration last) {
     return last.compareTo(max.dividedBy(2)) < 0 ? last.multipliedBy(2) : max;
   }

@@ -124,7 +124,6 @@ final class GoTemplateParser {
     return Optional.empty();
   }
 
-  /** Parses the optional {@code else} branch and the {@code end}. */
   private List<Part> otherwise() {
     if (!atWord("else")) {
       expectWord("end");

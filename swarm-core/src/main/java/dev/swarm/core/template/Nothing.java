@@ -4,6 +4,5 @@ package dev.swarm.core.template;
 public enum Nothing {
   /** A missing field or map key, which prints as an empty string. */
   ABSENT,
-  /** Go's nil. */
   NIL
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Data for the templates in a task's spec: {@code .Service}, {@code .Node} and {@code .Task},
- * nothing else. Immutable.
+ * The values that Go templates in a task's spec can use: {@code .Service}, {@code .Node} and {@code
+ * .Task}. Immutable.
  */
 public final class TaskContext {
   private static final Map<String, Template.Function> JOIN = Map.of("join", TaskContext::join);
@@ -22,7 +22,6 @@ public final class TaskContext {
     this.values = values;
   }
 
-  /** Returns the template data for a task on the node with this hostname. */
   public static TaskContext of(Task task, String hostname, Platform platform) {
     return new TaskContext(
         Map.of(

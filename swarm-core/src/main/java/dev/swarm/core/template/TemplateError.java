@@ -8,7 +8,6 @@ public final class TemplateError extends IllegalArgumentException {
     super(message);
   }
 
-  /** Returns this error with {@code place} prefixed to its message. */
   TemplateError in(String place) {
     TemplateError error = new TemplateError(place + ": " + getMessage());
     error.initCause(this);

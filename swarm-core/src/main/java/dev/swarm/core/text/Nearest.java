@@ -5,7 +5,6 @@ import java.util.Comparator;
 
 /** Suggests corrections for mistyped words by edit distance. */
 public final class Nearest {
-  /** The largest edit distance that counts as a typo. */
   private static final int TYPO_LETTERS_MAX = 2;
 
   private static final int LENGTH_MAX = 100;

@@ -54,7 +54,6 @@ public final class Excerpt {
     return start;
   }
 
-  /** Returns the text's size in UTF-8. */
   static long bytes(String text) {
     return bytes(text, 0, text.length());
   }

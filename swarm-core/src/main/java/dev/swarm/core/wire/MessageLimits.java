@@ -8,7 +8,7 @@ public final class MessageLimits {
   /** The largest response accepted from a manager. It must fit all of a node's task assignments. */
   public static final int ANSWERED_BYTES_MAX = 256 << 20;
 
-  /** The total size of a call's headers. Unauthenticated clients have a lower limit. */
+  /** The maximum total size of a call's headers. Unauthenticated clients have a lower limit. */
   public static final int HEADER_BYTES_MAX = 64 << 10;
 
   private MessageLimits() {}

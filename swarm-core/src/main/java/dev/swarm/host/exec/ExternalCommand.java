@@ -36,6 +36,8 @@ public final class ExternalCommand {
   }
 
   /**
+   * Creates a runner for one program.
+   *
    * @param name a file name, looked up in the absolute directories of {@code PATH}
    * @param environment the command's complete environment, including {@code PATH}
    */

@@ -83,7 +83,6 @@ public final class HostNetworks {
     return addresses;
   }
 
-  /** Parses the destination subnet of a {@code /proc/net/route} line. */
   private static Stream<Subnet> destination(String route) {
     String[] columns = route.strip().split("\\s+", -1);
     if (columns.length < 8

@@ -42,7 +42,7 @@ record JsonFields(Map<?, ?> fields) {
     return names().stream().filter(name::equalsIgnoreCase).findFirst().<Object>map(fields::get);
   }
 
-  /** Omits the values. */
+  /** Omits the values, which may be secrets. */
   @Override
   public String toString() {
     return names().toString();

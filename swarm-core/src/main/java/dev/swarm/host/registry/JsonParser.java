@@ -3,7 +3,7 @@ package dev.swarm.host.registry;
 import java.io.IOException;
 import java.util.Map;
 
-/** Parses JSON. The caller supplies it, because this module depends on no JSON library. */
+/** A JSON parser that the caller supplies, because this module depends on no JSON library. */
 @FunctionalInterface
 public interface JsonParser {
   /**

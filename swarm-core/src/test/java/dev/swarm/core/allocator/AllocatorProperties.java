@@ -36,10 +36,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/**
- * Property tests of network allocation: nothing is allocated twice or leaked, even across leader
- * changes.
- */
 class AllocatorProperties {
 
   @Property(tries = 60)
@@ -180,7 +176,6 @@ class AllocatorProperties {
     }
   }
 
-  /** Applies random network, service and node operations to the test cluster. */
   private static final class RandomOperations {
     private final ClusterFixture clusterFixture;
     private final List<NodeId> drained;
@@ -265,7 +260,6 @@ class AllocatorProperties {
     }
   }
 
-  /** Returns the addresses held by nodes, tasks and services, by network. */
   private static Map<String, List<String>> held(Snapshot snapshot) {
     Map<String, List<String>> held = new HashMap<>();
     snapshot.nodes().values().forEach(node -> collect(node.networks(), held));

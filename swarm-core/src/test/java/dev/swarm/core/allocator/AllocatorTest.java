@@ -34,10 +34,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Scenario tests of task placement on networks, and of allocating and releasing addresses, subnets
- * and keys.
- */
 class AllocatorTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

@@ -9,7 +9,6 @@ import net.jqwik.api.constraints.CharRange;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the parsing and normalization of image references. */
 class ImageReferenceTest {
   @ParameterizedTest
   @CsvSource({

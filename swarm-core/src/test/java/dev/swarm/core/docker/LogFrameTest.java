@@ -14,7 +14,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Tests the encoding and parsing of Docker's multiplexed log stream. */
 class LogFrameTest {
   private static InputStream stream(int... bytes) {
     byte[] raw = new byte[bytes.length];

@@ -15,10 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests the {@code swarm doctor} checks on a fake host, which starts out healthy with the oldest
- * supported tools.
- */
+/** The fake host starts out healthy, with the oldest supported tools. */
 class HostChecksTest {
   private static final List<SwarmPort> PORTS = SwarmPort.all(2377, 4789);
 

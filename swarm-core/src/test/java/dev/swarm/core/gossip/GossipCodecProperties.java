@@ -24,10 +24,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/**
- * Property tests of gossip encoding and encryption: messages round-trip, and malformed input is
- * rejected cleanly.
- */
 class GossipCodecProperties {
   private static final Keyring KEYS =
       new Keyring(List.of(ByteString.copyFromUtf8("sixteen bytes...")));

@@ -294,7 +294,6 @@ final class GossipSimulation {
     return machines.values().stream().flatMap(machine -> machine.member().stream()).toList();
   }
 
-  /** Returns a freshly started simulation with the same hosts and containers. */
   GossipSimulation freshCopy() {
     GossipSimulation others = new GossipSimulation(random.nextLong(), 0);
     for (SimulatedHost machine : machines.values()) {

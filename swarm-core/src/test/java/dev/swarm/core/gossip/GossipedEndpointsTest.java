@@ -34,7 +34,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Tests how a node builds a network's state when it learns remote endpoints only from gossip. */
 class GossipedEndpointsTest {
   private static final NodeId SELF = RandomViews.node(0);
   private static final Ipv4 HERE = RandomViews.dataPath(0);

@@ -75,7 +75,6 @@ enum InjectedBug {
     };
   }
 
-  /** Whether {@code self} drops the whole datagram. */
   boolean ignores(List<Message> datagram, String self) {
     return this == NO_REFUTATION
         && datagram.stream()

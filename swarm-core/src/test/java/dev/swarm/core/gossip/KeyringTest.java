@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Tests gossip encryption keys, especially between members that are one key rotation apart. */
 class KeyringTest {
   private static final byte[] WORDS = "words".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NONCE = new byte[Keyring.NONCE_BYTES];

@@ -18,9 +18,6 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/**
- * Checks that a NetworkDB entry takes its newest update, despite reordered and duplicated messages.
- */
 class LastWriterWinsProperties {
   private static final String NETWORK = "network";
   private static final String OWNER = "owner";

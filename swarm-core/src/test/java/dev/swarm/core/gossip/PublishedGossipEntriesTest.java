@@ -28,7 +28,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests the NetworkDB entries that a native node publishes to Docker Engine nodes. */
 class PublishedGossipEntriesTest {
   private static final NodeId HERE = new NodeId("here");
   private static final NodeId THERE = new NodeId("there");

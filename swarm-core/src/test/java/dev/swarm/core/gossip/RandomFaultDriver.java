@@ -44,7 +44,6 @@ final class RandomFaultDriver {
     sim.start(host, 0, 1, 2);
   }
 
-  /** Performs one random event. */
   void step() {
     int host = random.nextInt(hosts);
     switch (random.nextInt(40)) {

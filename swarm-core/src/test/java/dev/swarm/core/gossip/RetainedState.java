@@ -36,9 +36,6 @@ final class RetainedState {
     }
   }
 
-  /**
-   * Describes the collections that exceed their size in {@code before} by more than {@code slack}.
-   */
   List<String> grownSince(RetainedState before, int slack) {
     List<String> grown = new ArrayList<>();
     sizes.forEach(

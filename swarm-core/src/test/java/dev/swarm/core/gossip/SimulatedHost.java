@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated host in {@link GossipSimulation}, with its containers and its gossip member. */
 final class SimulatedHost {
-  /** A container's state. */
   enum Container {
     SERVES,
     DRAINS

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that overlay subnets avoid the hosts' networks, and that overlaps are reported. */
 class HostSubnetsTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

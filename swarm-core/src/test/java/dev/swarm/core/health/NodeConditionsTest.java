@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Conditions in a node's description become health problems. */
 class NodeConditionsTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final NodeId node = clusterFixture.node("w1");

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Service problems in the health report, for states that the real controllers produce. */
 class ServiceHealthTest {
   private static final ServiceSpec WEB = ServiceSpecFixtures.replicated("web", 1);
 
@@ -69,7 +68,6 @@ class ServiceHealthTest {
     return service;
   }
 
-  /** Ends the newest task of the service. */
   private void end(ServiceId service, TaskState state, String error) {
     Task task = clusterFixture.liveTasks(service).getLast();
     clusterFixture.apply(

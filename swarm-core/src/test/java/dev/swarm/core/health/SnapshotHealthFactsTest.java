@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the health facts about tasks, nodes and networks that are derived from a snapshot. */
 class SnapshotHealthFactsTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

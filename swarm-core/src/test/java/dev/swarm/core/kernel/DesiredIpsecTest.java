@@ -21,10 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the desired IPsec configuration, with SPIs and MTUs recorded from Docker Engine 20.10 and
- * 28.5.
- */
+/** The expected SPIs and MTUs were recorded from Docker Engine 20.10 and 28.5. */
 class DesiredIpsecTest {
   private static final Ipv4 SELF = Ipv4.of("10.74.0.2");
   private static final Ipv4 PEER = Ipv4.of("10.74.0.1");

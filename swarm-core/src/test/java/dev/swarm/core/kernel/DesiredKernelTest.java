@@ -28,7 +28,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests the desired kernel state for example networks, and the commands that apply it. */
 class DesiredKernelTest {
   private static final NetworkEndpoint LOCAL = endpoint(1, HERE, 0, 5);
   private static final MacAddress REMOTE_IN_INGRESS = MacAddress.of(Ipv4.of("10.0.0.6"));
@@ -151,7 +150,6 @@ class DesiredKernelTest {
             .get("tcp . 8080"));
   }
 
-  /** Returns an ingress network with one local task and one on a Docker Engine node. */
   private static NetworkState sharedWithStock() {
     NetworkState ours = network(0, endpoint(0, HERE, 0, 5), endpoint(0, THERE, 1, 6));
     Table.Builder<NodeId, NetworkNode> nodes = ours.nodes().edit();

@@ -25,10 +25,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/**
- * Checks that views reduced to their changed parts yield the same kernel commands as the full
- * views.
- */
 class IncrementalKernelDiffProperties {
 
   @Property(tries = 1000)
@@ -56,7 +52,7 @@ class IncrementalKernelDiffProperties {
     return KernelDifference.between(desired.of(before, had), desired.of(after, has));
   }
 
-  /** Returns the view with a few random changes to each network. */
+  /** Returns a copy with a few random changes to each network. */
   private static NetworkView edited(NetworkView view, RandomViews views, Random random, int news) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll(
@@ -83,9 +79,6 @@ class IncrementalKernelDiffProperties {
     return some;
   }
 
-  /**
-   * Returns random node facts, sometimes with a local port and a port that another program holds.
-   */
   private static NodeFacts facts(NetworkView view, Random random) {
     SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
     view.networks()

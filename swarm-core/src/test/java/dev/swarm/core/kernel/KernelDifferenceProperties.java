@@ -16,10 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/**
- * Applies computed kernel commands to a {@link ModelKernel}, and checks that it reaches the desired
- * state.
- */
 class KernelDifferenceProperties {
 
   private static NodeFacts facts(Random random, NetworkView view) {
@@ -96,7 +92,6 @@ class KernelDifferenceProperties {
     assertHolds(wanted, kernel);
   }
 
-  /** Diffing against the previous desired state works as well as reading the kernel. */
   @Property(tries = 200)
   void diffAgainstThePreviousDesiredStateReachesTheNewOne(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);

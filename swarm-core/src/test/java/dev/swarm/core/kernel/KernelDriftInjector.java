@@ -25,7 +25,6 @@ final class KernelDriftInjector {
     this.kernel = kernel;
   }
 
-  /** Makes one random change, or none if there is no object of the chosen kind. */
   void once() {
     KernelState state = kernel.state();
     String name = any(state.namespaces().keySet()).orElseThrow();

@@ -35,7 +35,6 @@ final class NetworkFixtures {
     return endpoint(network, task, node, host, WEB);
   }
 
-  /** Returns the endpoint of a standalone container. */
   static NetworkEndpoint attached(int network, TaskId task, int node, int host) {
     return endpoint(network, task, node, host, ServiceId.NONE);
   }

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests the VXLAN addresses and MTUs in an overlay network's namespace. */
 class OverlayNamespaceTest {
   private static final NodeId SELF = new NodeId("self");
 
@@ -27,7 +26,6 @@ class OverlayNamespaceTest {
     return IpAddress.parse(text).orElseThrow();
   }
 
-  /** The commands that create a network with one local container and two other nodes. */
   private static List<String> commands(String advertised, String local, OptionalInt mtuOption) {
     Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
     int host = 2;

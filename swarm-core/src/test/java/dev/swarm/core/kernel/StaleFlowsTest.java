@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The conntrack entries that are deleted when backends and published ports change. */
 class StaleFlowsTest {
   private static final String INGRESS = "swarm-nodea-network0";
   private static final String BACK = "swarm-nodea-network1";

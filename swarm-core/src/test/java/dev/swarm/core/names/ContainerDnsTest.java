@@ -6,7 +6,6 @@ import dev.swarm.core.network.Ipv4;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the DNS servers and resolver options that are passed to the engine for a container. */
 class ContainerDnsTest {
   private static final List<Ipv4> NODE = List.of(Ipv4.of("10.0.1.2"), Ipv4.of("10.0.2.2"));
 

@@ -17,11 +17,9 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Property tests of DNS resolution for containers on random networks. */
 class NamesProperties {
   private static final NodeId SELF = RandomViews.node(0);
 
-  /** Returns a mix of names that may exist and names that do not. */
   private static List<String> names() {
     return Stream.of("s1", "s2", "s3", "alias0", "alias1", "alias2", "name1", "name4", "other")
         .flatMap(name -> Stream.of(name, "tasks." + name))

@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Tests the DNS answers that containers get for services, tasks and aliases. */
 class NamesTest {
   private static final NodeId HERE = new NodeId("here");
   private static final NodeId THERE = new NodeId("there");

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the parsing and formatting of host and port addresses. */
 class HostPortTest {
   @ParameterizedTest
   @CsvSource({

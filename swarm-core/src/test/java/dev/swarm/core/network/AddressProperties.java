@@ -10,7 +10,6 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
-/** Tests the parsing and formatting of IPv4 addresses, prefixes and MAC addresses. */
 class AddressProperties {
   @Property
   void ipv4RoundTripsThroughText(@ForAll int bits) {

@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a node derives its local network state from its node object and assigned tasks. */
 class AssignedNetworksTest {
   private static final Ipv4 HERE = Ipv4.of("192.168.0.1");
   private static final String VXLANS = "com.docker.network.driver.overlay.vxlanid_list";

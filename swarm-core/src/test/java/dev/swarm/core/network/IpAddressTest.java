@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the parsing, formatting and ordering of IPv4 and IPv6 addresses. */
 class IpAddressTest {
   private static IpAddress parse(String text) {
     return IpAddress.parse(text).orElseThrow();

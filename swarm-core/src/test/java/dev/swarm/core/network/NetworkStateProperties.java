@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Property tests of computing, merging and applying incremental changes to network state. */
 class NetworkStateProperties {
 
   private static void assertSameWord(NetworkView wanted, NetworkView got) {

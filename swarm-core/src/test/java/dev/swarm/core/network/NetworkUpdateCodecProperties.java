@@ -21,7 +21,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Tests that network updates round-trip through messages of limited size. */
 class NetworkUpdateCodecProperties {
 
   private static Optional<ViewChange> read(List<NetworkUpdate> messages) {

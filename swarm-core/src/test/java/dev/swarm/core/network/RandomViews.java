@@ -26,7 +26,7 @@ public final class RandomViews {
     random = new Random(seed);
   }
 
-  /** Returns a view with a random subset of three networks, one of which is the ingress network. */
+  /** Returns a random subset of three networks, one of which is the ingress network. */
   public NetworkView view(long index) {
     SortedMap<String, NetworkState> networks = new TreeMap<>();
     for (int number = 0; number < 3; number++) {
@@ -53,7 +53,6 @@ public final class RandomViews {
     return new NodeId("node" + (char) ('a' + number));
   }
 
-  /** Returns a node's data path address. */
   public static Ipv4 dataPath(int number) {
     return Ipv4.of("192.168.7." + (number + 1));
   }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests how managers encode a published port that is restricted to one host address. */
 class RestrictedPortsTest {
   @Test
   void portWithAHostAddressRoundTripsOutsideTheRegularPortsField() {

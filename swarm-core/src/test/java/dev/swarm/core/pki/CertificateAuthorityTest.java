@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests root CA creation, certificate issuance and root CA rotation. */
 class CertificateAuthorityTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final String CLUSTER = "cluster00000000000000000a";

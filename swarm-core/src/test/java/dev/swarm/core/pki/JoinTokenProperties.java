@@ -13,7 +13,6 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
-/** Property tests of join token formatting, parsing and comparison. */
 class JoinTokenProperties {
   private static RootCertificate root = root(1);
 

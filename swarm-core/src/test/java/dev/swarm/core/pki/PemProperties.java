@@ -13,7 +13,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of PEM encoding and parsing. */
 class PemProperties {
   @Property
   void pemBlockRoundTrips(@ForAll @Size(max = 300) byte[] der) throws CredentialException {

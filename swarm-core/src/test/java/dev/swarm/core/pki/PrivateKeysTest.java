@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests private key encoding with and without a passphrase. */
 class PrivateKeysTest {
   private static final String PASSPHRASE = "SWMKEY-1-the right one";
 

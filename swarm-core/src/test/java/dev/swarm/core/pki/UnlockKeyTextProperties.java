@@ -12,7 +12,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of the text form of unlock keys. */
 class UnlockKeyTextProperties {
   private static final int PREFIX = "SWMKEY-1-".length();
 

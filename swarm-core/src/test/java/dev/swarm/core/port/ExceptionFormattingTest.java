@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** Tests that exceptions are formatted for users without class names. */
 class ExceptionFormattingTest {
   @Test
   void wrappedExceptionYieldsCauseMessageWithoutClassName() {

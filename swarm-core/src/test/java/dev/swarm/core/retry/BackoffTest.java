@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests exponential backoff. */
 class BackoffTest {
   @Test
   void delayDoublesUpToMaximum() {

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests template expansion in a task's container spec. */
 class TaskContextTest {
   private static final Annotations WEB =
       Annotations.newBuilder().setName("web").putLabels("tier", "front").build();

@@ -8,7 +8,6 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Property tests of the escaping of control characters for terminals and logs. */
 class PrintableProperties {
   @Property
   void outputContainsNoControlCharactersOrLineSeparators(@ForAll String text) {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests encoding detection, line reading and size limits for user-supplied text. */
 class TextDecoderTest {
   private static final String MARK = "\uFEFF";
 

@@ -11,7 +11,6 @@ import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the size limits on messages from nodes, and their error messages. */
 class MessageSizeLimitsTest {
   private static Optional<String> problem(SessionRequest.Builder request) {
     return Bounds.OF_NODES.problem(request.build());

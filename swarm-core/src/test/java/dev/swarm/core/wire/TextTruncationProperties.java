@@ -9,7 +9,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.StringLength;
 
-/** Property tests of shortening long text. */
 class TextTruncationProperties {
   @Property
   void excerptRespectsLimitAndKeepsShortTextWhole(

@@ -16,10 +16,6 @@ import java.time.Instant;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/**
- * Property tests: any protobuf timestamp or duration converts to a value that is safe for
- * arithmetic.
- */
 class TimeConversionProperties {
   @Property
   void arithmeticOnConvertedTimesDoesNotOverflow(
