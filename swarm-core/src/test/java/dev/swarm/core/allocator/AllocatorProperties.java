@@ -152,7 +152,7 @@ class AllocatorProperties {
   }
 
   @Property(tries = 20)
-  void eachSubsystemHasThreeKeysWithDistinctLamportTimes(
+  void gossipAndIpsecKeepThreeKeysWithDistinctLamportTimesAcrossRotations(
       @ForAll @Size(min = 1, max = 12) List<@IntRange(max = 30) Integer> hours) {
     ClusterFixture clusterFixture = new ClusterFixture();
     clusterFixture.historyLimit(5);

@@ -38,7 +38,7 @@ class AllocatorTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 
   @Test
-  void overlayTaskWaitsForANodeWithOverlaySupport() {
+  void overlayTaskStaysPendingUntilANodeSupportsOverlays() {
     clusterFixture.node("ours");
     Network net = network("back", "");
     ServiceId web = clusterFixture.service(on(net, 2));
@@ -78,7 +78,7 @@ class AllocatorTest {
   }
 
   @Test
-  void lastFreeAddressGoesToATaskOnAnAttachedNode() {
+  void withOneFreeAddressTaskIsPlacedOnANodeAlreadyOnTheNetwork() {
     NodeId first = clusterFixture.makeNativeNode(clusterFixture.node("a"));
     Network net = network("small", "10.1.0.0/29"); // five: a service, a node and three tasks
     ServiceId web = clusterFixture.service(on(net, 2));
@@ -128,7 +128,7 @@ class AllocatorTest {
   }
 
   @Test
-  void dockerEngineNodeGetsTasksOnceTheSwarmDaemonNodeGossips() {
+  void dockerEngineNodeGetsTasksOnceTheSwarmDaemonEnablesGossip() {
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     ServiceId web = clusterFixture.service(on(network("back", ""), 1));
     clusterFixture.run();
@@ -149,7 +149,7 @@ class AllocatorTest {
   }
 
   @Test
-  void onlyGossipingSwarmDaemonNodesShareNetworksWithDockerEngine() {
+  void swarmDaemonSharesNetworksWithDockerEngineOnlyIfItGossips() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours =
         clusterFixture.withNetworkPlugin(
@@ -168,7 +168,7 @@ class AllocatorTest {
   }
 
   @Test
-  void withoutGossipTasksPreferSwarmDaemonNodesAndNeverMixNodeKinds() {
+  void withoutGossipTasksPreferSwarmDaemonsAndNeverMixWithDockerEngine() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     Network net = network("back", "");
@@ -249,7 +249,7 @@ class AllocatorTest {
   }
 
   @Test
-  void swarmDaemonNodesEncryptOnlyAfterAllManagersAreUpgraded() {
+  void swarmDaemonEncryptsNetworksOnlyAfterAllManagersAreUpgraded() {
     clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
     NodeId capable = encrypting("capable");
     NodeId idle = encrypting("idle");
@@ -302,7 +302,7 @@ class AllocatorTest {
   }
 
   @Test
-  void drainMovesAllTasksOfANetworkToTheDockerEngineNode() {
+  void drainingTheOnlySwarmDaemonMovesOverlayTasksToDockerEngine() {
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     Network net = network("back", "");
@@ -382,7 +382,7 @@ class AllocatorTest {
   }
 
   @Test
-  void tasksThatExceedAFullNetworkStayPending() {
+  void tasksStayPendingWhenTheirNetworkHasNoFreeAddress() {
     clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     // Six addresses: the gateway, the service, three tasks and the node.
     Network net = network("small", "10.1.0.0/29");
@@ -430,7 +430,7 @@ class AllocatorTest {
   }
 
   @Test
-  void nodeLocalNetworkNeedsItsDriverOnTheNode() {
+  void macvlanTaskStaysPendingUntilANodeHasTheDriver() {
     clusterFixture.node("without");
     NetworkSpec.Builder spec = named("near", "").toBuilder();
     spec.getDriverConfigBuilder().setName("macvlan");
@@ -462,7 +462,7 @@ class AllocatorTest {
   }
 
   @Test
-  void subnetsComeFromTheClustersPool() {
+  void subnetsAreAllocatedFromTheClustersAddressPool() {
     clusterFixture.apply(
         new Change.PutCluster(
             new Cluster(
@@ -572,7 +572,7 @@ class AllocatorTest {
   }
 
   @Test
-  void swarmDaemonNodeGetsTaskOnRecreatedNetworkImmediately() {
+  void taskOnRecreatedNetworkIsAssignedToASwarmDaemonImmediately() {
     clusterFixture.makeNativeNode(clusterFixture.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = clusterFixture.service(on(first, 1));

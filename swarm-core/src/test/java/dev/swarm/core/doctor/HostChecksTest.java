@@ -72,7 +72,7 @@ class HostChecksTest {
   }
 
   @Test
-  void aHealthyHostPasses() {
+  void healthyHostPassesToolKernelPortAndFirewallChecks() {
     assertOnly(Status.OK, "ip 5.15.0, nft 1.0.2, conntrack 1.4.6", ToolChecks.of(host));
     assertOnly(Status.OK, "Linux 5.15.0-91-generic", KernelChecks.of(host));
     assertOnly(Status.OK, "4789/udp", PortChecks.of(host, PORTS));
@@ -90,7 +90,7 @@ class HostChecksTest {
   }
 
   @Test
-  void anOldToolIsAWarning() {
+  void outdatedIpCommandYieldsAWarning() {
     prints("ip -V", "ip utility, iproute2-ss200127");
     assertOnly(Status.WARNING, "ip is older than 5.15.0", ToolChecks.of(host));
   }
@@ -174,7 +174,7 @@ class HostChecksTest {
   }
 
   @Test
-  void ufwNeedsARuleForEachPortAndProtocol() {
+  void ufwCheckWarnsIfAPortIsOpenOnlyForTheWrongProtocol() {
     String status =
         """
         Status: active
@@ -192,7 +192,7 @@ class HostChecksTest {
   }
 
   @Test
-  void firewalldIsCheckedInTheZoneOfTheUplink() {
+  void firewalldCheckWarnsIfTheDefaultRoutesZoneBlocksASwarmPort() {
     prints("firewall-cmd --state", "running");
     prints("ip route show default", "default via 10.0.0.1 dev ens3 proto dhcp");
     prints("firewall-cmd --get-zone-of-interface=ens3", "external\n");
@@ -207,7 +207,7 @@ class HostChecksTest {
   }
 
   @Test
-  void aDefaultPolicyOfDropIsReported() {
+  void defaultDropPolicyYieldsAWarningThatListsTheBlockedPorts() {
     prints("nft list chains", "type filter hook input priority filter; policy drop;");
     prints("nft --terse list ruleset", "tcp dport { 22, 2377 } accept");
     assertFinding(
@@ -223,7 +223,7 @@ class HostChecksTest {
   }
 
   @Test
-  void clockProblemsAreReported() {
+  void unsynchronizedClockWarnsAndOffsetOverAMinuteFails() {
     prints("timedatectl show --property=NTPSynchronized", "NTPSynchronized=no\n");
 
     assertFinding(Status.WARNING, "set-ntp", ClockChecks.synchronization(host));
@@ -233,7 +233,7 @@ class HostChecksTest {
   }
 
   @Test
-  void anOverlapFailsOnANodeAndWarnsBeforeJoining() {
+  void subnetOverlapIsAFailureAfterJoiningAndAWarningBefore() {
     List<Subnet> own = List.of(Subnet.parse("10.0.0.7/24").orElseThrow());
     List<Subnet> ingress = List.of(Subnet.parse("10.0.0.0/24").orElseThrow());
     List<Subnet> other = List.of(Subnet.parse("10.0.1.0/24").orElseThrow());

@@ -136,7 +136,8 @@ class CapturedPacketsTest {
   }
 
   @Test
-  void membershipMessagesDecodeToExpectedValues() throws IOException, MalformedException {
+  void capturedSwimMessagesDecodeToTheirMemberNamesAndAddresses()
+      throws IOException, MalformedException {
     MemberAddress first = MemberAddress.at(Ipv4.of("10.73.0.2"));
     MemberAddress third = MemberAddress.at(Ipv4.of("10.73.0.4"));
     assertEquals(

@@ -95,7 +95,7 @@ class GossipedEndpointsTest {
   }
 
   @Property
-  void gossipFromSwarmDaemonNodesMatchesTheManagersState(@ForAll long seed) {
+  void stateGossipedBySwarmDaemonsMatchesTheManagersState(@ForAll long seed) {
     NetworkState whole = new RandomViews(seed).network(1);
     if (whole.nodes().find(SELF).isEmpty()) {
       return;
@@ -197,7 +197,7 @@ class GossipedEndpointsTest {
   }
 
   @Example
-  void entriesWithoutAHostOrWithThisNodesHostAreIgnored() {
+  void gossipedEndpointWithUnknownOrLocalHostAddressIsIgnored() {
     ServiceRow.Builder web = ServiceRow.newBuilder().setServiceId("webid").setServiceName("web");
     NetworkState state =
         heard(

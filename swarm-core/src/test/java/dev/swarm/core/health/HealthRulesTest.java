@@ -272,7 +272,7 @@ class HealthRulesTest {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void reportHasExpectedStatusProblemAndRemedy(Row row) {
+  void eachClusterFaultSetsTheStatusAndYieldsAtMostOneProblemMessage(Row row) {
     HealthReport report = HealthRules.judge(row.facts());
     assertEquals(row.status(), report.status(), report.problems().toString());
     assertEquals(
@@ -283,7 +283,7 @@ class HealthRulesTest {
   }
 
   @Test
-  void spareManagerCountIsTheExcessOverAMajority() {
+  void toleratedManagerFailuresEqualManagerCountMinusMajority() {
     List<Integer> spare = new ArrayList<>();
     for (int managers = 1; managers <= 7; managers++) {
       List<ManagerHealth> all = new ArrayList<>();

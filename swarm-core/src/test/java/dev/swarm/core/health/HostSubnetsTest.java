@@ -70,7 +70,7 @@ class HostSubnetsTest {
   }
 
   @Test
-  void theFirstManagerAvoidsItsNetworksBeforeItHasRegistered() {
+  void ingressSubnetAvoidsHostNetworksBeforeAnyNodeHasRegistered() {
     NetworkPlan plan =
         NetworkPlan.of(NetworkPlan.ingress(), clusterFixture.snapshot(), List.of("10.0.3.4/16"));
 

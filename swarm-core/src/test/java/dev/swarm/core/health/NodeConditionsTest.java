@@ -63,7 +63,7 @@ class NodeConditionsTest {
   }
 
   @Test
-  void detailFromANodeIsCutToOneShortLine() {
+  void conditionDetailIsTruncatedToOneLineOf300Characters() {
     report(
         PluginDescription.newBuilder()
             .setType("Condition/network-failed")

@@ -87,7 +87,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void serviceIsReportedWhenATaskHasNotStartedForAMinute() {
+  void serviceIsReportedBelowReplicasIfATaskHasNotStartedForAMinute() {
     ServiceId web = clusterFixture.service(ServiceSpecFixtures.replicas(WEB, 3));
     clusterFixture.settle();
     clusterFixture.report(clusterFixture.liveTasks(web).getFirst().id(), TaskState.RUNNING);
@@ -103,7 +103,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void scalingUpAnOldServiceGetsTheFullGracePeriod() {
+  void dayOldServiceStaysHealthyRightAfterScalingUp() {
     ServiceId web = start(WEB);
     clusterFixture.advanceTime(Duration.ofDays(1));
     clusterFixture.update(web, ServiceSpecFixtures.replicas(WEB, 2));
@@ -152,7 +152,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void pendingTaskYieldsOneProblemAndLeavesServiceBelowReplicas() {
+  void unschedulableTaskIsReportedOnceAndServiceCountsAsBelowReplicas() {
     start(ServiceSpecFixtures.constraint(WEB, "node.labels.disk==ssd"));
     clusterFixture.advanceTime(Duration.ofMinutes(5));
     assertOnlyProblem("1 task is pending");
@@ -175,7 +175,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void taskWithAVolumeShowsTheRemainingWaitForItsNode() {
+  void taskWithAVolumeOnADownNodeReportsTheTimeUntilRescheduling() {
     loseNodeOf(
         ServiceSpecFixtures.with(
             WEB,
@@ -208,7 +208,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void pinnedTaskShowsThatNoOtherNodeIsSuitable() {
+  void taskConstrainedToADownNodeReportsThatNoOtherNodeIsSuitable() {
     loseNodeOf(ServiceSpecFixtures.constraint(WEB, "node.id==a"));
     assertOnlyProblem("1 task waits for node a because no other node is suitable");
   }
@@ -249,7 +249,7 @@ class ServiceHealthTest {
   }
 
   @Test
-  void newSpecEndsACrashLoop() {
+  void updatingTheImageClearsTheCrashLoopStatus() {
     ServiceId web = start(WEB);
     for (int i = 0; i < 3; i++) {
       restartAfter(web, Duration.ofSeconds(1), TaskState.FAILED, "non-zero exit (1)");

@@ -94,7 +94,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void withoutKeysExistingObjectsRemainAndOtherTrafficIsBlocked() {
+  void withoutKeysInstalledIpsecStateIsKeptAndUncoveredPeersAreBlocked() {
     DesiredIpsec keyless = desired(SELF, Optional.empty());
     assertEquals("", keyless.from(installed()).commands());
     assertEquals(0, keyless.unreachablePeers(installed()));
@@ -105,14 +105,14 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void withoutEncryptedNetworksEverythingIsRemovedEvenWithoutKeys() {
+  void withoutEncryptedNetworksAllIpsecStateIsRemovedEvenWithoutKeys() {
     DesiredIpsec none = DesiredIpsec.of(NetworkView.EMPTY, FACTS, Optional.empty());
     assertEquals(XfrmState.EMPTY, none.from(installed()).result());
     assertEquals(6, verbs(none.from(installed())).size());
   }
 
   @Test
-  void foreignAssociationIsDeletedOnlyIfDockerLeftItOnANeededSpi() {
+  void leftoverDockerAssociationIsDeletedOnlyIfItsSpiIsNeeded() {
     String state =
         "src 10.74.0.1 dst 10.74.0.2\\\tproto esp spi 0x%s reqid %d mode transport\\\treplay-window"
             + " 0 \\\taead rfc4106(gcm(aes)) <<Keys hidden>> 64\\\tsel src 0.0.0.0/0 dst"

@@ -58,7 +58,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void newRemoteTaskAddsForwardingEntriesThenUpdatesItsChain() {
+  void newRemoteTaskGetsArpAndFdbEntriesBeforeItIsLoadBalanced() {
     assertEquals(
         """
         IP swarm-nodea-network1
@@ -113,7 +113,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void serviceWithoutTasksHasAnEmptyChain() {
+  void serviceWithoutTasksHasNoLoadBalancingRules() {
     // An empty chain passes the packet to the node itself, which refuses it.
     assertEquals(List.of(), chain(namespace(network(1)), "service_web"));
   }

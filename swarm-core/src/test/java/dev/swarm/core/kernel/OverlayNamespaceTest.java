@@ -73,7 +73,7 @@ class OverlayNamespaceTest {
   }
 
   @Test
-  void ipv6TakesTwentyMoreBytesAndSkipsIpv4Nodes() {
+  void ipv6DataPathLowersMtuByTwentyBytesAndSkipsIpv4Peers() {
     List<String> commands = commands("fd00::1", "fd00::1", OptionalInt.empty());
 
     assertEquals(1, count(commands, "vxlan0 mtu 1430 netns ns type vxlan id 4097 local fd00::1 "));
@@ -82,7 +82,7 @@ class OverlayNamespaceTest {
   }
 
   @Test
-  void mtuOptionIncludesTheHeadersAndPortsAcceptTheLargerPacketsOfOldContainers() {
+  void mtuOptionOf1400GivesContainers1350AndBridgePorts1400() {
     List<String> commands = commands("192.0.2.1", "192.0.2.1", OptionalInt.of(1400));
 
     assertEquals(1, count(commands, "link add vxlan0 mtu 1350"));

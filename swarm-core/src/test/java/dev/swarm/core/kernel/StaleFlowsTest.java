@@ -79,7 +79,7 @@ class StaleFlowsTest {
   }
 
   @Test
-  void tcpFlowsAreDeletedForAnEndedTaskButNotForAMissingOne() {
+  void tcpConntrackEntriesAreDeletedOnlyOnceTheTaskIsKnownToHaveEnded() {
     NetworkEndpoint remote = endpoint(1, THERE, 1, 6);
     NetworkView running = view(network(1, remote));
     NetworkView missing = view(network(1));

@@ -10,7 +10,7 @@ class ContainerDnsTest {
   private static final List<Ipv4> NODE = List.of(Ipv4.of("10.0.1.2"), Ipv4.of("10.0.2.2"));
 
   @Test
-  void defaultAttemptsOptionIsAdded() {
+  void resolverOptionsWithoutAttemptsGetThreeAttempts() {
     assertEquals(
         new ContainerDns(List.of("10.0.1.2", "10.0.2.2"), List.of("attempts:3")),
         ContainerDns.of(NODE, List.of()));

@@ -159,7 +159,7 @@ class NamesTest {
   }
 
   @Test
-  void otherRecordTypesAreForwardedEvenForAnAlias() {
+  void nonAddressQueryForAServiceAliasIsForwardedUpstream() {
     twoServices();
 
     assertInstanceOf(Answer.Elsewhere.class, ask(1, 5, "www", Kind.OTHER));

@@ -67,7 +67,7 @@ class HostPortTest {
   }
 
   @Test
-  void missingPortDefaultsForManagerButFailsExactParsing() {
+  void missingPortBecomes2377InManagerAddressButFailsStrictParsing() {
     assertEquals(new HostPort("h", 2377), HostPort.manager("h"));
     assertTrue(refusal(() -> HostPort.exact("h")).contains("port"));
   }

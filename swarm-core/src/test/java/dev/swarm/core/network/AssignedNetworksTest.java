@@ -69,7 +69,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void assignedTaskYieldsEndpointServiceAndNode() {
+  void assignedTaskAddsItsEndpointServiceVipAndNodeToTheNetworkState() {
     NetworkState back = back();
     NetworkEndpoint endpoint = back.endpoints().stream().findFirst().orElseThrow();
     assertEquals(Ipv4.of("10.0.1.5"), endpoint.address());

@@ -33,7 +33,7 @@ class IpAddressTest {
   }
 
   @Test
-  void onlyPlainLiteralsAreParsed() {
+  void hostnamesBracketsAndZonesAreRejected() {
     for (String text : List.of("", "localhost", "1", "[fd00::1]", "fe80::1%1", "fd00::1 x", ":")) {
       assertEquals(Optional.empty(), IpAddress.parse(text), text);
     }

@@ -53,7 +53,7 @@ class NetworkStateProperties {
   }
 
   @Property
-  void emptyChangeKeepsTheSameTableInstances(@ForAll long seed) {
+  void applyingAnEmptyChangeCopiesNoEndpointsServicesOrNodes(@ForAll long seed) {
     NetworkState state = new RandomViews(seed).network(1);
 
     NetworkState same = state.apply(NetworkChange.between(state, state));

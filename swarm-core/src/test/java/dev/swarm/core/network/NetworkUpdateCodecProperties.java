@@ -34,7 +34,7 @@ class NetworkUpdateCodecProperties {
   }
 
   @Property(tries = 300)
-  void viewChangeRoundTripsThroughMessages(@ForAll long seed) {
+  void networkChangeRoundTripsThroughProtobufMessages(@ForAll long seed) {
     RandomViews views = new RandomViews(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);
@@ -48,7 +48,7 @@ class NetworkUpdateCodecProperties {
   }
 
   @Test
-  void anEncryptedNetworkIsReadAsEncrypted() {
+  void encryptedFlagSurvivesEncodingAndDecoding() {
     NetworkShape shape =
         new NetworkShape("id", "name", List.of(), 4097, OptionalInt.empty(), false, false, true);
     NetworkView view = new NetworkView(1, new TreeMap<>(Map.of("id", NetworkState.of(shape))));
@@ -104,7 +104,7 @@ class NetworkUpdateCodecProperties {
   }
 
   @Test
-  void invalidUpdateIsRejected() {
+  void updateWithoutNetworkDescriptionOrWithInvalidPrefixIsRejected() {
     NetworkPiece.Builder piece = NetworkPiece.newBuilder().setNetworkId("network1").setAnew(true);
     NetworkUpdate nameless = NetworkUpdate.newBuilder().setEnd(true).addPieces(piece).build();
     NetworkUpdate wide =

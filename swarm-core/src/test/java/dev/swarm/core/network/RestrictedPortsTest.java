@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RestrictedPortsTest {
   @Test
-  void portWithAHostAddressRoundTripsOutsideTheRegularPortsField() {
+  void portBoundToOneAddressRoundTripsButIsNotEncodedAsAnOpenPort() {
     PublishedPort port =
         new PublishedPort(PublishedPort.Transport.TCP, 5432, 5432, Ipv4.parse("127.0.0.1"));
     NetworkService service =

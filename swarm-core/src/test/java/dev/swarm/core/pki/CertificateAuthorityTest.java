@@ -81,7 +81,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void identityWithWrongRootKeyOrDatesIsRejected() throws Exception {
+  void certificateWithForeignCaWrongKeyOrInvalidDatesIsRejected() throws Exception {
     CertificateAuthority stranger = CertificateAuthority.create(NOW, random);
     assertThrows(
         CredentialException.class, () -> issue(stranger, authority.root(), NodeRole.WORKER));

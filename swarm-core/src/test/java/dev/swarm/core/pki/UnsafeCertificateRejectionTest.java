@@ -72,7 +72,7 @@ class UnsafeCertificateRejectionTest {
   }
 
   @Test
-  void ordinaryCertificateIsAccepted() {
+  void sha256CertificateWithSingleValuedRdnsIsAccepted() {
     assertDoesNotThrow(
         () -> present(named().addRDN(BCStyle.CN, "node").build(), "SHA256withECDSA"));
   }

@@ -74,7 +74,7 @@ class MessageSizeLimitsTest {
   }
 
   @Test
-  void unknownFieldsAreLimitedInSizeAndGroupsAreRejected() {
+  void oversizedUnknownFieldsAndProtobufGroupsAreRejected() {
     UnknownFieldSet.Field few =
         UnknownFieldSet.Field.newBuilder()
             .addLengthDelimited(com.google.protobuf.ByteString.copyFrom(new byte[1000]))

@@ -50,7 +50,7 @@ class TimeConversionProperties {
 
   /** Covers specs that an older version accepted and stored in the Raft log. */
   @Property
-  void policiesParsedFromExtremeValuesDoNotOverflow(
+  void restartAndUpdatePoliciesWithExtremeValuesDoNotOverflow(
       @ForAll long seconds, @ForAll int nanos, @ForAll long count) {
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getRestartBuilder()

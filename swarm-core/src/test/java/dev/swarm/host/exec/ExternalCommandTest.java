@@ -43,7 +43,7 @@ class ExternalCommandTest {
   }
 
   @Test
-  void aBackgroundProcessThatKeepsThePipeOpenIsNotAwaited() throws IOException {
+  void runReturnsEvenIfABackgroundChildKeepsStdoutOpen() throws IOException {
     long pid = Long.parseLong(shell("sleep 600 & echo $!", GENEROUS).output().strip());
     assertTrue(ProcessHandle.of(pid).orElseThrow().destroy());
   }
