@@ -22,7 +22,7 @@ final class ConditionWaiters implements CommitListener {
   private volatile boolean closed;
 
   /**
-   * @param executor runs dependent stages, off the Raft log's thread
+   * @param executor completes the futures, so that callbacks do not run on the Raft log's thread
    */
   ConditionWaiters(Supplier<Snapshot> current, Executor executor) {
     this.current = current;

@@ -45,7 +45,7 @@ final class LeadershipHandler implements CommitListener {
 
   /**
    * @param events runs the retries of calls that wait for a leader
-   * @param fault notified if the leader's first change fails
+   * @param fault notified if a new leader's first commit fails
    */
   LeadershipHandler(
       Requests requests,

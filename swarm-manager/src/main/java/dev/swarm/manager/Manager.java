@@ -383,7 +383,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Completes once this manager is a Raft voter at its current address. Fails if it stops first.
+   * Completes once this manager is a Raft voter at its current address. Fails if the manager stops
+   * first.
    */
   public CompletionStage<Void> entered() {
     return entered.minimalCompletionStage();
@@ -471,7 +472,7 @@ public final class Manager implements AutoCloseable {
     return link;
   }
 
-  /** Asks another manager for the highest feature level that it supports. */
+  /** Asks another manager for the highest feature level (data format version) that it supports. */
   private CompletionStage<Integer> featureLevelOf(Peer peer) {
     try {
       return CompletableFuture.supplyAsync(() -> askFeatureLevel(peer), blocking);
@@ -546,7 +547,7 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  /** Describes the objects that this leader has quarantined (skips) after an internal error. */
+  /** Describes the objects that this leader has stopped reconciling after an internal error. */
   public List<String> setAside() {
     return control.setAside();
   }
@@ -577,8 +578,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Completes when the keys on this manager's disk are encrypted, or not, as that version of the
-   * cluster object or a later one requires. Fails if they cannot be written.
+   * Completes when the encryption of this manager's keys on disk matches the cluster's autolock
+   * setting, as of {@code clusterVersion} or later. Fails if the keys cannot be written.
    *
    * @param clusterVersion from the reply to an update that was sent after this manager started
    */

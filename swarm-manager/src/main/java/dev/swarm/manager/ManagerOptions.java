@@ -124,8 +124,8 @@ public record ManagerOptions(
   }
 
   /**
-   * Returns a copy for a node that is still a manager but whose log has {@link Manager#ended
-   * ended}.
+   * Returns a copy for rejoining the Raft group after this manager has {@link Manager#ended
+   * stopped}.
    */
   public ManagerOptions comingBack() {
     return with(mutableOptions -> mutableOptions.comesBack = true);

@@ -46,7 +46,7 @@ final class ManagerRaftLog implements AutoCloseable {
   private final ReplicatedLog log;
   private final Optional<DiskLog> shared;
 
-  /** The parts of an on-disk Raft log, which other managers can replicate. */
+  /** The components of an on-disk Raft log. */
   private record DiskLog(
       RatisLog log,
       DataKeys keys,

@@ -17,7 +17,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a cluster created with autolock never stores its keys unencrypted. */
 class AutolockedBootstrapTest {
   @Test
   void aNewAutolockedClusterIsEncryptedFromItsFirstWrite(@TempDir Path directory)

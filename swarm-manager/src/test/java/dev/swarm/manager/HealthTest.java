@@ -14,7 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the health reports of three real managers while they stop one by one. */
 class HealthTest {
   @Test
   void healthReportsTrackQuorumAsManagersStop(@TempDir Path directory) throws Exception {

@@ -86,7 +86,6 @@ class HostileWorkerTest {
   private final Worker compromised;
   private int names;
 
-  /** A joined worker's ID, certificate and connection to the manager. */
   private record Worker(NodeId id, IdentityHolder identity, ManagedChannel channel) {}
 
   HostileWorkerTest() throws IOException, CredentialException {

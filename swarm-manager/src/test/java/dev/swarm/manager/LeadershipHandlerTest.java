@@ -33,9 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a manager serves requests from its first commit as leader until it loses leadership.
- */
 class LeadershipHandlerTest {
   private final CompletableFuture<Snapshot> founded = new CompletableFuture<>();
   private final List<Throwable> faults = new ArrayList<>();

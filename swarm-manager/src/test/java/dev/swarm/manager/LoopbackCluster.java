@@ -68,7 +68,6 @@ final class LoopbackCluster implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** One node of the test cluster, with its manager if one is running. */
   static final class Machine {
     final IdentityHolder identity;
     final Path home;
@@ -173,7 +172,6 @@ final class LoopbackCluster implements AutoCloseable {
     done(manager.ready());
   }
 
-  /** Stops the machine's manager and keeps its files. */
   void stop(Machine machine) {
     Manager manager = machine.running();
     machine.manager = Optional.empty();
@@ -193,7 +191,6 @@ final class LoopbackCluster implements AutoCloseable {
     return leading.getFirst();
   }
 
-  /** Returns the machine that runs the leader. */
   Machine leading() {
     Manager leader = leader();
     return machines.values().stream()

@@ -175,7 +175,6 @@ class ManagerFuturesTest {
     return new java.util.ArrayList<>(List.of(session, assignments, subscriptions));
   }
 
-  /** Records why a stream ended. */
   private static final class StreamEndRecorder<T> implements StreamReceiver<T> {
     private final CompletableFuture<String> cause = new CompletableFuture<>();
 

@@ -113,7 +113,6 @@ final class MessageFuzzer {
         });
   }
 
-  /** Returns whether the bytes parse as a message of the given type. */
   static boolean isMessage(Message kind, byte[] bytes) {
     try {
       return kind.getParserForType().parseFrom(bytes) != null;

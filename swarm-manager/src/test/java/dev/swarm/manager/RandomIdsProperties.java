@@ -11,7 +11,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests for the format and uniqueness of random IDs. */
 class RandomIdsProperties {
   @Property
   void anyRandomBytesYieldAnIdOf25Base36Digits(@ForAll @Size(17) byte[] bytes) {

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that open streams, direct or forwarded, end when the caller loses its permission. */
 class StreamRevocationTest {
   @TempDir Path directory;
 

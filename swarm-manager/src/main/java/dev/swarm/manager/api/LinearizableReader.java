@@ -34,8 +34,8 @@ record LinearizableReader(Requests requests, Executor answers) {
   }
 
   /**
-   * Returns the current state, on the caller's thread if it is available immediately, otherwise on
-   * {@code answers}.
+   * Returns the current state. Completes on {@code answers} unless the state is available
+   * immediately.
    */
   private CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();

@@ -23,7 +23,7 @@ final class WatchFilter {
   private static final Set<String> KINDS =
       Set.of("node", "service", "task", "network", "cluster", "secret", "config");
 
-  /** Valid kinds that never have objects in this implementation, and so produce no events. */
+  /** Object kinds that clients may watch, but that never produce events. */
   private static final Set<String> KINDS_WITHOUT_OBJECTS = Set.of("volume", "extension");
 
   private static final int ACTIONS =
@@ -31,10 +31,7 @@ final class WatchFilter {
           | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
           | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
 
-  /**
-   * @param actions a bit mask of watch actions
-   * @param selectors all must match
-   */
+  /** One watch entry: an object kind, a bit mask of actions, and selectors that must all match. */
   private record Entry(String kind, int actions, List<WatchSelector> selectors) {
     boolean admits(int action, Event event) {
       return (actions & action) != 0

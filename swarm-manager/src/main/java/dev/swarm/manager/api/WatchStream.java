@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * They are converted to messages on the executor, by one thread at a time.
  */
 final class WatchStream {
-  /** The limit on queued objects, which one further commit may exceed. */
+  /** Maximum number of queued object changes; the last queued commit may exceed it. */
   static final int OBJECTS_MAX = 20_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);

@@ -331,7 +331,7 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Returns the cached signing CA. During a rotation the new root CA signs, and chains include its
+   * Returns the cached signing CA. During a root rotation, this is the new root CA with its
    * cross-signed certificate.
    */
   private CertificateAuthority authority(Cluster cluster) throws CredentialException {

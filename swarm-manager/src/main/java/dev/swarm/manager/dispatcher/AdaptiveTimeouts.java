@@ -66,7 +66,7 @@ final class AdaptiveTimeouts {
     }
   }
 
-  /** Advances time, and raises the manager's score if its periodic timeout check ran late. */
+  /** Advances time, and raises the manager's overload score if its timeout check ran late. */
   void checked(PauseDetector.ElapsedTime elapsedTime) {
     now = now.plus(elapsedTime.counted());
     if (elapsedTime.delayed()) {
@@ -78,8 +78,8 @@ final class AdaptiveTimeouts {
   }
 
   /**
-   * Records a late heartbeat. If several nodes and over a third of all {@code sessions} are late,
-   * also raises the manager's score.
+   * Records a late heartbeat. Also raises the manager's overload score if several nodes, and over a
+   * third of {@code sessions}, are late.
    */
   void late(NodeId node, int sessions) {
     scoreOf(node).raise(1, DELAY_SCORE_MAX);

@@ -57,7 +57,7 @@ final class AgentChangeBuffer {
     resync = true;
   }
 
-  /** Buffers the changes that led to the state {@code now}. Returns whether any concern agents. */
+  /** Buffers the changes that led to {@code now}. Returns whether any change affects an agent. */
   synchronized boolean note(Snapshot now, List<Delta> steps) {
     boolean any = false;
     snapshot = now;

@@ -34,7 +34,7 @@ final class AgentNotifier {
     this.managers = managers;
   }
 
-  /** Sends a session message to every agent whose message has changed. */
+  /** Sends each agent its session message, if that message has changed. */
   void sendSessions() {
     new ArrayList<>(sessions.all()).forEach(session -> sendSession(session, false));
   }
@@ -46,7 +46,7 @@ final class AgentNotifier {
     sendOrDrop(session, () -> buildSession(session, always));
   }
 
-  /** Runs a send. An internal error closes only this session, so that its agent registers again. */
+  /** Runs {@code what}. If it throws, closes the session so that the agent registers again. */
   void sendOrDrop(AgentSession session, Runnable what) {
     try {
       what.run();

@@ -28,8 +28,8 @@ final class AgentSession {
   final NodeId relay;
 
   /**
-   * Whether the node runs the Swarm daemon, which resends slow heartbeats and so has a shorter
-   * timeout.
+   * Whether the node runs the Swarm daemon, not Docker Engine. The daemon resends slow heartbeats,
+   * so its timeout is shorter.
    */
   final boolean isNative;
 
@@ -51,7 +51,8 @@ final class AgentSession {
   boolean advertisesPeers;
 
   /**
-   * Whether an unresponsive Docker Engine node's host answered a probe since its last heartbeat.
+   * Whether the node's host has answered a ping since the last heartbeat (Docker Engine nodes
+   * only).
    */
   private volatile boolean hostAnswers;
 
@@ -98,19 +99,19 @@ final class AgentSession {
     return beats;
   }
 
-  /** How many heartbeats had arrived at the last check. */
+  /** Returns the heartbeat count at the last timeout check. */
   long beatsSeen() {
     return beatsSeen;
   }
 
-  /** Whether a heartbeat was late at the last check. */
+  /** Returns whether a heartbeat was late at the last timeout check. */
   boolean isOverdue() {
     return heartbeatAge.compareTo(overdueAfter) > 0;
   }
 
   /**
-   * Returns the updated time since the last heartbeat: zero if one arrived, otherwise increased by
-   * {@code counted}.
+   * Adds {@code counted} to the time since the last heartbeat, or resets that time if a heartbeat
+   * arrived. Returns the result.
    */
   Duration advanceHeartbeatAge(Duration counted) {
     return setHeartbeatAge(beats == beatsSeen ? heartbeatAge.plus(counted) : Duration.ZERO);

@@ -9,8 +9,8 @@ import dev.swarm.v1.NodeUpdate;
 import java.util.List;
 
 /**
- * Sends Swarm daemon nodes the updates that Docker Engine nodes do not get: network state, and
- * which tasks may stop. Confined to the dispatcher's event loop.
+ * Sends network state and permissions to stop tasks to nodes that run the Swarm daemon. Confined to
+ * the dispatcher's event loop.
  */
 final class DaemonNodeUpdateSender {
   private final NetworkStatePublisher feeds = new NetworkStatePublisher();

@@ -66,7 +66,7 @@ public final class Dispatcher implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * How long gossip peers are advertised to a Docker Engine node, which contacts them immediately.
+   * How long a Docker Engine node's session lists gossip peers. The node contacts them immediately.
    */
   static final Duration ADVERTISE_PEERS_FOR = Duration.ofSeconds(5);
 
@@ -338,15 +338,15 @@ public final class Dispatcher implements CommitListener {
             });
   }
 
-  /** A handle to a Swarm daemon's update stream, for flow control and cancellation. */
+  /** A handle for resuming or cancelling a node's stream of assignments and network state. */
   public interface Following extends Cancellable {
     /** Resumes sending because the stream is writable again. */
     void resume();
   }
 
   /**
-   * Opens the ordered stream of task assignments and network state for a Swarm daemon node.
-   * Thread-safe.
+   * Opens the ordered stream of task assignments and network state for a node that runs the Swarm
+   * daemon. Thread-safe.
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
@@ -419,8 +419,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns the tasks that connected nodes reported after a restore. Waits for Swarm daemon nodes
-   * to report; Docker Engine nodes never do. Thread-safe.
+   * Returns the tasks that connected nodes reported after a restore from backup. Waits only for
+   * nodes that run the Swarm daemon; Docker Engine never reports. Thread-safe.
    */
   public CompletionStage<List<Returned>> returned() {
     CompletableFuture<List<Returned>> all = new CompletableFuture<>();
@@ -473,8 +473,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns each Swarm daemon node's time since its last heartbeat, for the next leader. Empty on a
-   * follower. Thread-safe.
+   * Returns the time since the last heartbeat of each node that runs the Swarm daemon, for the next
+   * leader. Empty on a follower. Thread-safe.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
     return CompletableFuture.supplyAsync(failureDetector::silences, events::execute);
@@ -569,8 +569,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Sends network updates. An internal error leaves the nodes' state unknown, so it closes all
-   * sessions.
+   * Sends network updates. An internal error closes all sessions, as it is then unknown what each
+   * node received.
    */
   private void sendNativeUpdates(AgentChangeBuffer.Changes changed) {
     try {

@@ -19,14 +19,13 @@ import java.util.stream.Collectors;
  * occasionally, so the dispatcher withdraws them soon afterwards.
  */
 final class GossipPeerSelector {
-  /** One peer is enough; the others are fallbacks. */
+  /** Maximum number of gossip peers listed. One is enough; the rest are fallbacks. */
   private static final int PEERS_MAX = 5;
 
   private GossipPeerSelector() {}
 
   /**
-   * Returns the extra peers for {@code self}, or none if a node on a manager's host takes part in
-   * gossip.
+   * Returns gossip peers for node {@code self}; none if it can join gossip at a manager's address.
    */
   static List<WeightedPeer> of(Snapshot snapshot, NodeId self, List<WeightedPeer> managers) {
     Node asking = snapshot.nodes().get(self);
@@ -49,7 +48,7 @@ final class GossipPeerSelector {
     return others.stream().flatMap(node -> peer(node).stream()).limit(PEERS_MAX).toList();
   }
 
-  /** Returns empty if the node's address is not a valid host, such as one with an odd IPv6 zone. */
+  /** Returns the node as a gossip peer; empty if its address is invalid. */
   private static Optional<WeightedPeer> peer(Node node) {
     String at;
     try {

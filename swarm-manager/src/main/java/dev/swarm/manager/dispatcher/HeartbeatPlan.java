@@ -3,11 +3,11 @@ package dev.swarm.manager.dispatcher;
 import java.time.Duration;
 
 /**
- * The agents' heartbeat period, and the timeouts after which Swarm daemon and Docker Engine nodes
- * are marked Down. The period grows with the cluster to cap the total heartbeat rate.
+ * The agents' heartbeat period, and the timeouts after which a node is marked Down. The period
+ * grows with the cluster to cap the total heartbeat rate.
  *
- * <p>A network partition under 2 s must not mark a node Down. As measured, 2 s delays a heartbeat
- * by 2.3 s for the Swarm daemon, which reconnects, and by 3.4 s for Docker Engine, which does not.
+ * <p>The timeouts tolerate a 2 s network partition. Its measured heartbeat delay is 2.3 s for the
+ * Swarm daemon, which reconnects, and 3.4 s for Docker Engine, which does not.
  */
 record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTimeout) {
   /** The maximum heartbeat rate of all agents together. */
@@ -34,9 +34,7 @@ record HeartbeatPlan(Duration period, Duration timeout, Duration dockerEngineTim
     return period.compareTo(Duration.ofSeconds(1)) > 0 ? period : Duration.ZERO;
   }
 
-  /**
-   * @param override the period the operator asked for, or zero
-   */
+  /** Computes the timing for a cluster size. A nonzero {@code override} sets the period. */
   static HeartbeatPlan of(int nodes, Duration override) {
     Duration byBudget = Duration.ofMillis(Math.ceilDiv(1000L * nodes, BEATS_A_SECOND_MAX));
     Duration period =

@@ -65,9 +65,9 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns each Swarm daemon node's time since its last heartbeat, minus its timeout extension,
-   * for the next leader. Omits nodes that lost their forwarding manager or still use a longer
-   * period; they get the full registration time.
+   * Returns heartbeat ages, minus timeout extensions, for the next leader. Omits nodes that need
+   * the full time to register: those that run Docker Engine, lost their forwarding manager or still
+   * use a longer period.
    */
   static Map<NodeId, Duration> agesForNextLeader(
       Collection<AgentSession> sessions, HeartbeatPlan plan, Function<NodeId, Duration> extension) {
@@ -112,17 +112,17 @@ final class HeartbeatTimeoutChecker {
     return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }
 
-  /**
-   * Returns whether the agent's calls are forwarded by a manager on another node that is
-   * unreachable.
-   */
+  /** Returns whether the agent's calls are forwarded by a remote manager that is unreachable. */
   private static boolean hasLostRelay(AgentSession session, Predicate<NodeId> hears) {
     return !session.relay.equals(NodeId.NONE)
         && !session.relay.equals(session.node)
         && !hears.test(session.relay);
   }
 
-  /** Returns the heartbeat age after a pause: zero, or negative to allow time to register again. */
+  /**
+   * Returns the heartbeat age to set after this manager was paused: zero, or negative to give the
+   * agent time to reconnect.
+   */
   private static Duration ageAfterPause(Duration timeout, Duration pause) {
     boolean noticed = pause.compareTo(timeout) > 0 && timeout.compareTo(REGISTER_WITHIN) < 0;
     return noticed ? timeout.minus(REGISTER_WITHIN) : Duration.ZERO;

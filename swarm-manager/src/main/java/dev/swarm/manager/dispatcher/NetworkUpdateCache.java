@@ -74,10 +74,10 @@ final class NetworkUpdateCache {
   }
 
   /**
-   * Returns the messages that update a node from {@code told} to {@code now}; at least an end
-   * marker.
+   * Returns the messages that update a node's networks from {@code told} to {@code now}. Without
+   * changes, returns only an end marker.
    *
-   * @param now the new states of those {@code networks} that the node is attached to
+   * @param now omits networks that the node is not attached to
    */
   List<NodeUpdate> of(
       long index,

@@ -59,7 +59,7 @@ final class NodeFailureDetector {
   private final DisconnectedNodes disconnected;
   private AdaptiveTimeouts timeouts = new AdaptiveTimeouts();
 
-  /** How long after this leader's election nodes may still use an earlier heartbeat period. */
+  /** How long after this leader's election a node may still use the previous heartbeat period. */
   private Duration formerPeriod = Duration.ZERO;
 
   private boolean overloaded;
@@ -195,10 +195,7 @@ final class NodeFailureDetector {
     }
   }
 
-  /**
-   * Marks the nodes Down if they still have not registered after all received messages are
-   * processed.
-   */
+  /** Processes all received messages, then marks the nodes Down that still have not registered. */
   private void confirmMissing(List<NodeId> silent, String why) {
     if (!silent.isEmpty()) {
       afterBacklogDrained(() -> declareMissing(silent, why));
@@ -247,14 +244,14 @@ final class NodeFailureDetector {
     disconnected.begin(node, Duration.between(node.status().since(), clock.now()));
   }
 
-  /** Stores the leader's report of each Swarm daemon node's time since its last heartbeat. */
+  /** Stores the leader's report of each node's time since its last heartbeat. */
   void storeLeaderReport(Map<NodeId, Duration> silences) {
     pendingRegistrations.storeLeaderReport(silences, clock.nanoTime());
   }
 
   /**
-   * Returns each Swarm daemon node's time since its last heartbeat, for the next leader. Empty if
-   * the next leader's registration deadline would expire before the heartbeat timeout.
+   * Returns the nodes' times since their last heartbeat, for the next leader. Empty if heartbeat
+   * timeouts would outlast that leader's registration deadline.
    */
   Map<NodeId, Duration> silences() {
     Duration patience = plan.get().timeout().plus(PendingRegistrations.RECONNECT_WITHIN);

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Streams assignments and network updates to one Swarm daemon node, with backpressure. While the
- * transport is not writable, messages are queued and further network changes are coalesced.
- * Confined to the dispatcher's event loop.
+ * Streams assignments and network updates to one node, with backpressure. While the transport is
+ * not writable, messages are queued and further network changes are coalesced. Confined to the
+ * dispatcher's event loop.
  */
 final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   final NodeId node;
@@ -90,7 +90,7 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return !stale.isEmpty();
   }
 
-  /** Returns the network states that the node has once it has received all messages. */
+  /** Returns the state of each network as last sent or queued for the node. */
   SortedMap<String, NetworkState> sentNetworks() {
     return Collections.unmodifiableSortedMap(sentNetworks);
   }

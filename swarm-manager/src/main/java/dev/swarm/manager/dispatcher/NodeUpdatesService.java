@@ -15,8 +15,8 @@ import dev.swarm.v1.TellTasksResponse;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Implements the NodeUpdates gRPC service, which streams assignments and network state to Swarm
- * daemon nodes. Docker Engine never calls it.
+ * Implements the NodeUpdates gRPC service, which streams assignments and network state to nodes
+ * that run the Swarm daemon.
  */
 public final class NodeUpdatesService extends NodeUpdatesGrpc.NodeUpdatesImplBase {
   private final Dispatcher dispatcher;

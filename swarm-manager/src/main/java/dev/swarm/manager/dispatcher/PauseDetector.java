@@ -21,10 +21,10 @@ final class PauseDetector {
   private Instant lastTime;
 
   /**
-   * The result of one check.
+   * The time between two heartbeat timeout checks.
    *
-   * @param counted the time since the last check that counts toward heartbeat timeouts
-   * @param pause the length of the pause; zero if there was none, or only a short one
+   * @param counted the part that counts toward heartbeat timeouts
+   * @param pause how long this process was paused; zero for a short pause or none
    * @param delayed whether the check was late enough to indicate overload
    */
   record ElapsedTime(Duration counted, Duration pause, boolean delayed) {
@@ -33,9 +33,6 @@ final class PauseDetector {
     }
   }
 
-  /**
-   * @param every the intended interval between checks
-   */
   PauseDetector(Duration every, long nowNanos, Instant now) {
     this.every = every;
     lastNanos = nowNanos;

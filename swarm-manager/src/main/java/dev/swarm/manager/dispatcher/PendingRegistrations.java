@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the deadlines of nodes that have not yet registered with a newly elected leader. The
- * default is {@link HeartbeatTimeoutChecker#REGISTER_WITHIN}. Swarm daemon nodes reconnect faster,
- * so their timeouts continue from the last heartbeat that the previous leader reported, if any.
+ * Tracks the deadlines for nodes to register with a newly elected leader. The default is {@link
+ * HeartbeatTimeoutChecker#REGISTER_WITHIN}. If the previous leader reported a node's last
+ * heartbeat, the node's shorter heartbeat timeout continues instead.
  */
 final class PendingRegistrations {
-  /** Swarm daemon nodes find a new leader within this time. */
+  /** A node that runs the Swarm daemon finds a new leader within this time. */
   static final Duration RECONNECT_WITHIN = Duration.ofSeconds(2);
 
   /** Older reports of the previous leader are ignored: agents may have backed off since. */
@@ -33,7 +33,7 @@ final class PendingRegistrations {
     leaderReportNanos = nowNanos;
   }
 
-  /** Starts waiting when this manager becomes the leader. */
+  /** Starts the registration period when this manager becomes the leader. */
   void begin(long nowNanos) {
     Duration age = Duration.ofNanos(nowNanos - leaderReportNanos);
     restart();
@@ -41,9 +41,7 @@ final class PendingRegistrations {
     leaderReport = Map.of();
   }
 
-  /**
-   * Restarts the full registration time for all nodes, such as after a pause or during a restore.
-   */
+  /** Gives all nodes the full time to register again, such as after a process pause. */
   void restart() {
     heartbeatAges.clear();
     time = Duration.ZERO;
@@ -63,7 +61,7 @@ final class PendingRegistrations {
     heartbeatAges.remove(node);
   }
 
-  /** Returns the Swarm daemon nodes that have newly timed out. */
+  /** Removes and returns the unregistered nodes whose heartbeat timeout has expired. */
   List<NodeId> takeTimedOut(Duration timeout) {
     if (over) {
       return List.of();
@@ -79,7 +77,7 @@ final class PendingRegistrations {
     return silent;
   }
 
-  /** Returns true, once, when the registration time has expired for all nodes. */
+  /** Ends the registration period if it has expired; returns true only the first time. */
   boolean ends(Duration registerWithin) {
     if (over || time.compareTo(registerWithin) <= 0) {
       return false;

@@ -93,7 +93,7 @@ final class SentAssignmentsTracker {
     return all;
   }
 
-  /** A task whose spec names no log driver gets the cluster's. */
+  /** Adds the cluster's default log driver to a task that has none. */
   private static docker.swarmkit.v1.Task withDefaults(
       Snapshot snapshot, docker.swarmkit.v1.Task wire) {
     if (wire.hasLogDriver()) {

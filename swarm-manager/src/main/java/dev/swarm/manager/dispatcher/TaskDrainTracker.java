@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Notifies a node when a task marked for shutdown may stop, which is once every node on the task's
- * networks has stopped routing new connections to it. Nodes without a stream are not awaited, and
- * slow nodes only until a timeout. Confined to the dispatcher's event loop.
+ * Tells a node when a task marked for shutdown may stop: once all nodes on the task's networks have
+ * stopped routing new connections to the task. Waits only for nodes with an update stream, up to a
+ * timeout. Confined to the dispatcher's event loop.
  */
 final class TaskDrainTracker {
   /** The longest wait for other nodes to apply the network update. */
   static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Batches the checks, because nodes acknowledge at about the same time. */
+  /** Delay that batches checks, because nodes acknowledge at about the same time. */
   private static final Duration BATCH_DELAY = Duration.ofMillis(2);
 
   private final EventLoop events;
@@ -65,10 +65,7 @@ final class TaskDrainTracker {
     scheduleCheck(); // a node may have left and is no longer awaited
   }
 
-  /**
-   * Tracks a node's stopping tasks again after it reconnects, so that it is notified again when
-   * they may stop.
-   */
+  /** Resumes tracking a reconnected node's stopping tasks, so that the node is notified again. */
   void opened(Snapshot snapshot, NodeId node) {
     List<DrainingTask> all = new ArrayList<>();
     snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot.index(), all));
@@ -106,7 +103,7 @@ final class TaskDrainTracker {
     return leaving.get(one.task()) == one;
   }
 
-  /** Schedules a check because a node has applied more updates or is no longer awaited. */
+  /** Schedules a check for tasks that may now stop. */
   void scheduleCheck() {
     if (!checkScheduled && !leaving.isEmpty()) {
       checkScheduled = true;

@@ -93,7 +93,6 @@ final class ConnectionLimiter {
     cachedNodeAddresses = new CachedNodeAddresses(Set.of(), clock.nanoTime() - LOOK_NANOS);
   }
 
-  /** The decision to admit or reject a new connection. */
   sealed interface Admission {
     /**
      * @param waitNanos the delay before the connection may be read

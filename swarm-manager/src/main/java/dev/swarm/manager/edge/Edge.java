@@ -18,15 +18,15 @@ import java.util.function.Supplier;
  */
 public final class Edge {
   /**
-   * HTTP/2 stream resets per window, in both directions. High because a follower forwards those of
-   * thousands of agents.
+   * Limit on HTTP/2 stream resets per window, in both directions. High because a follower forwards
+   * resets for thousands of agents.
    */
   private static final int RESETS_MAX = 100_000;
 
   private static final int RESETS_SECONDS = 60;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
 
-  /** Closes only connections without calls; agent and log streams stay open. */
+  /** Idle timeout for connections without calls; open streams are unaffected. */
   private static final int IDLE_MINUTES_MAX = 10;
 
   /** Keepalive pings detect peers that vanished without closing the connection. */

@@ -19,12 +19,10 @@ import org.jspecify.annotations.Nullable;
  * take gigabytes. Unauthenticated clients cannot send that much, and managers are trusted.
  */
 final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
-  /**
-   * The largest message is 4 MiB, and a worker that sends statuses and logs has a few in flight.
-   */
+  /** Buffer limit per worker, enough for a few messages of the maximum size (4 MiB). */
   static final long WORKER_BYTES_MAX = 16 << 20;
 
-  /** A node's budget lives as long as one of its calls references it. */
+  /** Buffered bytes by node ID. An entry lives while a call references it. */
   private final Cache<String, AtomicLong> held = Caffeine.newBuilder().weakValues().build();
 
   @Override

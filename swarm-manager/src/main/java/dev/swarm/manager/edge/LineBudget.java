@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * then reports the number of suppressed lines. Tracks a bounded number of sources. Thread-safe.
  */
 public final class LineBudget {
-  /** The limit per source and window. */
+  /** Maximum log lines per source and minute. */
   static final int LINES_MAX = 5;
 
-  /** The limit for all sources per window. */
+  /** Maximum log lines per minute from all sources. */
   static final int LINES_IN_ALL_MAX = 100;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /** The limit on per-source summaries per window. */
+  /** Maximum suppressed-line summaries per minute. */
   static final int SUMMARIES_MAX = 20;
 
   private static final int SOURCES_MAX = 1000;

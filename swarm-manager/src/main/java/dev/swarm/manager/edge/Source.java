@@ -13,9 +13,7 @@ public final class Source {
 
   private Source() {}
 
-  /**
-   * @param address an IP address; any other caller name is returned unchanged
-   */
+  /** Returns the rate-limit key of an IP address; other text is returned unchanged. */
   public static String of(String address) {
     if (address.indexOf(':') < 0) {
       return address;

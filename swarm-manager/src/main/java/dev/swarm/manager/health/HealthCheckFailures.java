@@ -22,7 +22,6 @@ final class HealthCheckFailures {
     };
   }
 
-  /** Returns whether the failure means that the manager was unreachable. */
   static boolean isUnreachable(StatusRuntimeException failure) {
     return switch (failure.getStatus().getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> true;

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 public final class OwnCheckup {
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** A failed check commits nothing, so it may be repeated sooner. */
+  /** How long a failed result is cached. Short, because a failed check commits nothing. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
-  /** Longer than the time that a call waits for a leader to be elected. */
+  /** Deadline of a test call; longer than a call's wait for a leader election. */
   private static final long TRIAL_MILLIS_MAX = 4000;
 
   private final ReplicatedLog log;

@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides every change to the cluster state. Each iteration ("turn") batches the queued requests,
- * status reports and reconcile keys into one Raft entry (group commit), and replies after the
- * commit.
+ * Decides every change to the cluster state. Each iteration batches queued requests, status reports
+ * and reconciliation results into one Raft entry (group commit), and replies after the commit.
  *
  * <p>One entry is in flight at a time; later work goes into the next. Only the event loop accesses
  * the fields, unless noted.
@@ -45,8 +44,8 @@ public final class ControlLoop implements Requests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
   /**
-   * Raft entry sizes at which the loop stops adding API requests and controller changes,
-   * respectively.
+   * The loop stops adding API requests at this Raft entry size, and controller changes at {@link
+   * #KEYS_UNTIL_BYTES}.
    */
   private static final int REQUESTS_UNTIL_BYTES = 512 << 10;
 

@@ -33,10 +33,7 @@ final class ControlLoopIteration {
     replies.add(() -> reply(reply, answer));
   }
 
-  /**
-   * Defers a rejection until the commit, because the change that it conflicts with may still fail
-   * and is not yet visible.
-   */
+  /** Defers a rejection until the commit, because the conflicting change may still fail. */
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
     replies.add(() -> reply.completeExceptionally(why));

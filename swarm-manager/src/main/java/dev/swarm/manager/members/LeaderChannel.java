@@ -50,7 +50,10 @@ public final class LeaderChannel implements AutoCloseable {
     return connection().map(LeaderChannel::forwarding);
   }
 
-  /** Looks up the leader under the lock, so that {@link #dropFormer} sees every new connection. */
+  /**
+   * Returns the connection to the leader. Holds the lock so that {@link #dropFormer} sees every new
+   * connection.
+   */
   private synchronized Optional<ManagedChannel> connection() {
     Optional<Peer> leader = leader();
     if (channel == null && leader.isPresent()) {
@@ -70,8 +73,8 @@ public final class LeaderChannel implements AutoCloseable {
   }
 
   /**
-   * Closes the connection to a former leader, which may never respond, and so fails its calls. Call
-   * when the leader may have changed.
+   * Closes any connection to a former leader, so that its calls fail instead of hanging. Call when
+   * the leader may have changed.
    */
   public void dropFormer() {
     closeIf(() -> !leader().equals(Optional.ofNullable(to)));
@@ -83,8 +86,9 @@ public final class LeaderChannel implements AutoCloseable {
   }
 
   /**
-   * Shuts the connection down outside the lock. The shutdown closes forwarded calls, which needs
-   * the lock of gRPC's in-process transport, and a new call holds that lock during {@link #get}.
+   * Closes the connection if {@code condition} holds. Shuts down outside this object's lock, to
+   * avoid a deadlock with gRPC's in-process transport, which holds its own lock during {@link
+   * #get}.
    */
   private void closeIf(BooleanSupplier condition) {
     ManagedChannel former;

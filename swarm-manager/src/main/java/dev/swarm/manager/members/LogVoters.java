@@ -17,7 +17,7 @@ import java.util.Optional;
  * lists. Thread-safe.
  */
 public final class LogVoters implements Voters {
-  /** All managers have the same weight, the value that Docker Engine managers send. */
+  /** The weight of every manager in agents' manager lists, as in Docker Engine. */
   private static final int WEIGHT = 10;
 
   private final ReplicatedLog log;

@@ -88,8 +88,8 @@ public final class ManagerJoin {
   }
 
   /**
-   * Fetches the keys for a new, empty log. Fails if this manager is already a voter: it would vote
-   * as if it had acknowledged nothing, and committed entries could be lost.
+   * Fetches the encryption keys for a new, empty Raft log. Fails if this manager is already a
+   * voter, because a voter with an empty log could lose committed entries.
    */
   public DataKeys begin() throws IOException {
     Prepared prepared = prepare();

@@ -24,8 +24,8 @@ final class PendingCall<Q, R> {
   private boolean done; // guarded by this
 
   /**
-   * The events that arrived before the call had its listener. An in-process transport delivers the
-   * request from inside {@code begin}, so these can include messages. Guarded by this.
+   * Listener events that arrived before the call started. These can include messages, which an
+   * in-process transport delivers from inside {@code begin}. Guarded by this.
    */
   private final Queue<Consumer<ServerCall.Listener<Q>>> early = new ArrayDeque<>();
 

@@ -13,10 +13,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Confirms that a node is no longer a Raft voter, so that it can safely delete its log. The
- * leader's member list may be uncommitted or stale, and a voter that deletes its log can lose
- * committed entries. So the leader reads the list, then commits a no-op entry in the same term.
- * That proves that it was still the leader and that the list is committed.
+ * Confirms that a node is no longer a Raft voter, so that the node can delete its log without
+ * losing committed entries. The leader reads the voter list, then commits a no-op entry in the same
+ * term. The commit proves that the list was current and committed.
  */
 final class VoterRemovalCheck {
   /** A no-op entry: its sequence number 0 is never valid, so all managers skip it. */

@@ -38,7 +38,7 @@ final class FastFailover {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
   private static final Duration TURN = Duration.ofMillis(150);
 
-  /** Added to the minimum election timeout, before which peers reject a pre-vote. */
+  /** Margin added to the minimum election timeout, because peers reject earlier pre-votes. */
   private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
 
   /** A leader counts as established after this many minimum election timeouts. */

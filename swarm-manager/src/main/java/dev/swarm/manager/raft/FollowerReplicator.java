@@ -153,8 +153,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   /**
-   * Builds a request with the next entries; null if the previous entry was purged. Stops Ratis from
-   * substituting a due heartbeat, since heartbeats are sent separately.
+   * Builds a request with the next entries; null if the previous entry was purged. Never builds a
+   * heartbeat, as those are sent separately.
    */
   private @Nullable AppendEntriesRequestProto nextEntries() throws RaftLogIOException {
     filling = true;

@@ -31,7 +31,7 @@ final class LogSegmentVerifier {
   /** The unit that a disk writes atomically. */
   private static final int SECTOR_BYTES = 512;
 
-  /** A run of this many zeros does not occur in ciphertext. */
+  /** This many consecutive zeros indicate unwritten space, as ciphertext has no such run. */
   private static final int ZEROS_MIN = 16;
 
   private final Path file;

@@ -141,7 +141,10 @@ final class RaftLogDirectory implements AutoCloseable {
     return snapshots.latest().map(Snapshots.Stored::index).orElse(-1L);
   }
 
-  /** Moves damaged segments aside, and reports the lost entries in the daemon log and a file. */
+  /**
+   * Moves damaged log segments to a subdirectory, and reports the lost entries there and in a
+   * warning.
+   */
   private static void dropDamaged(Path directory, RaftLogFiles files, long covered)
       throws IOException {
     Path aside = directory.resolve(DROPPED);
@@ -162,8 +165,8 @@ final class RaftLogDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the last entry of the log or the snapshot. A snapshot fetched just before a crash can
-   * be ahead of the log. Ratis could not append to that log, so its entries are dropped.
+   * Returns the last entry of the log or the Raft snapshot. Deletes the log if the snapshot is
+   * ahead, as after a crash during catch-up, because Ratis could not append to that log.
    */
   private static LastEntry lastEntry(RaftLogFiles files, Snapshots snapshots) throws IOException {
     LastEntry last = files.check();

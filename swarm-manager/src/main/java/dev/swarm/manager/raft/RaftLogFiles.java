@@ -80,10 +80,10 @@ final class RaftLogFiles {
   }
 
   /**
-   * Deletes the segments before a gap that a snapshot covers. Ratis purges the newest covered
-   * segment first, so an interrupted purge leaves such a gap.
+   * Deletes the log segments before a gap, if a Raft snapshot covers the gap. An interrupted purge
+   * leaves such a gap, because Ratis deletes newest first.
    *
-   * @param covered the last entry that a snapshot covers; -1 without one
+   * @param covered the snapshot's last entry; -1 without a snapshot
    */
   void dropCovered(long covered) throws IOException {
     List<Segment> all = segments();
@@ -100,7 +100,7 @@ final class RaftLogFiles {
   }
 
   /**
-   * A range of permanently lost entries.
+   * A range of permanently lost Raft entries.
    *
    * @param last the newest entry known to have existed
    */

@@ -28,7 +28,7 @@ final class RaftLogStatus implements RatisStateMachineAdapter.Listener {
     return announced;
   }
 
-  /** Marks the coming stop as normal: the log is being closed, or this manager was removed. */
+  /** Marks the log's next stop as expected, after a close or this manager's removal. */
   void expectEnd() {
     expected = true;
   }

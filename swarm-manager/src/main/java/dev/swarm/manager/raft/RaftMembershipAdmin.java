@@ -49,7 +49,7 @@ final class RaftMembershipAdmin {
     return raftPeer(peer, 0);
   }
 
-  /** Converts a peer for Ratis. The priority is arbitrary but must be the same for all managers. */
+  /** Converts a peer to Ratis's type. All managers must have the same priority. */
   private static RaftPeer raftPeer(Peer peer, int priority) {
     return RaftPeer.newBuilder()
         .setId(peer.id())

@@ -97,8 +97,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   /**
-   * Returns the leader's real commit index. The request's {@code leaderCommit} is capped at the
-   * receiver's last entry, which may be far behind.
+   * Returns the leader's uncapped commit index; {@code leaderCommit} is capped at the receiver's
+   * last entry.
    */
   static long committed(AppendEntriesRequestProto append) {
     return append.getCommitInfosList().stream()

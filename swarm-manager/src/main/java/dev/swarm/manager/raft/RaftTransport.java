@@ -245,7 +245,7 @@ final class RaftTransport implements RaftServerRpc {
     // The connections belong to the log, which closes them after the server.
   }
 
-  /** Parses a reply; the library's parsers throw a shaded exception that is an IOException. */
+  /** Parses a reply. Ratis's shaded parse exception is an IOException. */
   private interface Parser<R> {
     R parse(byte[] bytes) throws IOException;
   }

@@ -64,9 +64,8 @@ final class RatisSettings {
 
   /**
    * Sets how long a leader that lost its majority waits before running for election again. Call
-   * after the server is built and before its log is created. Ratis's JVM pause monitor reads the
-   * same setting earlier and must see "forever", so that a pause never deposes a leader, which may
-   * be the only voter.
+   * after the server is built, before its log is created. Ratis's pause monitor reads this setting
+   * earlier and must see "forever", or a JVM pause would depose even a sole voter.
    */
   static void forLog(RaftProperties properties, RaftOptions options) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(

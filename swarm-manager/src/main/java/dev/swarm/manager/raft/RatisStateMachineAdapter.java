@@ -74,8 +74,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   private final CatchUpTracker catchUpTracker;
 
   /**
-   * The newest snapshot that the state machine has reached. Excludes a fetched snapshot that is not
-   * loaded yet, whose entries Ratis would otherwise treat as applied.
+   * The newest Raft snapshot that was written or loaded. Ratis treats its entries as applied, so a
+   * fetched snapshot must be loaded first.
    */
   private volatile Optional<Snapshots.Stored> inEffect = Optional.empty();
 
@@ -256,9 +256,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
         });
   }
 
-  /**
-   * Called on loss of leadership, before the term advances, so the current term is the lost one.
-   */
+  /** Called on loss of leadership, before the Raft term advances. */
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
     long term = info().getCurrentTerm();

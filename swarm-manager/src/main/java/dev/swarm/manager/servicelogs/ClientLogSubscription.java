@@ -30,7 +30,10 @@ final class ClientLogSubscription {
   /** Agents are paused while this many bytes are buffered. */
   static final int BUFFERED_BYTES_HIGH = 256 << 10;
 
-  /** Only agents that ignore the pause can exceed this; the client's stream is then closed. */
+  /**
+   * Buffer size at which the client's stream is closed. Only agents that ignore backpressure reach
+   * it.
+   */
   static final int BUFFERED_BYTES_MAX = 4 << 20;
 
   private static final int REASONS_MAX = 20;
@@ -134,7 +137,7 @@ final class ClientLogSubscription {
     return queuedBytes >= BUFFERED_BYTES_HIGH;
   }
 
-  /** Registers a publication to resume once the buffer is down to half the pause threshold. */
+  /** Registers an agent's paused log upload, to resume when the buffer has half drained. */
   void pause(Publication publication) {
     paused.add(publication);
   }

@@ -45,7 +45,7 @@ final class LogSelectorValidator {
                     id -> snapshot.nodes().contains(new NodeId(id))));
   }
 
-  /** A removed service has logs as long as it has tasks. */
+  /** Returns whether the service exists, or was removed but still has tasks. */
   private static boolean isKnown(ServiceId id, Snapshot snapshot) {
     return snapshot.services().contains(id) || !snapshot.tasksOf(id).slots().isEmpty();
   }

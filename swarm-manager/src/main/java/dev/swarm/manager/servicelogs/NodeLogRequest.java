@@ -8,11 +8,10 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Instant;
 
 /**
- * One node's part of a log subscription. Each request to the node gets a new ID, because an agent
- * ignores IDs that it knows, even from an earlier connection. No node can guess another node's ID.
+ * A request for one node's logs within a subscription. Each attempt gets a new ID that other nodes
+ * cannot guess, because an agent ignores IDs it has already seen.
  */
 final class NodeLogRequest {
-  /** The progress of the log request to the node. */
   enum State {
     /** The node is unavailable and has not been asked. */
     AWAY,

@@ -74,7 +74,7 @@ public final class Authority {
     record AskAnother(String sentence) implements Verdict {}
   }
 
-  /** How far the local cluster state is trusted. */
+  /** Whether the local cluster state may be stale. */
   private enum StateFreshness {
     /** The state may be stale, so only permanent facts such as removal count. */
     FOR_CERTAIN,

@@ -9,7 +9,7 @@ import java.util.Optional;
  * when the cluster state changes.
  */
 sealed interface CallerCredentials {
-  /** Absent for calls within this JVM. */
+  /** The current call's credentials; unset for in-process calls. */
   Context.Key<CallerCredentials> KEY = Context.key("swarm-presented");
 
   /**

@@ -22,7 +22,10 @@ public final class ForwardedCaller implements ClientInterceptor {
   static final Metadata.Key<String> HEADER =
       Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** A separate header, so that older managers still accept the call. */
+  /**
+   * Header with the caller's certificate serial number; separate so that older managers accept the
+   * call.
+   */
   static final Metadata.Key<String> SERIAL =
       Metadata.Key.of("swarm-forwarded-serial", Metadata.ASCII_STRING_MARSHALLER);
 

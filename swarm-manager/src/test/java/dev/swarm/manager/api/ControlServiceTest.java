@@ -49,7 +49,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the Control and Health gRPC services over an in-process channel. */
 class ControlServiceTest {
   private final SynchronousRequests requests = new SynchronousRequests();
   private final HealthService health = new HealthService();
@@ -59,7 +58,6 @@ class ControlServiceTest {
       InProcessChannelBuilder.forName("control-" + hashCode()).directExecutor().build();
   private final ControlGrpc.ControlBlockingStub control = ControlGrpc.newBlockingStub(channel);
 
-  /** A fake that commits each request synchronously. */
   private static final class SynchronousRequests implements Requests {
     private Snapshot snapshot = Snapshot.EMPTY;
     private final AtomicInteger drawn = new AtomicInteger();

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the event streams of the Watch gRPC service. */
 class WatchServiceTest {
   private static final int ALL = 7;
 

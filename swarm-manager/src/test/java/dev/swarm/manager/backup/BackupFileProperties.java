@@ -37,7 +37,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Property tests for backup files: they round-trip, and damaged or forged ones are rejected. */
 class BackupFileProperties {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");

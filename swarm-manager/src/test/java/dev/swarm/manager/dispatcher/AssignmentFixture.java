@@ -96,7 +96,6 @@ final class AssignmentFixture {
     touch(task, new Change.AssignTask(new TaskId(task), node));
   }
 
-  /** Creates a task and assigns it to {@link #NODE}. */
   void assigned(String task, String service, int slot) {
     create(task, service, slot);
     assign(task, NODE);

@@ -527,7 +527,6 @@ class DispatcherTest {
     }
   }
 
-  /** Asserts that a node without further heartbeats is marked Down after {@code timeout}. */
   private void assertDownAfter(NodeId node, Duration timeout) {
     time.pass(timeout.minusMillis(500));
     assertFalse(isDown(node), "Down before " + timeout);
@@ -740,7 +739,6 @@ class DispatcherTest {
             .build());
   }
 
-  /** Records the messages and close reason of one stream. */
   private static final class RecordingReceiver<T> implements StreamReceiver<T> {
     final List<T> messages = new ArrayList<>();
     String closed = "";

@@ -9,7 +9,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Property tests of the heartbeat period and timeouts. */
 class HeartbeatPlanProperties {
   private static final int NODES_MAX = 1_000_000;
   private static final long CUT_MILLIS = 2300;
@@ -68,7 +67,6 @@ class HeartbeatPlanProperties {
     assertTrue(less.dockerEngineTimeout().compareTo(more.dockerEngineTimeout()) <= 0);
   }
 
-  /** The timeouts cover a 2 s partition and one lost heartbeat of a long period. */
   @Property
   void timeoutCoversShortPartitionAndOneLostHeartbeat(
       @ForAll @IntRange(min = 1, max = 600_000) int millis) {

@@ -16,7 +16,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Tests when missed heartbeats mark a node Down. */
 class HeartbeatTimeoutCheckerTest {
   private static final HeartbeatPlan PLAN = HeartbeatPlan.of(1, Duration.ZERO);
   private static final NodeId NODE = new NodeId("n");

@@ -46,7 +46,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests that malicious task status reports from a compromised worker cannot break the manager. */
 class MaliciousStatusReportTest {
   private static final NodeId NODE = new NodeId("n1");
   private static final Duration SOON = Duration.ofMillis(200);

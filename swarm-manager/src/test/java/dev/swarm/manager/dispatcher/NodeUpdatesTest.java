@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Tests the network updates that native nodes receive from the dispatcher. */
 class NodeUpdatesTest {
   private final DispatcherFixture world = new DispatcherFixture();
   private final SimulatedNativeNode a = follower("a", "192.0.2.1");

@@ -12,7 +12,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 
-/** Property tests of the deadlines for nodes to register with a new leader. */
 class PendingRegistrationsProperties {
   private static final Duration TIMEOUT = HeartbeatPlan.of(5, Duration.ZERO).timeout();
   private static final NodeId NODE = new NodeId("n");

@@ -15,7 +15,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Tests the limit of three registrations per node in eight seconds. */
 class RegistrationRateLimiterTest {
   private static final NodeId NODE = new NodeId("n");
   private static final NodeId OTHER = new NodeId("o");

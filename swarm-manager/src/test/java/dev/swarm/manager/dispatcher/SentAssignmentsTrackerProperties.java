@@ -23,7 +23,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Property tests of the complete and incremental assignment messages sent to an agent. */
 class SentAssignmentsTrackerProperties {
   private static final int TASKS = 6;
   private static final int MOVES_MAX = 60;
@@ -59,7 +58,6 @@ class SentAssignmentsTrackerProperties {
     cluster.changed.clear();
   }
 
-  /** An event in a task's life cycle. */
   enum Event {
     CREATE,
     GIVE_TO_NODE,

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A simulated native node that consumes the update stream and asserts that updates are consistent
- * and in order.
+ * Simulates a node that runs the Swarm daemon, and asserts that its updates are consistent and in
+ * order.
  */
 final class SimulatedNativeNode implements StreamReceiver<NodeUpdate> {
   final NodeId node;
@@ -181,7 +181,6 @@ final class SimulatedNativeNode implements StreamReceiver<NodeUpdate> {
             node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
   }
 
-  /** Asserts that the node's network view equals {@code wanted}. */
   void assertIs(NetworkView wanted) {
     assertEquals(wanted.networks().keySet(), view.networks().keySet());
     assertTrue(ViewChange.between(wanted, view).networks().isEmpty(), () -> wanted + "\n" + view);

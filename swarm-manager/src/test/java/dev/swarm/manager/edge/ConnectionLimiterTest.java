@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the connection quotas and handshake rate limits. */
 class ConnectionLimiterTest {
   private static final ConnectionLimits LIMITS =
       new ConnectionLimits(

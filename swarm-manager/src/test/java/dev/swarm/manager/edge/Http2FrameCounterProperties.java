@@ -12,7 +12,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests of the per-minute limits on HTTP/2 frames. */
 class Http2FrameCounterProperties {
   private static final long MINUTE = 60_000_000_000L;
   private static final PeerKind.TrafficLimits SMALL =

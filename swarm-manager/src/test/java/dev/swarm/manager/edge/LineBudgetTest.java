@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests the rate limits on log lines caused by remote clients. */
 class LineBudgetTest {
   private final AtomicLong nanos = new AtomicLong();
   private final List<String> summaries = new ArrayList<>();

@@ -32,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the gRPC statuses for malformed messages, oversized fields and handler exceptions. */
 class ReceivedMessagesTest {
   private static final byte[] GOOD =
       PublishLogsMessage.newBuilder().setSubscriptionId("s").build().toByteArray();

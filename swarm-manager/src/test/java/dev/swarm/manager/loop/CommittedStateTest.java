@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the Raft snapshot rule and the leadership notifications of the committed state. */
 class CommittedStateTest {
   private final CommittedState replica = new CommittedState(new Faults(), (snapshot, deltas) -> {});
 

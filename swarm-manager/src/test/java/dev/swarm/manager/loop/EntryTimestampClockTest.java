@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** Tests that Raft entry timestamps keep advancing when the system clock is behind. */
 class EntryTimestampClockTest {
   private static final Instant NOON = Instant.parse("2030-01-01T12:00:00Z");
 

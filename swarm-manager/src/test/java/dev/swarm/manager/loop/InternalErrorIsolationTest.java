@@ -38,7 +38,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests that an injected error in the control loop affects only the operation that caused it. */
 class InternalErrorIsolationTest {
   private static final Duration SOON = Duration.ofMillis(50);
   private static final int TWO_MIB = ReplicatedLog.ENTRY_BYTES_MAX;

@@ -67,7 +67,6 @@ final class FakeCluster implements Requests {
     commit(List.of(change));
   }
 
-  /** Creates a node with the given current and desired roles. */
   static Node node(String id, NodeRole role, NodeRole desired) {
     return new Node(
         new NodeId(id),

@@ -32,7 +32,6 @@ final class FakeRaftLog implements ReplicatedLog {
     term = now;
   }
 
-  /** Clears the leader. */
   void leaderless() {
     leader("", false);
   }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the feature level rises only when every voting manager supports a higher one. */
 class FeatureLevelUpgradeTest {
   private static final Duration A_WHILE = Duration.ofSeconds(20);
 

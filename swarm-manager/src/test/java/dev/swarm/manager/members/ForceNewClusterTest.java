@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests how force-new-cluster changes node roles, leaving a single manager. */
 class ForceNewClusterTest {
   private final FakeCluster cluster = new FakeCluster();
 

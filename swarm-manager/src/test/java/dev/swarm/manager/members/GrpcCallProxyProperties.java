@@ -32,7 +32,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.jspecify.annotations.Nullable;
 
-/** Property tests for call forwarding: messages arrive complete, in order and with flow control. */
 class GrpcCallProxyProperties {
 
   /**

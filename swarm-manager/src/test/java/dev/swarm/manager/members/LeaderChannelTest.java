@@ -11,7 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the connection to the leader during a leader change. */
 @Timeout(60)
 class LeaderChannelTest {
   private final FakeRaftLog log = new FakeRaftLog();

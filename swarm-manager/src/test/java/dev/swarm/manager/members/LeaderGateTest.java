@@ -20,9 +20,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how a manager serves, forwards or holds calls, depending on which manager is the leader.
- */
 class LeaderGateTest {
   private static final Metadata.Key<String> FORWARDED_FOR =
       Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);

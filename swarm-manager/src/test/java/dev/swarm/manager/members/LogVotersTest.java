@@ -17,7 +17,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** Tests the queries on Raft membership: voters, safe removal, manager status and manager lists. */
 class LogVotersTest {
   private final FakeRaftLog log = new FakeRaftLog();
   private final LogVoters voters = new LogVoters(log, true);
@@ -60,7 +59,6 @@ class LogVotersTest {
     assertFalse(alone.couldVote(manager));
   }
 
-  /** After a removal, a majority of the remaining managers must be reachable. */
   @Property
   void removalRequiresAReachableMajorityOfTheRest(
       @ForAll @IntRange(min = 1, max = 9) int count, @ForAll @IntRange(max = 9) int silent) {

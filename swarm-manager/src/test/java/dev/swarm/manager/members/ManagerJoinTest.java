@@ -23,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a joining manager fetches the encryption keys and its voter status. */
 class ManagerJoinTest {
   private static final DataKeys KEYS = DataKeys.create(new SecureRandom());
 

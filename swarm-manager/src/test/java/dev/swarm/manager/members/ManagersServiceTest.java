@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the gRPC service through which managers join the Raft group. */
 class ManagersServiceTest {
   private static final String ADDRESS = "10.0.0.2:2377";
   private static final ByteString KEYS = ByteString.copyFromUtf8("data keys");

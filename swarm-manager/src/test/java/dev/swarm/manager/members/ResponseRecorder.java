@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class ResponseRecorder implements ClientResponseObserver<String, String> {
   private static final int SECONDS_MAX = 30;
 
-  /** The final status and trailers of a call. */
   record CallOutcome(Status.Code code, String description, Metadata trailers) {}
 
   private final BlockingQueue<String> words = new LinkedBlockingQueue<>();

@@ -314,7 +314,6 @@ class RoleChangeTest {
     assertTrue(time.isIdle());
   }
 
-  /** Despite random failures, every node eventually has its latest desired role. */
   @Property(tries = 100)
   void everyNodeEventuallyGetsItsDesiredRole(@ForAll long seed) {
     new RoleChangeTest().fulfilsEveryWish(new Random(seed));

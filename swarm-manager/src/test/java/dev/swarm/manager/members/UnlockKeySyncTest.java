@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a manager re-encrypts its secrets on disk when the cluster's unlock key changes. */
 class UnlockKeySyncTest {
   private static final Duration RETRY = Duration.ofSeconds(5);
 

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the check that a node is no longer a Raft voter and may delete its log. */
 class VoterRemovalCheckTest {
   private static final NodeId NODE = new NodeId("n");
   private static final Peer PEER = new Peer("n", "10.0.0.2:2377");

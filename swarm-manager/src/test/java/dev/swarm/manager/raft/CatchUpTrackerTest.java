@@ -8,7 +8,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.junit.jupiter.api.Test;
 
-/** Tests the detection that a restarted replica has caught up with the leader. */
 class CatchUpTrackerTest {
   private final CatchUpTracker catchUpTracker = new CatchUpTracker();
 

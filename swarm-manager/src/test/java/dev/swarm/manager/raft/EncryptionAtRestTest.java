@@ -30,9 +30,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the Raft log is encrypted on disk, and that tampering and disk failures are detected.
- */
 class EncryptionAtRestTest {
   private static final String SECRET = "correct horse battery staple";
 

@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Tests the in-memory Raft log. */
 class MemoryLogTest {
   private static final Peer SELF = new Peer("one", "one:2377");
 

@@ -14,7 +14,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that killing a process while it writes the Raft log loses no acknowledged entry. */
 class ProcessKillRecoveryTest {
   @TempDir Path directory = Path.of("");
 

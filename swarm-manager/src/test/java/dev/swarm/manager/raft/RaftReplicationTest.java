@@ -25,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests Raft replication, elections, membership changes and catch-up with several managers. */
 class RaftReplicationTest {
   @TempDir Path directory = Path.of("");
   private RaftTestCluster raftTestCluster = new RaftTestCluster(directory, options -> options);

@@ -162,7 +162,6 @@ final class RaftTestCluster implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Waits for a stage that has to succeed. */
   static void done(CompletionStage<Void> stage) {
     Throwable failure = outcome(stage);
     if (failure != null) {
@@ -170,7 +169,6 @@ final class RaftTestCluster implements AutoCloseable {
     }
   }
 
-  /** Waits for a stage that has to fail. */
   static Throwable failure(CompletionStage<Void> stage) {
     Throwable failure = outcome(stage);
     if (failure == null) {

@@ -16,10 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests when Raft snapshots are taken, that they compact the log, and that replicas restart from
- * them.
- */
 class SnapshotTest {
   @TempDir Path directory = Path.of("");
 

@@ -20,7 +20,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the log broker collects logs from agents and delivers them to clients. */
 class LogBrokerTest {
   private static final String INCOMPLETE =
       "warning: incomplete log stream. some logs could not be retrieved for the following reasons:"

@@ -21,7 +21,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the caller's IP address is determined for direct and forwarded calls. */
 class CallerAddressTest {
   private static SocketAddress at(int... bytes) throws UnknownHostException {
     byte[] raw = new byte[bytes.length];
@@ -31,7 +30,6 @@ class CallerAddressTest {
     return new InetSocketAddress(InetAddress.getByAddress(raw), 4567);
   }
 
-  /** A stub server call that has only connection attributes. */
   private static final class StubServerCall extends ServerCall<Object, Object> {
     private final Attributes connection;
 

@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Tests authorization for every combination of gRPC method and kind of caller. */
 class RpcAuthorizationTest {
   private static final String CLUSTER = "ours";
   private static final String CONTROL = "docker.swarmkit.v1.Control/ListNodes";

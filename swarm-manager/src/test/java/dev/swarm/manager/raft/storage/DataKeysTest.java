@@ -17,7 +17,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests storing and loading the Raft log's encryption keys, with and without an unlock key. */
 class DataKeysTest {
   @TempDir Path directory = Path.of("");
   private final SecureRandom random = new SecureRandom();

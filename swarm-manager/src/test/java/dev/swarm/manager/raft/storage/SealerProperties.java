@@ -18,7 +18,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Property tests for authenticated encryption of values and streams. */
 class SealerProperties {
   private static final byte[] CONTEXT = {1, 2, 3};
 
