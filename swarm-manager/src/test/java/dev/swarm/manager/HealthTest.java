@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HealthTest {
   @Test
-  void healthReportsTrackQuorumAsManagersStop(@TempDir Path directory) throws Exception {
+  void healthReportShowsReducedQuorumWhenManagersStop(@TempDir Path directory) throws Exception {
     try (LoopbackCluster swarm = new LoopbackCluster(directory)) {
       Machine first = swarm.bootstrap("m1");
       Machine second = swarm.join("m2");

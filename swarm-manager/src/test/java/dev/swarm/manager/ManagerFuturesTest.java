@@ -37,7 +37,7 @@ class ManagerFuturesTest {
   private static final String CLOSED = "the manager has been shut down";
 
   @Test
-  void listOfMethodsReturningFuturesIsComplete() {
+  void managerAndAgentLinkHaveNoUnlistedAsyncMethods() {
     assertEquals(
         Set.of(
             "ready", "entered", "ended", "when", "admitWorker", "health", "upToDate", "keysStored"),

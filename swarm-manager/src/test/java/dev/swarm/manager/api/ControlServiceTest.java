@@ -138,7 +138,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void rejectedRequestsReturnMatchingStatusCodes() {
+  void duplicateInvalidMissingAndStaleRequestsGetDistinctStatusCodes() {
     Service made = control.createService(create("web")).getService();
     assertStatus(Status.Code.ALREADY_EXISTS, () -> control.createService(create("web")));
     assertStatus(Status.Code.INVALID_ARGUMENT, () -> control.createService(create("a b")));

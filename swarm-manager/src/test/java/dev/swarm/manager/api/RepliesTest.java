@@ -31,7 +31,7 @@ class RepliesTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachRejectionKindMapsToExpectedStatusCode(Rejection.Kind kind) {
+  void rejectionKeepsItsStatusCodeAndMessageWhenWrappedInExceptions(Rejection.Kind kind) {
     Rejection rejection = new Rejection(kind, "because");
     RejectedException thrown = new RejectedException(rejection);
     for (Status status :

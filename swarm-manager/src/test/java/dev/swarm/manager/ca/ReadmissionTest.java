@@ -146,7 +146,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void tokenIsRejectedForOtherNodesAndForJoining() {
+  void readmissionTokenIsRejectedForAnotherNodeOrANewJoin() {
     NodeId id = away();
     NodeId other = away();
     String token = token(id);

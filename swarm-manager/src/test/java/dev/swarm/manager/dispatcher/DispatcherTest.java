@@ -411,7 +411,7 @@ class DispatcherTest {
   }
 
   @Test
-  void nodeFailingTogetherWithLeaderIsMarkedDownEarly() {
+  void newLeaderMarksNodeDownUsingPreviousLeadersHeartbeatAge() {
     commit(List.of(hostname(NODE)));
     commit(List.of(hostname(OTHER)));
     Duration beat = Duration.ofMillis(300);
@@ -443,7 +443,7 @@ class DispatcherTest {
   }
 
   @Test
-  void pausedNewLeaderDoesNotMarkNodesDownEarly() {
+  void newLeaderGivesNodesFullRegistrationTimeAfterProcessPause() {
     commit(List.of(hostname(NODE)));
     succeed(Map.of(NODE, Duration.ofSeconds(1)), SOON);
     time.pause(Duration.ofSeconds(2));
@@ -555,7 +555,7 @@ class DispatcherTest {
   }
 
   @Test
-  void newLeaderWaitsForNodesStillUsingOldHeartbeatPeriod() {
+  void newLeaderAddsFormerLongHeartbeatPeriodToRegistrationDeadline() {
     setPeriod(LONG_PERIOD);
     result(beat(NODE, registerNative(NODE)));
     setPeriod(Duration.ofSeconds(2));
@@ -565,7 +565,7 @@ class DispatcherTest {
   }
 
   @Test
-  void expiredOldHeartbeatPeriodDoesNotDelayNewLeadersFailureDetection() {
+  void newLeaderUsesNormalDeadlineOnceFormerHeartbeatPeriodHasElapsed() {
     setPeriod(LONG_PERIOD);
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);
@@ -595,7 +595,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNodeThatReturnsAfterALongOutageHasNotFlapped() {
+  void nodeReturningAfterLongOutageKeepsNormalHeartbeatTimeout() {
     registerNative(NODE);
     time.pass(AdaptiveTimeouts.FLAP_WINDOW.plusSeconds(10));
     registerNative(NODE);
@@ -624,7 +624,7 @@ class DispatcherTest {
   }
 
   @Test
-  void lateHeartbeatsOfManyNodesExtendTheTimeoutOfAll() {
+  void lateHeartbeatsFromManyNodesExtendEveryNodesTimeout() {
     String session = registerNative(NODE);
     String other = registerNative(OTHER);
     time.pass(Duration.ofSeconds(2));

@@ -30,7 +30,8 @@ class HeartbeatPlanProperties {
   }
 
   @Property
-  void periodIsTheShortestThatTheLimitsAllow(@ForAll @IntRange(max = NODES_MAX) int nodes) {
+  void periodIsShortestWithin300MsFloorAndTotalHeartbeatRateCap(
+      @ForAll @IntRange(max = NODES_MAX) int nodes) {
     Duration period = adapted(nodes).period();
     assertTrue(period.toMillis() >= 300, period::toString);
     Duration shorter = period.minusMillis(1);

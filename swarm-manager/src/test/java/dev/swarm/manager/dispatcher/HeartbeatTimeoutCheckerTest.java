@@ -116,7 +116,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void heartbeatAgeIsNotHandedOverIfForwardingManagerIsLost() {
+  void reportForNextLeaderOmitsNodeWhoseForwardingManagerIsLost() {
     relayIsHeard = false;
     for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
       assertEquals(false, downAfter(ours, LOOK_MILLIS));
@@ -238,7 +238,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void suspectedNodeIsReportedOncePerHeartbeatGap() {
+  void dockerEngineNodeIsSuspectedOnceEachTimeHalfItsTimeoutPasses() {
     for (int silences = 1; silences <= 3; silences++) {
       heard(stock);
       assertEquals(false, downAfter(stock, LOOK_MILLIS));

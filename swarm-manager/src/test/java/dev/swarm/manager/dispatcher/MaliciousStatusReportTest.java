@@ -214,7 +214,7 @@ class MaliciousStatusReportTest {
   }
 
   @Test
-  void outOfRangeTimestampsDuringUpdateAreNotStored() {
+  void outOfRangeStatusTimestampsAreNotStoredDuringServiceUpdate() {
     for (long seconds : List.of(31_556_889_864_403_199L, Long.MAX_VALUE, Long.MIN_VALUE, -1L)) {
       result(report(tasks(), status -> running(status, seconds, Integer.MAX_VALUE)));
       update("nginx:" + drawn.incrementAndGet());

@@ -72,7 +72,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void taskMayStopOnlyAfterAllNodesAppliedItsDraining() {
+  void taskMayStopOnlyAfterAllNodesAcknowledgeItsEndpointIsDraining() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
     SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;

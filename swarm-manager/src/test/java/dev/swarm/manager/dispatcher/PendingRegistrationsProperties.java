@@ -28,7 +28,7 @@ class PendingRegistrationsProperties {
   }
 
   @Property
-  void recentlyActiveNodeGetsReconnectTimePlusAtMostOneTimeout(
+  void nodeWithKnownHeartbeatAgeTimesOutWithinReconnectTimePlusTimeout(
       @ForAll @LongRange(max = 2700) long silentMillis,
       @ForAll @LongRange(max = 8000) long withoutLeaderMillis) {
     PendingRegistrations pendingRegistrations = new PendingRegistrations();

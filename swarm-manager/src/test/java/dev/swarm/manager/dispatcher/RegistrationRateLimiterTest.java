@@ -65,7 +65,7 @@ class RegistrationRateLimiterTest {
   }
 
   @Example
-  void resumedSessionHasHigherLimit() {
+  void nodeResumingItsSessionHasHigherRegistrationLimit() {
     for (int i = 0; i < 12; i++) {
       assertTrue(limit.permits(NODE, true, nanos()));
     }

@@ -60,7 +60,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void gossipingSwarmDaemonNodesAreListedAsPeers() {
+  void nodesRunningSwarmDaemonWithGossipAreListedAsPeers() {
     node("a", "10.0.0.2", "overlay");
     node("b", "10.0.0.3", Node.GOSSIP);
     node("c", "10.0.0.4", Node.OVERLAY_AS_TOLD);

@@ -35,7 +35,7 @@ class Http2FrameCounterProperties {
 
   /** TLS and TCP may split the stream at any byte. */
   @Property
-  void resultIsIndependentOfHowInputIsSplit(
+  void frameLimitIsDetectedAlikeForWholeAndFragmentedInput(
       @ForAll @Size(max = 60) List<@IntRange(max = 10) Integer> types,
       @ForAll @IntRange(max = 300) int length,
       @ForAll @IntRange(min = 1, max = 400) int piece) {

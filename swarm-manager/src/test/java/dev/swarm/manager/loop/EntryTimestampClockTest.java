@@ -34,7 +34,7 @@ class EntryTimestampClockTest {
   }
 
   @Test
-  void timeFollowsTheClockWhileTheClockAdvances() {
+  void timestampEqualsSystemTimeWhenClockIsNotBehindTheLog() {
     assertEquals(NOON, time.now(NOON.minusSeconds(5)));
     clock.pass(Duration.ofSeconds(3));
     assertEquals(NOON.plusSeconds(3), time.now(NOON));

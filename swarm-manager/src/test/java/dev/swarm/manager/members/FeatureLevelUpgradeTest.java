@@ -50,7 +50,7 @@ class FeatureLevelUpgradeTest {
   }
 
   @Test
-  void featureLevelWaitsForOldAndUnresponsiveManagers() {
+  void featureLevelRisesOnlyToLowestLevelThatAllManagersReport() {
     assertEquals(4, after(A_WHILE), "only a leader raises it");
     keeper.leading(true);
     assertEquals(4, after(A_WHILE));

@@ -98,7 +98,7 @@ class RoleChangeTest {
   }
 
   @Test
-  void demotionWaitsForAPendingRaftJoin() {
+  void managerDemotedWhileJoiningRaftKeepsRoleUntilRemovedAgain() {
     lead();
     cluster.put("m", MANAGER, MANAGER);
     CompletableFuture<Void> entered = keeper.enter(new Peer("m", "m:2377")).toCompletableFuture();

@@ -156,7 +156,7 @@ class UnlockKeySyncTest {
   }
 
   @Test
-  void retryUsesTheLatestKey() {
+  void failedReencryptionIsRetriedWithTheLatestUnlockKey() {
     sync(Optional.empty());
     broken = true;
     setUnlockKey(1);

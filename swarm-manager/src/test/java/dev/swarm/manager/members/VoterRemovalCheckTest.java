@@ -35,7 +35,7 @@ class VoterRemovalCheckTest {
   }
 
   @Test
-  void voterIsReportedAsNotRemovedWithoutACommit() {
+  void checkOfCurrentVoterReturnsFalseAndProposesNoEntry() {
     log.peers.add(PEER);
     assertEquals(false, confirm().join());
     assertEquals(List.of(), log.asked);

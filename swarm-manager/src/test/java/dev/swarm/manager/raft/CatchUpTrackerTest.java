@@ -16,7 +16,7 @@ class CatchUpTrackerTest {
   }
 
   @Test
-  void followerIsCaughtUpAtTheFirstCommitIndexItReceived() {
+  void followerIsCaughtUpOnceItAppliesTheFirstReportedCommitIndex() {
     catchUpTracker.applied(2, 10);
     assertFalse(reached(), "nobody has said how far the log is");
     catchUpTracker.onLeaderMessage(2, 12);

@@ -18,7 +18,8 @@ class ProcessKillRecoveryTest {
   @TempDir Path directory = Path.of("");
 
   @Test
-  void acknowledgedEntriesSurviveAKillInOrder() throws IOException, InterruptedException {
+  void acknowledgedEntriesAreRecoveredInOrderAfterProcessIsKilled()
+      throws IOException, InterruptedException {
     var random = new SecureRandom();
     DataKeys.create(random)
         .store(directory.resolve(RaftWriterProcess.KEYS), Optional.empty(), random);

@@ -38,7 +38,7 @@ class SnapshotTest {
   }
 
   @Test
-  void stateMachinesSnapshotRuleOverridesTheDefaults() throws IOException {
+  void snapshotIntervalAndRetentionFromStateMachineOverrideDefaults() throws IOException {
     try (var raftTestCluster =
         new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 30, 1, 0))) {
       Manager one = raftTestCluster.bootstrap("one");

@@ -81,7 +81,7 @@ class LogBrokerTest {
   }
 
   @Test
-  void disconnectedDownOrRemovedNodeIsNotAwaited() {
+  void logStreamEndsAsIncompleteIfNodesDisconnectGoDownOrAreRemoved() {
     cluster.node("n3", Node.State.READY);
     for (int i = 1; i <= 3; i++) {
       cluster.task("t" + i, "web", i, "n" + i, TaskState.RUNNING);

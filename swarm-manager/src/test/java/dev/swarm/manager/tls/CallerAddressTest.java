@@ -170,7 +170,7 @@ class CallerAddressTest {
   }
 
   @Test
-  void forwardingReplacesHeadersWithObservedCaller() throws UnknownHostException {
+  void forwardingOverwritesForgedHeadersWithRealCallerAndAddress() throws UnknownHostException {
     List<Metadata> passed = new ArrayList<>();
     call(from(at(192, 0, 2, 7)), new Metadata(), () -> passed.add(passedOn()));
     Metadata headers = passed.getFirst();

@@ -294,7 +294,7 @@ class CallerInterceptorTest {
 
   /** The certificate is read once per connection, the stored node once per call. */
   @Test
-  void secondCallOnConnectionIsAuthorizedLikeFirst() {
+  void repeatedCallsOnOneConnectionKeepTheSameCallerAndPermissions() {
     var beat = DispatcherGrpc.getHeartbeatMethod();
     SSLSession session = session(CLUSTER, NodeRole.WORKER, "w");
     assertEquals(reached(beat, session), reached(beat, session));
