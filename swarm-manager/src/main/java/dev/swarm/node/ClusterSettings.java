@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Validates and applies the cluster settings of an init request. */
 record ClusterSettings(InitRequest request) {
   /**
-   * Applies the request to {@code before}.
+   * Returns {@code before} with the request's settings applied.
    *
    * @throws InvalidRequestException if the result is invalid
    */

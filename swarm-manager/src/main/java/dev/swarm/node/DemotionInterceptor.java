@@ -13,15 +13,13 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * A gRPC interceptor that detects a demotion from the leader's rejection of a call. The caller then
- * gets the error that a worker would return.
+ * Detects that this manager was demoted when the leader rejects one of its gRPC calls, and replaces
+ * the error with "not a manager".
  */
 final class DemotionInterceptor implements ClientInterceptor {
   private final Runnable noticed;
 
-  /**
-   * @param noticed run on gRPC's threads; must not block
-   */
+  /** Calls {@code noticed} on a gRPC thread after a demotion. The callback must not block. */
   DemotionInterceptor(Runnable noticed) {
     this.noticed = noticed;
   }

@@ -25,7 +25,7 @@ final class ForceNewClusterConfigurer {
   private ForceNewClusterConfigurer() {}
 
   /**
-   * Blocks until the changes are committed.
+   * Applies the init options and blocks until they are committed.
    *
    * @throws SwarmException if an option could not be applied
    */

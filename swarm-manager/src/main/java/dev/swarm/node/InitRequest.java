@@ -81,7 +81,7 @@ public record InitRequest(
         subnetSize);
   }
 
-  /** Sets the function that changes the cluster spec. */
+  /** Sets the function that edits the cluster spec during init. */
   public InitRequest withSettings(UnaryOperator<ClusterSpec> change) {
     return new InitRequest(
         listenAddr,

@@ -41,10 +41,10 @@ final class LocalManager implements ManagerRole {
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The options that apply to every manager of one node. */
   record Settings(Measures measures, Optional<Validity> certificateValidity) {
     /**
-     * Returns a factory. {@code firstStart} adjusts the manager's options for its first start only.
+     * Returns a factory for local managers. {@code firstStart} adjusts the options of the first
+     * start only.
      */
     ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart) {
       return context -> new LocalManager(context, this, firstStart);
@@ -183,7 +183,7 @@ final class LocalManager implements ManagerRole {
     return running().filter(Manager::leads).map(own -> own.link(nodeId()));
   }
 
-  /** Whether another manager leads and will accept calls from this one. False during a demotion. */
+  /** Whether another manager is the leader and accepts forwarded calls. False during a demotion. */
   @Override
   public boolean forwardsToLeader() {
     return running()

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The numbers of reachable and of all managers, used to warn a manager that is about to leave.
+ * Counts a cluster's managers, to warn a leaving manager about a loss of quorum.
  *
  * @param reachable the managers that the leader can reach, including this one
  */

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts or stops one component, such as the local manager, to match its desired state, and
- * restarts it with exponential backoff after a failure. Takes one step at a time, on a thread that
- * may block. Thread-safe.
+ * Starts or stops one component, such as the local manager, to match its desired state. Restarts it
+ * with exponential backoff after a failure. Runs one start or stop at a time, on a thread that may
+ * block. Thread-safe.
  */
 final class Supervisor<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
@@ -48,11 +48,11 @@ final class Supervisor<T> implements AutoCloseable {
     void clear() throws IOException;
 
     /**
-     * Called when an instance has ended normally. The owner must check whether it is still wanted.
+     * Called when the component has ended normally. The owner must decide whether it should run
+     * again.
      */
     void dismissed();
 
-    /** Called when an instance has started or stopped. */
     void changed();
 
     /** Called when an instance has failed or did not start. A retry follows after {@code pause}. */
@@ -77,10 +77,7 @@ final class Supervisor<T> implements AutoCloseable {
   private Duration retry = RETRIES.first(); // guarded by this
   private Cancellable timer = () -> {}; // guarded by this
 
-  /**
-   * @param loop schedules retries
-   * @param blocking runs the steps
-   */
+  /** Schedules retries on {@code loop}, and starts and stops the component on {@code blocking}. */
   Supervisor(Component<T> component, EventLoop loop, Executor blocking) {
     this.component = component;
     this.loop = loop;
@@ -101,7 +98,6 @@ final class Supervisor<T> implements AutoCloseable {
     return dismissed;
   }
 
-  /** Supervises an instance that is already running. */
   void adopt(T started) {
     markRunning(started);
   }
@@ -246,9 +242,7 @@ final class Supervisor<T> implements AutoCloseable {
     retry = RETRIES.after(retry);
   }
 
-  /**
-   * Ends a start or stop action, and rechecks the desired state if that was requested meanwhile.
-   */
+  /** Ends a start or stop, and runs any reconciliation that was requested meanwhile. */
   private synchronized void finishStep(Optional<Exception> failure) {
     boolean interrupted = Thread.interrupted() || stepCancelled;
     thread = Optional.empty();

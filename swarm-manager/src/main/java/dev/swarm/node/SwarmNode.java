@@ -187,7 +187,7 @@ public final class SwarmNode implements AutoCloseable {
     return SwarmClient.of(this::clientChannel);
   }
 
-  /** The client retries an UNAVAILABLE status, so it outlasts a restart of the local manager. */
+  /** Throws UNAVAILABLE while the local manager restarts, so that the client retries. */
   private Channel clientChannel() {
     Membership member =
         lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
@@ -269,8 +269,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Waits until this manager's key files reflect the autolock setting as of {@code clusterVersion}
-   * of the cluster object, or later. Returns immediately on a worker.
+   * Waits until this manager's key files match the autolock setting of cluster version {@code
+   * clusterVersion} or later. Returns immediately on a worker.
    */
   public void awaitKeysStored(long clusterVersion) {
     Optional<LocalManager> local = localManager();
@@ -441,8 +441,8 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Locks the directory, but starts neither the manager nor tasks until {@link #resume} is
-     * called. For a program that must prepare other resources in between.
+     * Locks the data directory, but starts neither the manager nor tasks until {@link #resume} is
+     * called. The caller can prepare other resources in between.
      */
     public SwarmNode open() throws IOException {
       return new SwarmNode(config, new LocalManager.Settings(measures, certificateValidity));

@@ -46,7 +46,7 @@ final class EmbeddedNodes implements AutoCloseable {
     return directory.resolve(name);
   }
 
-  /** The node's listen address, which stays the same across restarts. */
+  /** The node's listen address; stable across restarts. */
   String address(String name) {
     return addresses.computeIfAbsent(name, _ -> freeAddress());
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests failover among three embedded managers. The leader runs in a separate JVM to be killed. */
+/** The leader runs in a separate JVM, so that the test can kill it. */
 class LeaderLossTest {
   private final EmbeddedNodes nodes;
 

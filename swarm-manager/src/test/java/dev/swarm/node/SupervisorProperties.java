@@ -18,10 +18,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/**
- * Checks that after any sequence of failures and desired-state changes, the supervised component
- * eventually runs if and only if it is wanted.
- */
 class SupervisorProperties {
   enum Event {
     WANTED,
@@ -54,7 +50,6 @@ class SupervisorProperties {
     assertEquals(List.of(), simulation.alive);
   }
 
-  /** A running instance of the component. */
   private static final class Instance {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
   }

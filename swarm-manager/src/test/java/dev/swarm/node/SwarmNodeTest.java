@@ -39,7 +39,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the node lifecycle through the public API, over mutual TLS on loopback. */
 class SwarmNodeTest {
   private final EmbeddedNodes nodes;
 

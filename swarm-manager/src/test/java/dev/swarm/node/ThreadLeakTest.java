@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that closed nodes leak no threads, in a fresh JVM that runs nothing else. */
+/** Uses a fresh JVM, so that no other test's threads interfere. */
 class ThreadLeakTest {
   @Test
   void closedNodesLeaveNoThreadsAndNoSystemProperties(@TempDir Path directory) throws Exception {
@@ -43,7 +43,6 @@ class ThreadLeakTest {
     }
   }
 
-  /** Takes two managers and a worker through their lifecycle, then checks the JVM. */
   static final class Program {
     /** The JDK starts these threads on demand, and never stops them. */
     private static final Pattern JDK_THREAD =

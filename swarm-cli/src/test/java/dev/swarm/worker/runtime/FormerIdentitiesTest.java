@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which identities a node cleans up after, on an engine with one other node's task and overlay. */
+/** The fake engine holds one task and one overlay network of another node ID. */
 class FormerIdentitiesTest {
   private static final List<String> REMOVAL =
       List.of(

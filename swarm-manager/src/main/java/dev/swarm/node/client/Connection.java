@@ -129,7 +129,6 @@ final class Connection {
     return Deadline.after(TimeUnit.NANOSECONDS.convert(duration), TimeUnit.NANOSECONDS);
   }
 
-  /** Sleeps for {@code pause}, or until {@code deadline} if that is earlier. */
   static void sleep(Duration pause, Deadline deadline) {
     long nanos = Math.clamp(deadline.timeRemaining(TimeUnit.NANOSECONDS), 0, pause.toNanos());
     try {

@@ -7,7 +7,7 @@ import docker.swarmkit.v1.WatchRequest;
 import io.grpc.Status;
 import java.util.List;
 
-/** Turns the messages of the Watch service into events. */
+/** Converts responses of the manager's gRPC Watch service to client events. */
 final class EventSource<T> implements ResumingFeed.Source<WatchRequest, WatchMessage, Event<T>> {
   private static final int ALL_ACTIONS =
       WatchActionKind.WATCH_ACTION_CREATE_VALUE

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the messages of the Logs service into lines. A subscription cannot be resumed, so after a
- * reconnection this class requests old lines again and skips those that it has delivered.
+ * Converts responses of the manager's gRPC Logs service to log lines. A subscription cannot be
+ * resumed, so after a reconnection this class requests old lines again and skips duplicates.
  */
 final class LogSource
     implements ResumingFeed.Source<SubscribeLogsRequest, SubscribeLogsMessage, LogLine> {
@@ -30,7 +30,8 @@ final class LogSource
   private record Origin(String taskId, boolean stderr) {}
 
   /**
-   * The newest delivered timestamp of a task's stdout or stderr, and the number of lines with it.
+   * The timestamp of the last line delivered from a task's stream, and how many lines had that
+   * timestamp.
    */
   private record Position(Instant time, int lines) {}
 
@@ -41,7 +42,10 @@ final class LogSource
   private final Map<Origin, Position> toSkip = new HashMap<>();
   private boolean requested;
 
-  /** After a reconnection, older lines are skipped in streams that have delivered nothing. */
+  /**
+   * After a reconnection, lines before this time are skipped if their stream has delivered none
+   * yet.
+   */
   private Instant tailStart = Instant.MIN;
 
   LogSource(LogSelector selector, LogQuery query, Instant openedAt) {

@@ -21,11 +21,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed over a server-streaming call that is repeated after transient failures. The reader's
- * thread does all the work, and requests one response at a time.
+ * A feed that reads a server-streaming gRPC call, and reopens the call after transient failures.
+ * The reader's thread does all the work, and requests one response at a time.
  */
 final class ResumingFeed<Q, R, T> implements Feed<T> {
-  /** The protocol of one kind of feed. Only the reader's thread calls it. */
+  /**
+   * Builds a feed's requests and converts its responses to items. Only the reader's thread calls
+   * it.
+   */
   interface Source<Q, R, T> {
     /** Returns the request for the first call, or for a call that resumes the feed. */
     Q request();
@@ -112,7 +115,6 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
     }
   }
 
-  /** Waits for an item, and returns whether there is one. */
   private boolean fill(Duration timeout) {
     Deadline deadline = Connection.after(timeout);
     while (!closed && items.isEmpty()) {

@@ -122,7 +122,10 @@ record ServiceProgress(
     return tasks.stream().filter(this::hasConverged).toList();
   }
 
-  /** The pending tasks, and the last task that ended in each slot that has not converged. */
+  /**
+   * Returns the tasks to list in an error: pending tasks, and the last ended task of each
+   * unconverged slot.
+   */
   private List<Task> explanation(List<Task> converged, List<Task> pending) {
     Set<String> healthy =
         converged.stream().map(TaskErrorFormatter::name).collect(Collectors.toSet());

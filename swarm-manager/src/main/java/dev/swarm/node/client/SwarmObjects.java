@@ -36,7 +36,7 @@ public abstract sealed class SwarmObjects<T extends Message>
     this.idOf = idOf;
   }
 
-  /** Fetches one object, or fails with the status {@code NOT_FOUND}. */
+  /** Fails with {@code NOT_FOUND} for an unknown ID. */
   abstract T fetch(ControlBlockingStub control, String id);
 
   /**

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Describes tasks in error messages. */
 final class TaskErrorFormatter {
   private static final int LINES_MAX = 10;
 

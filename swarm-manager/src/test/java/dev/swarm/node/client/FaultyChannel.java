@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Injects the failures that a client sees when the leader changes. */
+/** Injects the failures of a leader change. */
 final class FaultyChannel extends Channel {
   private final Channel manager;
   private final Map<String, Runnable> lostResponses = new ConcurrentHashMap<>();

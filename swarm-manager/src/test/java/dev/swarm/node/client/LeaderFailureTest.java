@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a client on a follower while the leader of three managers stops. */
 class LeaderFailureTest {
   private final List<SwarmNode> managers = new ArrayList<>();
 

@@ -12,7 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a write takes effect exactly once if its response is lost, as in a leader change. */
 class LostResponseTest {
   private static final byte[] DATA = {1, 2, 3};
 

@@ -186,7 +186,6 @@ final class CertificateEnrollment {
     return at.getMessage() == null ? at.getClass().getSimpleName() : sanitize(at.getMessage());
   }
 
-  /** Sanitizes and truncates remote text to one line. */
   private static String sanitize(@Nullable String text) {
     if (text == null || text.isBlank()) {
       return "no reason given";

@@ -40,6 +40,8 @@ public final class DispatcherChannels implements AutoCloseable {
   private final Clock clock;
 
   /**
+   * Creates the channel factory.
+   *
    * @param callbacks a thread pool for replies and DNS lookups; not the caller's event loop
    * @param clock the time for validating managers' certificates
    */
@@ -49,9 +51,8 @@ public final class DispatcherChannels implements AutoCloseable {
   }
 
   /**
-   * Opens a mutual TLS channel, which the caller must shut down. It connects at the first call, and
-   * reconnects with the then current certificate. Each channel is one TCP connection, so a hedged
-   * heartbeat needs a second channel.
+   * Opens a mutual TLS channel, which the caller must shut down. The channel connects at the first
+   * call, and each reconnect uses the latest certificate. Each channel is one TCP connection.
    */
   public ManagedChannel open(HostPort manager, IdentityHolder identity) {
     String name = PeerIdentity.MANAGER_NAME;

@@ -38,8 +38,8 @@ public final class IdentityFiles {
   private Optional<String> passphrase = Optional.empty();
 
   /**
-   * @param directory usually {@code certificates} in a node's data directory; created on demand
-   * @param random for encrypting a {@link #lock locked} key
+   * Creates a store in {@code directory}, which is created on demand. {@code random} is used to
+   * encrypt the private key.
    */
   public IdentityFiles(Path directory, SecureRandom random) {
     this.directory = directory;
@@ -64,8 +64,7 @@ public final class IdentityFiles {
   }
 
   /**
-   * Whether a crash during a promotion left the matching private key only in the encrypted
-   * temporary file.
+   * Whether the certificate's private key is only in the encrypted temporary file, after a crash.
    */
   private boolean needsEncryptedPendingKey(byte[] key) throws IOException, CredentialException {
     Optional<byte[]> pending = read(KEY + NEXT);
@@ -127,7 +126,7 @@ public final class IdentityFiles {
     return Optional.of(assemble(root, chain.get(), required(KEY)));
   }
 
-  /** Writes all three files, durably, before it returns. */
+  /** Writes the root CA, certificate and private key durably. */
   public void store(NodeIdentity identity) throws IOException {
     DurableFiles.createDirectory(directory);
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(OWNER_ONLY));

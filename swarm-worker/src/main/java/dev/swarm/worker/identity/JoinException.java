@@ -5,7 +5,6 @@ public final class JoinException extends Exception {
   private static final long serialVersionUID = 1L;
 
   public enum Kind {
-    /** The manager address is invalid. */
     ADDRESS,
     /** No connection to the manager. */
     UNREACHABLE,

@@ -23,8 +23,7 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * @param stored the identity on disk
-   * @param unlock the key that encrypts the keys on disk
+   * Creates a writer for the identity {@code stored} on disk, whose keys {@code unlock} encrypts.
    */
   public MembershipFiles(
       NodeDirectory directory, NodeIdentity stored, Optional<KeyPassphrase> unlock) {
@@ -33,7 +32,6 @@ public final class MembershipFiles implements AutoCloseable {
     this.unlock = unlock;
   }
 
-  /** The key that encrypts this manager's keys on disk. */
   public synchronized Optional<KeyPassphrase> unlockKey() {
     return unlock;
   }
@@ -62,8 +60,8 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * Whether to fetch the unlock key for a manager certificate. An already encrypted Raft log keeps
-   * its key, which only the running manager may change.
+   * Whether storing {@code renewed} requires fetching the unlock key. False for an encrypted Raft
+   * log, whose key only the running manager may change.
    */
   private synchronized boolean needsClusterKey(NodeIdentity renewed) {
     return renewed.role() == NodeRole.MANAGER
@@ -81,7 +79,7 @@ public final class MembershipFiles implements AutoCloseable {
     unlock = key;
   }
 
-  /** Stores the addresses, unless the membership has ended. */
+  /** Stores the node's addresses, unless this writer is closed. */
   public synchronized void store(NodeDirectory.State state) throws IOException {
     if (!closed) {
       directory.store(state);

@@ -55,7 +55,7 @@ public final class NodeDirectory {
       return withManagers(List.of(new LocalNodeStatus.Peer(nodeId, advertise)));
     }
 
-    /** The same state, with {@code manager} first in the list. */
+    /** Returns a copy with {@code manager} as the first known manager. */
     public State knowing(HostPort manager) {
       List<LocalNodeStatus.Peer> peers = new ArrayList<>(managers);
       peers.removeIf(peer -> peer.addr().equals(manager.toString()));
@@ -79,7 +79,7 @@ public final class NodeDirectory {
     return root.resolve("manager");
   }
 
-  /** The directory of this node's task records. */
+  /** The directory of task records. */
   public Path worker() {
     return root.resolve("worker");
   }

@@ -2,7 +2,7 @@ package dev.swarm.worker.identity;
 
 import java.time.Duration;
 
-/** A replaceable sleep between two requests to a manager. Production uses {@code Thread::sleep}. */
+/** Sleeps between requests to a manager. An interface, so that tests can skip the delay. */
 @FunctionalInterface
 public interface Pause {
   void pause(Duration duration) throws InterruptedException;

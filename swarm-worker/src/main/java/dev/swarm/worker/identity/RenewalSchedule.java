@@ -31,7 +31,7 @@ public final class RenewalSchedule implements AutoCloseable {
   // A long timer ignores time spent in suspend, so check the wall clock periodically.
   private static final Duration CHECK_EVERY = Duration.ofHours(1);
 
-  /** Performs one blocking renewal attempt. */
+  /** Requests a new certificate once. Blocks. */
   @FunctionalInterface
   public interface Attempt {
     NodeIdentity renew() throws JoinException, InterruptedException;
@@ -63,7 +63,9 @@ public final class RenewalSchedule implements AutoCloseable {
   private int failures;
 
   /**
-   * @param renewed called on the event loop after the holder has the new identity
+   * Creates the schedule.
+   *
+   * @param renewed called on the event loop after {@code identity} has the new certificate
    * @param blocking runs the attempts, one at a time
    * @param random numbers from 0 (inclusive) to 1
    */
@@ -116,7 +118,7 @@ public final class RenewalSchedule implements AutoCloseable {
         });
   }
 
-  /** Stops renewing. The result of a running attempt is not installed in the holder. */
+  /** Stops renewing. A certificate that arrives later is not used. */
   @Override
   public void close() {
     loop.execute(
@@ -181,10 +183,7 @@ public final class RenewalSchedule implements AutoCloseable {
     dueAt(asked ? clock.now() : nextTime(next));
   }
 
-  /**
-   * Returns the next renewal time. If the usual time has passed, uses half of the remaining
-   * lifetime.
-   */
+  /** Returns the next renewal time: the regular one or, if that has passed, halfway to expiry. */
   private Instant nextTime(NodeIdentity next) {
     Instant now = clock.now();
     Instant usual = next.renewAt(random.getAsDouble());
@@ -214,7 +213,6 @@ public final class RenewalSchedule implements AutoCloseable {
     return Duration.ofMillis(millis + (long) (millis * random.getAsDouble() / 2));
   }
 
-  /** Returns the certificate's remaining lifetime, or zero if it has expired. */
   private static Duration left(NodeIdentity identity, Instant now) {
     Duration left = Duration.between(now, identity.notAfter());
     return left.isNegative() ? Duration.ZERO : left;

@@ -21,7 +21,6 @@ public record AddressDefaults(String listen, String advertise) {
     var _ = AddressRules.specific("AdvertiseAddr", "advertise address", advertise);
   }
 
-  /** The requested listen address, or {@code fallback} if the request leaves it unset. */
   public static String listenOr(String requested, String fallback) {
     return requested.isEmpty() || requested.equals(STANDARD_LISTEN) ? fallback : requested;
   }

@@ -37,7 +37,6 @@ final class DirectoryLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Creates the directory if it is missing, and locks it. */
   static DirectoryLock acquire(Path dataDir) throws IOException {
     Optional<DirectoryLock> lock;
     try {

@@ -12,7 +12,6 @@ import java.util.Objects;
 public final class GrpcFailures {
   private GrpcFailures() {}
 
-  /** Returns the matching exception, with {@code failure} as its direct cause. */
   public static SwarmException translate(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String message = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());

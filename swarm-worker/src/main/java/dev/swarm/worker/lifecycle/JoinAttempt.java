@@ -25,7 +25,6 @@ final class JoinAttempt {
       "The join was cancelled because this node left the swarm.";
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
 
-  /** Makes one blocking request to the managers for a certificate. */
   @FunctionalInterface
   interface CertificateRequester {
     JoinTokenExchange.IssuedIdentity ask() throws JoinException, InterruptedException;

@@ -24,14 +24,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** Exchanges a join token for a certificate. */
+/** Obtains a node certificate from a manager with a join or readmission token. */
 final class JoinTokenExchange {
   private static final int UNLOCK_KEY_ATTEMPTS = 10;
   private static final Duration UNLOCK_KEY_RETRY_DELAY = Duration.ofSeconds(1);
 
   private JoinTokenExchange() {}
 
-  /** A new identity, and the manager that issued it. */
   record IssuedIdentity(NodeIdentity identity, HostPort manager) {}
 
   /**
@@ -82,7 +81,7 @@ final class JoinTokenExchange {
   }
 
   /**
-   * Fetches the key that must encrypt the granted identity on disk. Blocks.
+   * Fetches the unlock key, which encrypts a new manager's private key on disk. Blocks.
    *
    * @return empty for a worker, or if autolock is off
    * @throws SwarmException if the manager does not answer after several attempts

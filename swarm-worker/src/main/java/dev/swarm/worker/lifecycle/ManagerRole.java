@@ -24,7 +24,7 @@ public interface ManagerRole extends AutoCloseable {
   }
 
   /**
-   * The parts of the membership that a manager uses. The callbacks do not block.
+   * The node's files, identity and executors that its manager uses. The callbacks do not block.
    *
    * @param blocking runs work that may block
    * @param reconnectAgent must be called after the manager has started or stopped
@@ -39,7 +39,6 @@ public interface ManagerRole extends AutoCloseable {
       Executor blocking,
       Runnable reconnectAgent,
       Runnable renewCertificate) {
-    /** Whether the node's current certificate has the manager role. */
     public boolean hasManagerCertificate() {
       return identity.current().role() == NodeRole.MANAGER;
     }
@@ -54,16 +53,17 @@ public interface ManagerRole extends AutoCloseable {
   /** Whether the manager was removed from the Raft group and no certificate has arrived since. */
   boolean awaitsRole();
 
-  /** Whether the manager runs and has known a leader. */
+  /** Whether the manager runs and has seen a leader at least once. */
   boolean isReady();
 
-  /** The reason why the manager does not run although it should; empty if there is none. */
+  /** Why the manager is not running although it should be, or an empty string. */
   String problem();
 
-  /** An in-process connection from the node's agent to its manager, if that is the leader. */
+  /**
+   * An in-process connection from the agent to the local manager; empty unless it is the leader.
+   */
   Optional<AgentLink> linkIfLeader();
 
-  /** Whether the manager can forward the agent's calls to the leader. */
   boolean forwardsToLeader();
 
   /**

@@ -205,7 +205,7 @@ public final class Membership implements AutoCloseable {
         : address;
   }
 
-  /** Handles session messages, on the agent's event loop. */
+  /** Handles the manager's session messages, on the agent's event loop. */
   private final class SessionListener implements AgentListener {
     @Override
     public void registered(String sessionId) {
@@ -307,7 +307,6 @@ public final class Membership implements AutoCloseable {
     return attachments;
   }
 
-  /** The key that currently encrypts this manager's keys on disk. */
   Optional<KeyPassphrase> unlockKey() {
     return files.unlockKey();
   }

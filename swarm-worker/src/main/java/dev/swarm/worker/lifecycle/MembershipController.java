@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and ends a node's {@link Membership} in a swarm, and keeps its files consistent with its
- * lifecycle state. The caller must hold the {@link NodeStateMachine}'s operation lock.
+ * Starts and stops a node's agent and manager ({@link Membership}), and keeps the node's files
+ * consistent with its state. The caller must hold the {@link NodeStateMachine}'s operation lock.
  */
 final class MembershipController {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipController.class);
@@ -92,7 +92,6 @@ final class MembershipController {
     }
   }
 
-  /** Starts a membership whose files are stored. */
   Membership start(NodeIdentity identity, NodeDirectory.State state, Startup startup)
       throws IOException {
     Membership membership = Membership.start(host, identity, state, startup);
@@ -121,7 +120,6 @@ final class MembershipController {
     }
   }
 
-  /** The error for a {@link #restart} that failed. */
   SwarmException failure() {
     return new SwarmException(machine.current().status().error());
   }

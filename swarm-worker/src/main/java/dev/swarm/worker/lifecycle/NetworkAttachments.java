@@ -46,6 +46,8 @@ public final class NetworkAttachments {
   }
 
   /**
+   * Requests an attachment for a standalone container.
+   *
    * @return empty if the cluster has no such network, or if the node has no Docker Engine
    * @throws PermissionDeniedException if the network is not attachable
    */

@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The manager role of a program that has no manager module: it reports a promotion as an error. */
+/**
+ * Replaces the manager in programs without the manager module, and reports a promotion as an error.
+ */
 public record NoManager(ManagerRole.Context context) implements ManagerRole {
   private static final String PROMOTED =
       "this node has the manager role, but its program can only run a worker: demote the node, or"

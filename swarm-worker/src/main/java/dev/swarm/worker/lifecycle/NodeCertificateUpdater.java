@@ -40,9 +40,7 @@ final class NodeCertificateUpdater {
   private ByteString issuer; // on the event loop
   private Optional<NodeRole> reportedRole = Optional.empty(); // on the event loop
 
-  /**
-   * @param reconnectAgent receives the reason why the agent must register again
-   */
+  /** Calls {@code reconnectAgent}, with a reason, when the agent must register again. */
   NodeCertificateUpdater(
       ManagerRole.Context node,
       DispatcherChannels channels,
@@ -107,7 +105,7 @@ final class NodeCertificateUpdater {
     }
   }
 
-  /** Renews the certificate if the managers report another role than the certificate has. */
+  /** Renews the certificate if its role differs from the role that the managers report. */
   void roleReported(NodeRole role) {
     if (role != identity.current().role() && !reportedRole.equals(Optional.of(role))) {
       LOG.info(

@@ -101,7 +101,6 @@ public final class NodeLifecycle implements AutoCloseable {
     }
   }
 
-  /** Like {@link #resume()}, but closes the node if it throws. */
   public void resumeOrClose() throws IOException {
     try {
       resume();
@@ -138,7 +137,6 @@ public final class NodeLifecycle implements AutoCloseable {
     return directory;
   }
 
-  /** The problems of this node's overlay networks. */
   public List<String> networkWarnings() {
     return runtime.networks().map(networks -> networks.warnings()).orElse(List.of());
   }
@@ -151,20 +149,18 @@ public final class NodeLifecycle implements AutoCloseable {
     defaults = addresses;
   }
 
-  /** The error for an operation that requires a manager. */
   public NodeStateException notManager() {
     return new NodeStateException(
         machine.isClosed() ? NodeStateMachine.CLOSED : status().whyNoManager());
   }
 
-  /** The error for an operation that requires a node outside any swarm. */
   public static NodeStateException alreadyMember() {
     return new NodeStateException(
         "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
             + " join another one.");
   }
 
-  /** Runs {@code operation} unless another one is running. */
+  /** Runs {@code operation}, or throws if another lifecycle operation is running. */
   public <T> T exclusively(Supplier<T> operation) {
     return machine.call(operation);
   }

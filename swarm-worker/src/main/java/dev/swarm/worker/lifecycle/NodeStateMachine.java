@@ -28,9 +28,7 @@ final class NodeStateMachine {
         : Optional.empty();
   }
 
-  /**
-   * @throws NodeStateException if the node was closed during the current operation
-   */
+  /** Enters {@code next}. Throws {@link NodeStateException} if the node was closed meanwhile. */
   synchronized void changeTo(NodeState next) {
     if (isClosed()) {
       throw new NodeStateException(CLOSED);

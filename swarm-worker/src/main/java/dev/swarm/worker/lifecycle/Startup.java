@@ -10,7 +10,6 @@ import java.util.Optional;
  * @param manager creates the part of the node that acts as a manager
  */
 public record Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager) {
-  /** The operation that starts the membership. */
   public enum Kind {
     /** The node becomes the only manager of a new, restored or forced cluster. */
     BOOTSTRAP,

@@ -93,7 +93,7 @@ final class SwarmJoiner {
     return startAttempt(request);
   }
 
-  /** Rejects a bad request before a manager creates a node for it. */
+  /** Rejects an invalid join request before a manager creates a node for it. */
   private void validate(JoinRequest request) {
     AddressDefaults.requireSpecific(request.advertiseAddr(), request.dataPathAddr());
     InetSocketAddress listen = NodeAddresses.listen(defaults.get().listenFor(request.listenAddr()));
@@ -150,7 +150,7 @@ final class SwarmJoiner {
     }
   }
 
-  /** Ends an attempt, and discards its files unless it has made the node a member. */
+  /** Cancels a join, and deletes its files unless the node has already joined. */
   void cancel(JoinAttempt attempt) {
     attempt.cancel();
     Lock operation = machine.operationLock();

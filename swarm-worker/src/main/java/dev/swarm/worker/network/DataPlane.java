@@ -28,7 +28,7 @@ public interface DataPlane {
   }
 
   /**
-   * Returns the probe for paths to other nodes; empty if this data plane carries no real packets.
+   * Returns a probe of other nodes' reachability; empty if this data plane carries no real packets.
    */
   default Optional<PathProbe> probe() {
     return Optional.empty();

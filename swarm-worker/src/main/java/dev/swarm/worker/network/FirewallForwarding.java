@@ -29,8 +29,8 @@ final class FirewallForwarding {
   }
 
   /**
-   * Records whether the commands turn on IP forwarding. If so, this daemon must set the FORWARD
-   * policy to DROP: Docker Engine does that only if it turns forwarding on itself.
+   * Records whether the batches turn on IP forwarding. If so, the daemon must set the FORWARD
+   * policy to DROP, because Docker Engine then does not.
    */
   void beforeApply(List<Batch> batches) throws KernelException {
     for (Batch batch : batches) {

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Merges Docker Engine's gossip into the network state that Swarm daemon managers send, for
- * networks shared with Docker Engine nodes. Used only from the worker's event loop.
+ * Merges endpoints gossiped by Docker Engine nodes into the network state from the managers.
+ * Applies if the managers run the Swarm daemon. Used only from the worker's event loop.
  */
 final class GossipMerger {
   /**
@@ -39,7 +39,10 @@ final class GossipMerger {
   private Set<IpAddress> stock = Set.of();
   private Map<String, List<TableRow>> rows = Map.of();
 
-  /** Present while gossip replaces the managers: the entries that existed when contact was lost. */
+  /**
+   * The gossip entries known when the managers became unreachable; present only during the gossip
+   * fallback.
+   */
   private Optional<Set<TableRow>> alone = Optional.empty();
 
   private Optional<Cancellable> silence = Optional.empty();

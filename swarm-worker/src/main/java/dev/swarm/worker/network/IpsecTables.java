@@ -24,7 +24,9 @@ final class IpsecTables {
     put(KernelState.HOST, table, audit);
   }
 
-  /** Installs the table in each of these namespaces, and forgets all other overlay namespaces. */
+  /**
+   * Installs the IPsec nftables table in these overlay namespaces, and stops tracking any others.
+   */
   void putInNamespaces(Set<String> namespaces, boolean audit) throws KernelException {
     byNamespace
         .keySet()
@@ -34,7 +36,7 @@ final class IpsecTables {
     }
   }
 
-  /** Deletes the host's table, and returns whether it is gone. */
+  /** Deletes the host's IPsec nftables table, and returns whether it is gone. */
   boolean removeFromHost() throws KernelException {
     byNamespace.remove(KernelState.HOST);
     if (!list(KernelState.HOST, IpsecRules.HOST_FAMILY).succeeded()) {

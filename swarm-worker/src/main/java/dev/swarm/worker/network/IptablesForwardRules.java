@@ -48,8 +48,9 @@ record IptablesForwardRules(List<String> listing) {
   }
 
   /**
-   * Whether the jump is at or after {@code position}, with no {@code -j DOCKER} rule in between.
-   * Such a rule would bypass the isolation; other rules may be the administrator's, and may stay.
+   * Whether the jump to the swarm's chain is at or after {@code position}, with no {@code -j
+   * DOCKER} rule in between, which would bypass bridge isolation. An administrator's rules may be
+   * in between.
    */
   private static boolean isWellPlaced(List<String> forward, int position) {
     int actual = forward.indexOf(JUMP);

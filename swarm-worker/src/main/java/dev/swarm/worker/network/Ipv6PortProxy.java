@@ -118,7 +118,7 @@ final class Ipv6PortProxy implements AutoCloseable {
     return relay;
   }
 
-  /** Removes the rules. The ports must be closed first. */
+  /** Removes the ip6tables rules. Close the ports first. */
   @Override
   public void close() {
     closed.countDown();

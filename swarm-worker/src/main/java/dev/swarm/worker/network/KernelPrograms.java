@@ -40,7 +40,7 @@ public final class KernelPrograms {
     this.pipes = pipes;
   }
 
-  /** Whether the programs run in the namespaces of this process. */
+  /** Whether commands run in this process's namespaces. */
   boolean runsLocally() {
     return host.isEmpty();
   }
@@ -117,7 +117,7 @@ public final class KernelPrograms {
     }
   }
 
-  /** Writes the input. A broken pipe is ignored, because the exit code reports the failure. */
+  /** Writes a command's stdin. Ignores a broken pipe, because the exit code reports the failure. */
   private static void write(Process process, String input) {
     try (OutputStream stream = process.getOutputStream()) {
       stream.write(input.getBytes(StandardCharsets.UTF_8));

@@ -34,8 +34,8 @@ public final class KernelReader {
   }
 
   /**
-   * Reads the host's namespace and those whose names start with {@code prefix}. Deletes any that
-   * cannot be entered, as a crash may leave them.
+   * Reads the host's network namespace and those named with {@code prefix}. Deletes broken
+   * namespaces left by a crash.
    */
   public KernelState read(String prefix) throws KernelException {
     SortedMap<String, Namespace.Builder> read = new TreeMap<>();
@@ -123,7 +123,6 @@ public final class KernelReader {
     }
   }
 
-  /** Reads the swarm's nftables tables in the host's namespace. */
   void hostTables(Namespace.Builder into) throws KernelException {
     hostTable("ip", into);
     hostTable("ip6", into);

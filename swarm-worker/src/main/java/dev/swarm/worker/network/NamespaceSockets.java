@@ -103,7 +103,8 @@ public final class NamespaceSockets {
   }
 
   /**
-   * Runs {@link #in} on {@code loop} and waits for the result. Must not be called from that loop.
+   * Opens a socket in a network namespace on {@code loop}, and waits. Must not be called from that
+   * loop.
    */
   public static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
       throws IOException {

@@ -29,9 +29,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Applies the managers' network updates to the data plane. It also delays a task's start until its
- * endpoints exist, and its stop until it has left load balancing. The last state stays in effect
- * while no manager is reachable. Used only from the worker's event loop.
+ * Applies the managers' network updates to the data plane. A task starts only once its endpoints
+ * exist, and stops only after its removal from load balancing. The last state stays in effect while
+ * no manager is reachable. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
   /** The maximum time that a task's stop waits for its removal from load balancing. */
@@ -99,13 +99,12 @@ public final class NetworkFollower {
     peers.ifPresent(PeerMonitor::disconnected);
   }
 
-  /** Records that the update stream has ended. */
+  /** Records that the manager's stream of network updates has ended. */
   public void end() {
     acknowledge = index -> {};
     overheard.ifPresent(GossipMerger::onManagerLost);
   }
 
-  /** Stops the timers and probes when the worker shuts down. */
   public void close() {
     overheard.ifPresent(GossipMerger::close);
     peers.ifPresent(PeerMonitor::close);
@@ -157,7 +156,6 @@ public final class NetworkFollower {
     return plane;
   }
 
-  /** Returns the last received network state. */
   NetworkView told() {
     return told;
   }

@@ -58,14 +58,13 @@ public final class NetworkKeeper implements AutoCloseable {
   private volatile String lastFailure = "";
   private Cancellable next = () -> {};
 
-  /** Read and write access to the kernel's network configuration. */
   public interface Kernel {
     /** Reads the host's namespace and those whose names start with {@code prefix}. */
     KernelState read(String prefix) throws KernelException;
 
     /**
-     * The swarm's nftables tables in the host's namespace, if any program changed that namespace's
-     * ruleset since the last call. Must be cheap if nothing changed.
+     * Returns the swarm's nftables tables on the host, or empty if the host's ruleset is unchanged
+     * since the last call. Must be cheap in that case.
      */
     default Optional<Namespace> hostRulesIfChanged() throws KernelException {
       return Optional.empty();
@@ -92,8 +91,8 @@ public final class NetworkKeeper implements AutoCloseable {
         throws KernelException {}
 
     /**
-     * Called after each check or change of the kernel, with whether the routing mesh is active
-     * here.
+     * Called after each kernel check or change. {@code publishes} is true if this node runs the
+     * routing mesh.
      */
     default void settled(boolean publishes) {}
   }

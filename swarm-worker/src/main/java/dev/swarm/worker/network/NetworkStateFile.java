@@ -89,7 +89,7 @@ final class NetworkStateFile {
     return latest.view() != written.view();
   }
 
-  /** Writes the latest state if it has not been written yet. */
+  /** Writes any unsaved network state to disk. */
   synchronized void write() {
     if (latest.equals(written)) {
       return;

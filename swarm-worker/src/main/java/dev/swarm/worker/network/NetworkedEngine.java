@@ -22,8 +22,8 @@ import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 
 /**
- * An engine decorator that prepares a task only after its endpoints exist, and stops it only after
- * it has left load balancing. Called on the worker's event loop.
+ * Wraps an engine so that a task starts only once its network endpoints exist, and stops only after
+ * its removal from load balancing. Called on the worker's event loop.
  */
 public final class NetworkedEngine implements Engine {
   private final Engine engine;

@@ -13,7 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Parses nftables tables from the output of {@code nft -j}. Only each rule's fingerprint is read.
+ * Parses nftables tables from the output of {@code nft -j}. Reduces each rule to its fingerprint,
+ * which identifies its content.
  */
 final class NftListing {
   private NftListing() {}

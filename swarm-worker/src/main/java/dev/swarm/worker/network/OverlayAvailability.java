@@ -15,7 +15,10 @@ final class OverlayAvailability {
   private static final Logger LOG = LoggerFactory.getLogger(OverlayAvailability.class);
   private static final Duration PROBE_AGAIN_AFTER = Duration.ofSeconds(2);
 
-  /** The failures after which nftables is probed. One alone may be a timeout on a busy host. */
+  /**
+   * The number of failed changes after which nftables is probed. A single failure may be just a
+   * timeout.
+   */
   private static final int FAILURES_BEFORE_PROBE = 2;
 
   /**
@@ -31,9 +34,7 @@ final class OverlayAvailability {
   private volatile String reason = "";
   private volatile Runnable listener = () -> {};
 
-  /**
-   * @param probe returns why nftables does not work; empty if it works
-   */
+  /** Uses {@code probe}, which returns why nftables does not work, or an empty string. */
   OverlayAvailability(EventLoop loop, Supplier<String> probe) {
     this.loop = loop;
     this.probe = probe;

@@ -24,12 +24,11 @@ final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
   /**
-   * A task that the managers no longer list, and have not replaced, counts as ended after one to
-   * two such periods.
+   * A task that disappears from the managers' updates without a replacement counts as ended after
+   * one to two of these periods.
    */
   static final Duration MISSING_PERIOD = Duration.ofMinutes(2);
 
-  /** The pause between rounds of probes. */
   static final Duration PAUSE = Duration.ofMillis(100);
 
   private final PathProbe probe;

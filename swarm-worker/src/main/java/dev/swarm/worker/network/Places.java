@@ -27,7 +27,6 @@ public final class Places {
     return network.getDriverState().getName().equals(OVERLAY);
   }
 
-  /** Returns the attachment's IPv4 address, if it has one. */
   public static Optional<Ipv4> address(NetworkAttachment attachment) {
     return attachment.getAddressesList().stream()
         .flatMap(text -> Ipv4Prefix.parse(text).stream())
@@ -48,7 +47,9 @@ public final class Places {
     return new dev.swarm.core.model.Network(network.getId(), Meta.NONE, network).isEncrypted();
   }
 
-  /** The name of a network of the task whose state in {@code view} lacks the task, if any. */
+  /**
+   * Returns the name of a network on which {@code view} has no endpoint for the task yet, if any.
+   */
   public static Optional<String> missing(Task task, NetworkView view) {
     return of(task).stream()
         .filter(at -> !isIn(view, task, at))

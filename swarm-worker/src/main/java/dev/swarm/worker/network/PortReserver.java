@@ -50,7 +50,7 @@ final class PortReserver implements AutoCloseable {
     }
   }
 
-  /** Opens the ports that are bound from now on to IPv6 clients too. */
+  /** Makes ports that are bound later accept IPv6 clients too. */
   void acceptIpv6Clients(KernelPrograms programs) {
     if (ipv6 == null) {
       ipv6 = Ipv6PortProxy.start(programs);

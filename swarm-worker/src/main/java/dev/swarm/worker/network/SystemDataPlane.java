@@ -181,8 +181,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * Removes all networks after the node has left the cluster. The stage completes when the kernel
-   * is clean.
+   * Removes all networks after the node has left the cluster. The stage completes once they are
+   * deleted.
    */
   public synchronized CompletionStage<Void> leave() {
     now = new NetworkStateFile.SavedState(now.node(), now.vxlanPort(), NetworkView.EMPTY);
@@ -266,7 +266,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     file.write();
   }
 
-  /** Returns the node-local inputs to the desired kernel state. */
+  /** Returns this node's local settings, which the kernel configuration depends on. */
   public synchronized NodeFacts facts() {
     IpAddress dataPath = dataPath();
     Underlay underlay = findUnderlay(dataPath);

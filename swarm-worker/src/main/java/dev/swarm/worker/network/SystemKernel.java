@@ -74,7 +74,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     return Optional.of(host.build());
   }
 
-  /** Lets the kernel validate rules without committing them, then lists the swarm's tables. */
+  /** Tests nftables with a dry run and a listing. Returns the error, or an empty string. */
   @Override
   public String probe() {
     try {

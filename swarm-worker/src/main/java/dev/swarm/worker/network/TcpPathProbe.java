@@ -36,6 +36,8 @@ public final class TcpPathProbe implements PathProbe {
   private record Attempt(NodeId node, SocketChannel socket) {}
 
   /**
+   * Creates a probe.
+   *
    * @param loop must run on a platform thread, which enters the namespaces
    * @param namespaces returns the namespace file for a network's ID
    */

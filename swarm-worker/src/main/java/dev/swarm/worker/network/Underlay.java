@@ -18,8 +18,8 @@ public record Underlay(IpAddress localAddress, int mtu) {
   private static final int MTU_DEFAULT = 1500;
 
   /**
-   * Finds the interface that has the advertised address. Behind 1:1 NAT no interface has it, and
-   * the route to {@code peer} decides.
+   * Finds the interface with the advertised address or, behind 1:1 NAT, the one that routes to
+   * {@code peer}.
    */
   static Underlay find(IpAddress advertised, IpAddress peer) {
     return at(advertised)
@@ -27,7 +27,6 @@ public record Underlay(IpAddress localAddress, int mtu) {
         .orElse(new Underlay(advertised, MTU_DEFAULT));
   }
 
-  /** The interface that has {@code address}, if any. */
   public static Optional<Underlay> at(IpAddress address) {
     try {
       NetworkInterface found = NetworkInterface.getByInetAddress(address.toInetAddress());

@@ -58,8 +58,8 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Returns the endpoint store, beside the socket: like containers, it vanishes at a reboot. It
-   * belongs to whichever daemon serves the socket, regardless of the data directory.
+   * Returns the directory for endpoint records. It is next to the socket, so a reboot clears it and
+   * any daemon that serves the socket can use it.
    */
   private static Path endpoints(Path socket) {
     return socket.toAbsolutePath().resolveSibling(NetworkPlugin.DRIVER + ".endpoints");

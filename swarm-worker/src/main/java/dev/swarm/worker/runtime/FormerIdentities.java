@@ -70,7 +70,10 @@ public final class FormerIdentities implements AutoCloseable {
     thread = threads.newThread(this::run);
   }
 
-  /** Registers the current identity, then cleans up in the background until that succeeds. */
+  /**
+   * Registers the current node ID, then removes former IDs' resources in the background, with
+   * retries.
+   */
   public void start() {
     try {
       ownEntry = registry.lock(self);
@@ -88,7 +91,7 @@ public final class FormerIdentities implements AutoCloseable {
     thread.start();
   }
 
-  /** Waits for the first attempt, so that new tasks do not overlap with the former ones. */
+  /** Waits for the first cleanup attempt, so that new tasks do not run alongside leftover ones. */
   public void awaitFirstAttempt() throws IOException {
     try {
       attempted.await();

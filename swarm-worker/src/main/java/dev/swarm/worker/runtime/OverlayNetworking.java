@@ -169,7 +169,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     return gossips ? gossip : new GossipDisabled();
   }
 
-  /** Records that gossip is needed although it is turned off. */
+  /** A stub for disabled gossip, which records whether gossip was needed. */
   private final class GossipDisabled implements Hearsay {
     @Override
     public boolean listen(
@@ -190,7 +190,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
   }
 
-  /** The problems that currently affect this node's overlay networks. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (!plane.problem().isEmpty()) {
@@ -221,7 +220,6 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     plane.keys(keys);
   }
 
-  /** Removes all of the cluster's networks from the kernel after the node has left. */
   public void leave() {
     hearsay().ignore();
     try {

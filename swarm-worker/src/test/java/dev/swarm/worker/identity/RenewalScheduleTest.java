@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the timing of certificate renewals, in virtual time. */
 class RenewalScheduleTest {
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
 

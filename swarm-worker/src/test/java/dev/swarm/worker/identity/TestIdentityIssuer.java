@@ -12,7 +12,6 @@ import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Instant;
 
-/** Issues test node identities from one certificate authority. */
 final class TestIdentityIssuer {
   private final SecureRandom random = new SecureRandom();
   private final CertificateAuthority authority;

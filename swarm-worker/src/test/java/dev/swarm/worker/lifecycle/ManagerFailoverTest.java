@@ -10,7 +10,6 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a worker's call fails over between managers. */
 final class ManagerFailoverTest {
   private static String ask(String... managers) {
     return ManagerFailover.ask(

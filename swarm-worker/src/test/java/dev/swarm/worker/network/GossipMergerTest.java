@@ -29,10 +29,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how the managers' network state is merged with gossip on a network with Docker Engine
- * nodes.
- */
 final class GossipMergerTest {
   private static final NetworkShape SHAPE =
       new NetworkShape(

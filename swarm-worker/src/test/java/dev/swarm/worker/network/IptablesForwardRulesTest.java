@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The position of the routing mesh's rules among those of each engine and the administrator. */
 final class IptablesForwardRulesTest {
   private static final String OWN_CHAIN =
       """

@@ -11,7 +11,6 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the input, output and error handling of external commands. */
 class KernelProgramsTest {
   private final ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor();
   private final KernelPrograms programs = new KernelPrograms(List.of(), pipes);

@@ -24,7 +24,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests when the network reconciler reads, changes and repairs the kernel, in virtual time. */
 class NetworkKeeperTest {
   private static final NodeFacts FACTS =
       new NodeFacts(

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the network state that is saved for the next daemon start. */
 class NetworkStateFileTest {
   @TempDir Path directory;
 

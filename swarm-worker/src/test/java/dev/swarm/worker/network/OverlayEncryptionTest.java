@@ -28,9 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the handling of IPsec setup failures, with a script in place of {@code ip} and {@code nft}.
- */
+/** A script replaces {@code ip} and {@code nft}. */
 class OverlayEncryptionTest {
   private static final String KEY = "5a".repeat(16);
   private static final NodeId SELF = new NodeId("self");

@@ -31,10 +31,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests in virtual time how a node excludes unreachable backends and marks ended tasks with
- * tombstones.
- */
 class PeerMonitorTest {
   private static final Duration SEVERAL_ROUNDS = Duration.ofSeconds(5);
   private static final NetworkEndpoint LOCAL = task("web.1.local", "a", 5);

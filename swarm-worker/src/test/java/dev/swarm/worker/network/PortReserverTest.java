@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the binding of published ports on one host address. No other test uses these loopback
- * addresses.
- */
+/** No other test uses these loopback addresses. */
 final class PortReserverTest {
   private static final String FIRST = "127.26.0.1";
   private static final String SECOND = "127.26.0.2";

@@ -116,7 +116,6 @@ public final class Gossip implements Hearsay, AutoCloseable {
         });
   }
 
-  /** Sets the gossip encryption keys from a manager's bootstrap keys. */
   public void keys(List<EncryptionKey> handed) {
     loop.execute(
         () -> {
@@ -255,7 +254,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
     }
   }
 
-  /** Announces the leave, and closes the port a second later. */
+  /** Announces that this member leaves the gossip, and closes its port a second later. */
   private void end(ActiveMember last) {
     next.cancel();
     last.member().leave();

@@ -21,7 +21,6 @@ public interface ConfiguredServers {
     return Optional.empty();
   }
 
-  /** Combines a lookup of server addresses with a lookup of namespaces. */
   static ConfiguredServers from(
       BiFunction<String, Ipv4, List<String>> servers,
       BiFunction<String, Ipv4, Optional<Path>> namespaces) {

@@ -32,7 +32,6 @@ public final class DnsDefaults {
     nextSearchNanos = clock.nanoTime();
   }
 
-  /** The defaults of this host's Docker Engine and /etc/resolv.conf. */
   public static DnsDefaults ofThisHost() {
     return withResolvConf(Path.of("/etc/resolv.conf"));
   }
@@ -58,7 +57,7 @@ public final class DnsDefaults {
     return host.get().servers();
   }
 
-  /** Returns the path by which the daemon reaches a file of the engine. */
+  /** Translates a path in dockerd's mount namespace to one that this process can open. */
   Optional<Path> engineFile(Path path) {
     return engine().map(found -> found.process().file(path.toString()));
   }
@@ -71,7 +70,7 @@ public final class DnsDefaults {
     return engine.filter(known -> known.process().isRunning()).or(this::search);
   }
 
-  /** Finds the dockerd process, or keeps the previous one's settings while the engine restarts. */
+  /** Finds dockerd, or keeps its last settings while it restarts. */
   private synchronized Optional<Engine> search() {
     if (clock.nanoTime() - nextSearchNanos >= 0) {
       nextSearchNanos = clock.nanoTime() + SEARCH_INTERVAL.toNanos();

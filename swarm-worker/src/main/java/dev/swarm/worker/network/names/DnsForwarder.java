@@ -82,7 +82,7 @@ final class DnsForwarder {
     this.timeout = timeout;
   }
 
-  /** For queries to a single server, which need no other threads. */
+  /** Creates a forwarder for a single upstream server, which needs no other threads. */
   DnsForwarder(SocketOpener socketOpener, RandomGenerator random, Duration timeout) {
     this(socketOpener, random, timeout, Runnable::run, new SystemClock());
   }

@@ -32,13 +32,12 @@ record DnsQuery(byte[] bytes, Record asked, int bytesMax, boolean extended) {
   // The largest size that avoids IP fragmentation on all common paths.
   private static final int EXTENDED_BYTES = 1232;
 
-  /** The result of parsing a message: a valid query, an error reply, or nothing to do. */
   sealed interface ParseResult {
     record Asked(DnsQuery query) implements ParseResult {}
 
     record Refused(byte[] reply) implements ParseResult {}
 
-    /** Not a DNS message, or a response. It gets no reply, which prevents reflection loops. */
+    /** Input that is not a DNS query. It gets no reply, which prevents reflection loops. */
     record Nothing() implements ParseResult {}
   }
 

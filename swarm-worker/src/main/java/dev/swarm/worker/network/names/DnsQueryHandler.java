@@ -34,7 +34,6 @@ final class DnsQueryHandler {
     Answer answer(String network, Ipv4 asking, Question question, int turn);
   }
 
-  /** The action for a received message: reply, ignore or forward. */
   sealed interface Outcome {
     record Reply(byte[] bytes) implements Outcome {}
 

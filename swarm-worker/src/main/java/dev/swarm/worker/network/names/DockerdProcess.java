@@ -97,7 +97,7 @@ record DockerdProcess(Path directory, long startTime) {
         : directory.resolve("cwd").resolve(path);
   }
 
-  /** Combines the DNS flags with daemon.json. The engine never allows a setting in both. */
+  /** Reads dockerd's DNS settings from its flags and daemon.json. No setting can be in both. */
   DnsSettings dnsSettings() throws IOException {
     byte[] commandLine = Files.readAllBytes(directory.resolve("cmdline"));
     List<String> arguments = List.of(new String(commandLine, StandardCharsets.UTF_8).split("\0"));

@@ -31,7 +31,6 @@ public final class HostsFile {
 
   private HostsFile() {}
 
-  /** Returns the path of a container's hosts file, given the engine's data directory. */
   public static String path(String engineRoot, String containerId) {
     return engineRoot + "/containers/" + containerId + "/hosts";
   }

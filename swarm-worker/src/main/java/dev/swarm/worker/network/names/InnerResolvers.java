@@ -136,7 +136,6 @@ public final class InnerResolvers implements Latecomers {
     }
   }
 
-  /** The DNS listener and redirect rule in one container. */
   private final class ContainerResolver implements DnsForwarder.SocketOpener {
     private final long pid;
     private final Path namespace;

@@ -45,10 +45,8 @@ public final class Resolver implements AutoCloseable {
   private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofSeconds(1);
 
-  /** The namespace path and address at which a listener is needed. */
   private record DesiredListener(Path namespace, Ipv4 address) {}
 
-  /** The namespace identity and address to which a listener is bound. */
   private record ListenerBinding(Object namespace, Ipv4 address) {}
 
   private record OpenListener(ListenerBinding place, DnsListener listener) {}
@@ -261,7 +259,6 @@ public final class Resolver implements AutoCloseable {
     }
   }
 
-  /** Closes all listeners and stops the path checks. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -36,7 +36,7 @@ final class UpstreamSelector {
   }
 
   /**
-   * @param isOwnAddress whether the daemon's resolver listens on an address
+   * Creates a selector. {@code isOwnAddress} matches the addresses of the daemon's own resolver.
    */
   UpstreamSelector(
       ConfiguredServers configured, DnsDefaults defaults, Predicate<Ipv4> isOwnAddress) {
@@ -97,8 +97,7 @@ final class UpstreamSelector {
   }
 
   /**
-   * Queries from the host's or an overlay's namespace, for a container whose own namespace is
-   * unknown.
+   * Selects servers to query from the host or an overlay, if the container's namespace is unknown.
    */
   private static List<Server> fromOutside(List<InetSocketAddress> servers, Elsewhere query) {
     return servers.stream()

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Holds a value that becomes available only after the daemon has started: it is pending, present or
- * unavailable. Callers wait at most 5 s, because a starting engine waits for its containers.
+ * Holds a dependency of the network plugin that is set during daemon startup. Callers wait for it
+ * at most 5 s, because a slow plugin call delays Docker Engine's start.
  */
 final class DeferredValue<T> {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -27,7 +27,6 @@ final class DeferredValue<T> {
     become(CompletableFuture.failedFuture(new KernelException(why)));
   }
 
-  /** Replaces the state and wakes the waiting callers. */
   private synchronized void become(CompletableFuture<T> next) {
     CompletableFuture<T> before = value;
     value = next;

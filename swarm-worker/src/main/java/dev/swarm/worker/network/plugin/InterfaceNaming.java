@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a container's interface the requested name. The engine lets a remote driver choose only a
- * prefix, so a name that no prefix produces needs a rename after the engine has added the
- * interface. Safe for use by many threads.
+ * Gives a container's network interface the requested name. Docker Engine lets a plugin choose only
+ * the name's prefix, so some interfaces are renamed after creation. Thread-safe.
  */
 final class InterfaceNaming {
   private static final Logger LOG = LoggerFactory.getLogger(InterfaceNaming.class);

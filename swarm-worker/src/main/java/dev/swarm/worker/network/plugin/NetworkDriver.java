@@ -138,8 +138,8 @@ final class NetworkDriver {
   }
 
   /**
-   * Publishes a container's ports. Called only if this node is its gateway; the engine then
-   * publishes none itself.
+   * Publishes a container's ports. Docker Engine delegates this only if this node is the
+   * container's gateway.
    */
   void publish(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");

@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class NetworkPlugin {
-  /** The plugin's name in the engine. */
   public static final String DRIVER = "swarm";
 
   /** An IPAM option by which a daemon checks that the engine's calls arrive at its own plugin. */
@@ -104,7 +103,7 @@ public final class NetworkPlugin {
         .findFirst();
   }
 
-  /** Whether the latest {@link #PROBE_OPTION} from the engine had this value. */
+  /** Whether Docker Engine's latest {@link #PROBE_OPTION} value was {@code nonce}. */
   public boolean receivedProbe(String nonce) {
     return !nonce.isEmpty() && nonce.equals(lastProbe);
   }

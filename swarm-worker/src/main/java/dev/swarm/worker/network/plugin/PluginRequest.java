@@ -58,7 +58,6 @@ record PluginRequest(JsonNode fields) {
     return value.textValue();
   }
 
-  /** Parses CIDR notation, and rejects the request if it is invalid. */
   static Ipv4Prefix prefix(String name, String text) {
     return Ipv4Prefix.parse(text)
         .orElseThrow(

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A persistent map of the plugin's networks or endpoints by engine ID. The engine sends each only
- * once, so they must survive a daemon restart. Thread-safe; reads never wait for the disk.
+ * Stores the network plugin's networks or endpoints on disk, by ID, because Docker Engine does not
+ * resend them after a daemon restart. Thread-safe; reads never wait for the disk.
  */
 final class PluginStore<V> {
   private static final Logger LOG = LoggerFactory.getLogger(PluginStore.class);

@@ -12,12 +12,12 @@ import dev.swarm.worker.network.names.HostsFile;
 public record Sandbox(String namespace, String hostsFile) {
   static final Sandbox NONE = new Sandbox("", "");
 
-  /** Takes the hosts file from a CreateEndpoint call. */
+  /** Reads the hosts file's path from a CreateEndpoint call. */
   static Sandbox created(PluginRequest call) {
     return new Sandbox("", PluginRequest.text(call.fields().path("Options"), HostsFile.OPTION));
   }
 
-  /** Adds the namespace from a Join call. */
+  /** Returns a copy with the namespace path from a Join call. */
   Sandbox joined(PluginRequest call) {
     String key = call.text("SandboxKey");
     return new Sandbox(key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile);

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** Tests the gossip member's UDP and TCP sockets on loopback. */
 class GossipTransportTest {
   private static final int PATIENCE_MILLIS = 10_000;
   private static final Keyring KEYS =
@@ -62,7 +61,6 @@ class GossipTransportTest {
         workers);
   }
 
-  /** Echoes each TCP request. */
   private static final class Inbox implements GossipTransport.Inbox {
     @Override
     public void received(Message message, MemberAddress from) {}

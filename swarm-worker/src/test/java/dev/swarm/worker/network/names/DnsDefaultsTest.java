@@ -14,10 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests how default DNS settings are read from Docker Engine's configuration and the host's
- * resolv.conf.
- */
 class DnsDefaultsTest {
   @TempDir Path directory;
   private final VirtualTime time = new VirtualTime();

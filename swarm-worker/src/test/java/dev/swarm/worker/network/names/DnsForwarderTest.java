@@ -28,7 +28,6 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** Tests the forwarding of DNS queries to upstream servers, over loopback sockets. */
 class DnsForwarderTest {
   static final DnsForwarder.SocketOpener SOCKET_OPENER =
       new DnsForwarder.SocketOpener() {

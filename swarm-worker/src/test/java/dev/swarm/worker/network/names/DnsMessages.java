@@ -13,7 +13,6 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 
-/** Builds and parses DNS messages for tests. */
 final class DnsMessages {
   private DnsMessages() {}
 
@@ -48,7 +47,6 @@ final class DnsMessages {
     }
   }
 
-  /** Builds a response to {@code query} with one A record. */
   static byte[] answer(byte[] query, String address) {
     try {
       Message asked = new Message(query);

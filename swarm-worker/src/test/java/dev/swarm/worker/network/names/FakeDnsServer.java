@@ -35,7 +35,6 @@ final class FakeDnsServer implements AutoCloseable {
     return (InetSocketAddress) datagrams.getLocalSocketAddress();
   }
 
-  /** Returns the received queries in order. */
   Queue<byte[]> heard() {
     return heard;
   }

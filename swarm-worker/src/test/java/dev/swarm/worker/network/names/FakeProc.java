@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A directory that is laid out like /proc. */
 final class FakeProc {
   private final Path directory;
 

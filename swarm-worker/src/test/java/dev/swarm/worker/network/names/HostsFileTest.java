@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the removal of the ingress address from a container's hosts file. */
 class HostsFileTest {
   private static final Ipv4 INGRESS = Ipv4.of("10.0.0.5");
 

@@ -35,7 +35,6 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.xbill.DNS.Type;
 
-/** Fuzzes the DNS server: any input gets a valid response within the size limit, or is ignored. */
 class MalformedDnsQueryProperties {
   private static final NodeId SELF = new NodeId("self");
   private static final ServiceId WEB = new ServiceId("web1");

@@ -22,13 +22,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Rcode;
 
-/** Tests the detection of overlay paths that drop all packets, or only large ones. */
 class OverlayPathCheckTest {
   private static final NodeId SELF = new NodeId("self");
   private static final int MTU = 1500;
   private static final int LONGEST = MTU - 50 - 28;
 
-  /** Returns a network with this node and a peer whose resolver is on loopback. */
+  /** The peer's resolver is on loopback. */
   private static OverlayPathCheck.CheckedNetwork around() {
     return around(false);
   }

@@ -17,10 +17,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests which upstream DNS servers are selected for a container, and from which namespace they are
- * queried.
- */
 class UpstreamSelectorTest {
   private static final Ipv4 RESOLVER = Ipv4.of("10.0.1.2");
 
@@ -36,7 +32,6 @@ class UpstreamSelectorTest {
         directory.resolve("resolv.conf"), "nameserver 127.0.0.53\nnameserver 192.0.2.9\n");
   }
 
-  /** Describes the servers for a container whose own servers are {@code own}. */
   private List<String> select(String... own) {
     NetworkShape shape =
         new NetworkShape(

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A fake data plane that records the plugin's veth pairs and published ports. */
 final class FakeEndpointConnector implements Cables, HostPorts {
   final Set<String> cables = new TreeSet<>();
   final Map<String, List<PublishedPort>> ports = new TreeMap<>();

@@ -22,17 +22,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/**
- * Checks that no sequence of engine calls makes the network plugin leak endpoints, veth pairs or
- * ports.
- */
 class NetworkPluginProperties {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> NETWORKS = List.of("network000a", "network000b");
   private static final List<String> ENDPOINTS =
       List.of("endpoint1xx", "endpoint2xx", "endpoint3xx");
 
-  /** The teardown calls, which must never fail. */
+  /** These calls must never fail. */
   private static final List<String> TEARDOWN_CALLS =
       List.of(
           "NetworkDriver.RevokeExternalConnectivity",

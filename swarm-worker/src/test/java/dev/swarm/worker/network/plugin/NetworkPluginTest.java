@@ -19,9 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests how the network plugin handles invalid requests, restarts and a daemon that is not ready.
- */
 class NetworkPluginTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String NETWORK =

@@ -15,7 +15,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the network plugin persists a container's namespace and hosts file paths. */
 class SandboxTest {
   private static final String IDS = "'NetworkID': 'network01', 'EndpointID': 'endpoint01'";
 
