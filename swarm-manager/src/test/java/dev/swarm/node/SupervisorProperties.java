@@ -34,7 +34,7 @@ class SupervisorProperties {
   }
 
   @Property
-  void componentEventuallyRunsIfAndOnlyIfWanted(@ForAll @Size(max = 40) List<Event> events) {
+  void componentReachesItsDesiredStateAfterAnyFailures(@ForAll @Size(max = 40) List<Event> events) {
     Simulation simulation = new Simulation(events);
     while (!simulation.events.isEmpty()) {
       simulation.happen(simulation.events.remove());

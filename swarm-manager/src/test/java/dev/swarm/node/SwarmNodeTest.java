@@ -106,7 +106,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void lockedManagerIsUnlockedBackedUpAndRestoredElsewhere() throws Exception {
+  void backupOfAnAutolockedSwarmRestoresServicesAndUnlockKey() throws Exception {
     SwarmNode first = nodes.start("first");
     first.init(InitRequest.of("").withAutoLock());
     first.client().services().create(container("web", "nginx"));

@@ -136,7 +136,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void identityOfAnEmptiedDataDirectoryIsRemoved() throws IOException {
+  void oldNodesResourcesAreRemovedAfterItsDataDirectoryIsEmptied() throws IOException {
     started(other.nodeId(), "data", true).close();
     assertNothingRemoved();
 
@@ -148,7 +148,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void runningDaemonIsLeftAlone() throws IOException {
+  void resourcesOfAnotherRunningDaemonAreKept() throws IOException {
     try (FormerIdentities _ = started(other.nodeId(), "theirs", false)) {
       started("next", "data", true).close();
     }
@@ -157,7 +157,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void stoppedDaemonWithAnIntactDataDirectoryIsLeftAlone() throws IOException {
+  void resourcesOfAStoppedDaemonWithAnIntactDataDirectoryAreKept() throws IOException {
     new NodeDirectory(disk.resolve("theirs"), random).storeIdentity(other, Optional.empty());
     started(other.nodeId(), "theirs", true).close();
 

@@ -105,7 +105,7 @@ class FeedTest {
   }
 
   @Test
-  void resumedLogsCountLinesWithEqualTimestamps() {
+  void resumedLogsSkipOnlyDeliveredLinesIfTimestampsAreEqual() {
     LogSource source =
         new LogSource(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
     var _ = source.request();

@@ -87,7 +87,7 @@ class LostResponseTest {
   }
 
   @Test
-  void idempotentUpdateSucceedsDespiteALaterChange() {
+  void scaleWithALostResponseSucceedsDespiteAnotherClientsUpdate() {
     client.services().create(container("web", "nginx").replicas(0));
     faults.loseResponse(
         "UpdateService", () -> swarm.other.services().update("web", web -> web.label("a", "b")));

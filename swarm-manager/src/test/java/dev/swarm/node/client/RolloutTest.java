@@ -66,7 +66,7 @@ class RolloutTest {
   }
 
   @Test
-  void waitAfterADrainReturnsOnlyReplacementTasks() {
+  void awaitRunningAfterADrainReturnsOnlyReplacementTasks() {
     Rollout web =
         client
             .services()

@@ -58,7 +58,7 @@ class SwarmClientTest {
   }
 
   @Test
-  void rejectedRequestsThrowSpecificExceptions() {
+  void duplicateInvalidAndMissingServicesThrowDistinctExceptions() {
     Services services = client.services();
     services.create(container("web", "nginx"));
 
@@ -133,7 +133,7 @@ class SwarmClientTest {
   }
 
   @Test
-  void processSpecTakesEnvironmentButNoContainerSettings() throws Exception {
+  void processServiceAcceptsEnvVariablesButRejectsAnImage() throws Exception {
     ServiceBuilder sleep = Specs.process("nap", "sleep", "60").env("A", "1").env("A", "2");
     assertThrows(IllegalStateException.class, () -> sleep.image("nginx"));
 

@@ -66,7 +66,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void aKeyWithPemHeadersIsRead() throws Exception {
+  void privateKeyWithPemHeadersLoadsUnchanged() throws Exception {
     NodeIdentity identity = identity();
     files.store(identity);
     Path key = directory.resolve("swarm-node.key");
@@ -168,7 +168,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void deleteForgetsThePassphrase() throws Exception {
+  void identityStoredAfterDeleteIsNotEncrypted() throws Exception {
     files.lock(Optional.of("secret"));
     files.delete();
 
@@ -178,7 +178,7 @@ class IdentityFilesTest {
   }
 
   @Test
-  void aRenewedIdentityIsLockedLikeTheOldOne() throws Exception {
+  void renewedIdentityStaysEncryptedWithThePassphrase() throws Exception {
     files.lock(Optional.of("first"));
     files.store(identity());
     NodeIdentity renewed = identity();

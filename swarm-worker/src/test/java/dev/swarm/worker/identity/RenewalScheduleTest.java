@@ -79,7 +79,7 @@ class RenewalScheduleTest {
   }
 
   @Test
-  void failuresBackOffAndNeverSpin() {
+  void failedRenewalIsRetriedWithBackoffUntilItSucceeds() {
     reachable = false;
     RenewalSchedule schedule = started();
     schedule.renewNow();

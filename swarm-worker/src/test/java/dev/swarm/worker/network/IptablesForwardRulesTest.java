@@ -28,7 +28,7 @@ final class IptablesForwardRulesTest {
   }
 
   @Test
-  void anUpgradeReplacesOnlyTheOldRules() {
+  void installDeletesAnOlderReleasesAcceptRulesButKeepsCustomRules() {
     String listing =
         """
         -N DOCKER-USER
@@ -84,7 +84,7 @@ final class IptablesForwardRulesTest {
   }
 
   @Test
-  void removalLeavesOtherRules() {
+  void removeDeletesOnlyTheSwarmForwardChainAndItsJump() {
     assertEquals(
         List.of("-D FORWARD -j SWARM-FORWARD", "-F SWARM-FORWARD", "-X SWARM-FORWARD"),
         given(OWN_CHAIN + "-A FORWARD -j DOCKER-USER\n-A FORWARD -j SWARM-FORWARD").remove());

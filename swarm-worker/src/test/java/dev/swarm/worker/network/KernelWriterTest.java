@@ -33,7 +33,7 @@ class KernelWriterTest {
   }
 
   @Test
-  void conntrackWithoutLoadFileRunsOncePerLine() throws IOException {
+  void conntrackWithoutBatchSupportIsRunOncePerDeletion() throws IOException {
     String version146 =
         """
         [ $2 = -R ] && echo "conntrack v1.4.6 (conntrack-tools): unknown option" >&2 && exit 2

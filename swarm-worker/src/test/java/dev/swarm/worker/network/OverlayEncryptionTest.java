@@ -102,7 +102,7 @@ class OverlayEncryptionTest {
   }
 
   @Test
-  void missingKeysAreReported() throws IOException {
+  void missingEncryptionKeysAreReportedAsDroppedTraffic() throws IOException {
     encryption.keys(List.of());
     change(view(), true);
     assertEquals(
@@ -111,8 +111,7 @@ class OverlayEncryptionTest {
   }
 
   @Test
-  void noCommandRunsForAnUnchangedConfigurationOrToAuditANodeWithoutEncryption()
-      throws IOException {
+  void noCommandRunsIfEncryptionIsUnchangedOrUnused() throws IOException {
     change(view(), true);
     String installed = calls();
     change(view(), false);

@@ -230,7 +230,7 @@ class PeerMonitorTest {
   }
 
   @Test
-  void aStoppedTaskEndsImmediatelyAndItsTombstoneSurvivesARestart() {
+  void stoppedTaskGetsATombstoneThatSurvivesARestart() {
     managersReport(LOCAL, task("web.2.remote", "b", 6, true));
     managersReport(LOCAL);
     assertEquals(Set.of("remote"), tombstones());

@@ -48,7 +48,7 @@ final class PortReserverTest {
   }
 
   @Test
-  void anAddressThatTheNodeLacksIsNamedInTheRefusal() {
+  void bindingANonLocalAddressFailsWithAnErrorThatNamesIt() {
     PublishedPort elsewhere = on("203.0.113.26", 5432);
     try (PortReserver holder = new PortReserver()) {
       assertEquals(Set.of(elsewhere), holder.hold(List.of(elsewhere)));

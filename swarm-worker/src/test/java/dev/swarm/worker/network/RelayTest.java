@@ -81,7 +81,7 @@ final class RelayTest {
   }
 
   @Test
-  void anIpv4ClientIsReset() throws IOException {
+  void tcpRelayResetsConnectionsFromIpv4Clients() throws IOException {
     try (ServerSocket server = listen(IPV4);
         ServerSocket listener = listen(IPV4);
         var _ = relay(listener, server, 1)) {

@@ -52,7 +52,7 @@ class DnsDefaultsTest {
   }
 
   @Test
-  void followsTheConfigFileFlag() throws IOException {
+  void dnsServersAreReadFromTheFileNamedByTheConfigFileFlag() throws IOException {
     FakeProc.write(
         proc.process(7, "dockerd", "--config-file", "own.json").resolve("cwd/own.json"),
         "{\"dns\":[\"192.0.2.1\"]}");
@@ -69,7 +69,7 @@ class DnsDefaultsTest {
   }
 
   @Test
-  void ignoresOtherProgramsUsersAndNamespaces() throws IOException {
+  void onlyDockerdWithTheSameUserAndNamespacesSuppliesDnsServers() throws IOException {
     proc.process(3, "x (dockerd) y", "--dns=192.0.2.3");
     FakeProc.write(
         proc.process(4, "dockerd", "--dns=192.0.2.4").resolve("status"), "Uid:\t1000\t1000\n");

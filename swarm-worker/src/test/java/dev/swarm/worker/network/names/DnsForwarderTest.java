@@ -168,7 +168,7 @@ class DnsForwarderTest {
   }
 
   @Test
-  void formatErrorWithoutAQuestionIsReturnedAndEndsTheSearch() throws Exception {
+  void formerrWithoutAQuestionIsReturnedWithoutTryingTheNextServer() throws Exception {
     dnsForwarder = forwarder(Duration.ofMinutes(1));
     try (FakeDnsServer old =
             new FakeDnsServer(

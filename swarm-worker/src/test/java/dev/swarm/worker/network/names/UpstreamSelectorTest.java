@@ -60,7 +60,7 @@ class UpstreamSelectorTest {
   }
 
   @Test
-  void hostServersAreQueriedFromTheHost() {
+  void hostsDnsServersAreQueriedFromTheHostNamespaceByDefault() {
     assertEquals(List.of("127.0.0.53 from host", "192.0.2.9 from host"), select());
   }
 
@@ -78,14 +78,14 @@ class UpstreamSelectorTest {
   }
 
   @Test
-  void serversThatWouldLoopAreSkipped() {
+  void localResolverAddressesAreSkippedAsUpstreamServers() {
     assertEquals(
         List.of("192.0.2.1 from container"), select("10.0.1.2", "127.0.0.11", "192.0.2.1"));
     assertEquals(select(), select("10.0.1.2"));
   }
 
   @Test
-  void internalContainerNeverQueriesFromTheHost() {
+  void internalNetworkQueriesAreNeverSentFromTheHostNamespace() {
     internal = true;
     assertEquals(List.of("192.0.2.9 from container"), select());
 

@@ -119,7 +119,7 @@ class NetworkPluginTest {
   }
 
   @Test
-  void aHostAddressAndAnInterfaceNameSurviveARestart() throws IOException {
+  void publishedPortsHostIpAndInterfaceNameSurviveAPluginRestart() throws IOException {
     MemoryDisk endpoints = new MemoryDisk();
     MemoryDisk networks = new MemoryDisk();
     plugin = new NetworkPlugin(endpoints);
