@@ -19,9 +19,7 @@ final class NetworkFailureMonitor {
   private long failingSinceNanos;
   private List<NodeCondition> reported = List.of();
 
-  /**
-   * @param problem the data plane's current error; empty if there is none
-   */
+  /** Creates a monitor. {@code problem} supplies the data plane's current error, or "". */
   NetworkFailureMonitor(Supplier<String> problem, Clock clock) {
     this.problem = problem;
     this.clock = clock;

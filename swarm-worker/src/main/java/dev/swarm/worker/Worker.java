@@ -640,8 +640,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets the data plane for overlay networks, which the worker does not close. Without one, the
-     * engine should not advertise overlay support.
+     * Sets the data plane that configures overlay networks. The worker does not close it. Without a
+     * data plane, the engine should not advertise overlay support.
      */
     public Builder dataPlane(DataPlane dataPlane) {
       this.dataPlane = dataPlane;

@@ -20,7 +20,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a worker's behaviour while no manager is reachable, and after it reconnects. */
 final class DisconnectedWorkerTest {
   private static final RestartPolicy ALWAYS = policy(RestartCondition.ANY).build();
 

@@ -40,9 +40,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that every stage a worker returns completes or fails, even if its dependencies misbehave.
- */
 final class WorkerStageCompletionTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 
@@ -50,7 +47,6 @@ final class WorkerStageCompletionTest {
   private final ScriptedEngine engine = new ScriptedEngine(loop);
   private final ScriptedManager manager = new ScriptedManager(loop);
 
-  /** The ways in which an engine operation can misbehave. */
   private enum Fault {
     THROWS,
     THROWS_AN_ERROR,
@@ -265,7 +261,6 @@ final class WorkerStageCompletionTest {
     assertDone(worker.registered(), "registered");
   }
 
-  /** A link to a manager that rejects every node as unknown. */
   private static final class UnknownNodeLink implements AgentLink {
     private final AgentLink behind;
 

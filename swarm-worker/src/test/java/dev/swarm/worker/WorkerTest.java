@@ -31,7 +31,6 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Scenario tests of one worker against a fake manager and engine, in virtual time. */
 final class WorkerTest {
   private final VirtualTime loop = new VirtualTime();
   private final ScriptedEngine engine = new ScriptedEngine(loop);

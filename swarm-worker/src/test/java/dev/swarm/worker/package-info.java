@@ -1,4 +1,3 @@
-/** Tests of the worker as a whole. */
 @NullMarked
 package dev.swarm.worker;
 

@@ -29,7 +29,7 @@ public final class AddressRules {
     return address;
   }
 
-  /** Validates an address that other nodes connect to: it may be empty, but not a wildcard. */
+  /** Validates an address that other nodes connect to, rejecting wildcards such as 0.0.0.0. */
   public static String specific(String field, String what, String address) {
     if (UNSPECIFIED.contains(parse(field, address).host())) {
       throw new InvalidRequestException(

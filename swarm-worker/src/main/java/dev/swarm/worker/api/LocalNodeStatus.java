@@ -32,14 +32,14 @@ public record LocalNodeStatus(
     LOCKED
   }
 
-  /** A manager's id and its address, host and port. */
+  /** A manager's node ID and its address as host:port. */
   public record Peer(String nodeId, String addr) {}
 
   private static final String LOCKED_MESSAGE =
       "Swarm is encrypted and needs to be unlocked before it can be used. Please use"
           + " \"docker swarm unlock\" to unlock it.";
 
-  /** The error message of a worker for an operation that requires a manager. */
+  /** The error that a worker returns for an operation that requires a manager. */
   public static final String NOT_A_MANAGER =
       "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster"
           + " state. Please run this command on a manager node or promote the current node to a"

@@ -50,8 +50,8 @@ public record AssignmentSet(
   }
 
   /**
-   * Applies {@code message}. Returns {@link Outcome.Gap} if the message has an unknown type or is
-   * an increment to another version of this set.
+   * Applies {@code message}. Returns {@link Outcome.Gap} if its type is unknown, or if it is
+   * incremental and based on a different version of this set.
    */
   public Outcome apply(AssignmentsMessage message) {
     return switch (message.getType()) {

@@ -81,7 +81,7 @@ public final class ForeignTree {
             + " removes them");
   }
 
-  /** Makes one deletion pass over the top level, and returns whether it had any entries. */
+  /** Makes one deletion pass over the tree's top directory. Returns whether it had entries. */
   private boolean clearOnePass() throws IOException {
     boolean any = false;
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
@@ -114,10 +114,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Deletes one entry of {@code below}, or moves it to the top level if it is a non-empty
-   * directory.
-   *
-   * @param path the path of {@code below}
+   * Deletes the entry {@code name} from the directory {@code below}, which is at {@code path}. A
+   * non-empty subdirectory is moved to the top of the tree instead.
    */
   private void deleteOrMoveUp(SecureDirectoryStream<Path> below, Path name, Path path)
       throws IOException {

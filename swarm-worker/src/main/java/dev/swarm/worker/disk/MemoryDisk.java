@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Keeps values in memory, for a worker whose tasks end with its JVM. Safe for use by many threads.
- */
+/** In-memory storage for a worker whose tasks end with its JVM. Thread-safe. */
 public final class MemoryDisk implements Disk {
   private final Map<String, byte[]> values = new TreeMap<>();
 

@@ -125,7 +125,7 @@ public final class GuardedEngine implements Engine {
     return limited(limit, what, checked(what, call));
   }
 
-  /** Invokes {@code call}, and fails the stage if it completes with null. */
+  /** Invokes {@code call}, and fails the returned stage if the result is null. */
   private static <T> CompletionStage<T> checked(String what, Supplier<CompletionStage<T>> call) {
     return begin(what, call)
         .thenApply(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 
-/** The most recent log lines of one task. A reader that falls behind skips the dropped lines. */
+/** Buffers one task's most recent log lines in memory. A slow reader misses evicted lines. */
 final class MemoryTaskLog {
   static final int LINES_MAX = 1000;
   private static final int LINE_CHARS_MAX = 16_384;

@@ -47,7 +47,6 @@ public final class LogPublisher {
     this.state = state;
   }
 
-  /** Starts publishing over a newly opened session. */
   public void open(AgentLink session) {
     link = session;
   }
@@ -94,7 +93,7 @@ public final class LogPublisher {
     subscription.offered();
   }
 
-  /** Adds the task to matching {@code follow} subscriptions once its status shows it has a log. */
+  /** Adds the task to matching {@code logs --follow} subscriptions once it has a log. */
   public void changed(Task task, TaskStatus status) {
     for (LogSubscriptionStream subscription : List.copyOf(subscriptions.values())) {
       if (subscription.follows()) {

@@ -69,7 +69,6 @@ final class LogSubscriptionStream {
     return message.getOptions().getFollow();
   }
 
-  /** Starts reading the log of {@code task}, unless it is already being read. */
   void add(Task task) {
     if (over || sources.containsKey(task.getId())) {
       return;
@@ -79,7 +78,7 @@ final class LogSubscriptionStream {
     engine.logs(task, options(message.getOptions()), source);
   }
 
-  /** Signals that all current tasks were added. With {@code --follow}, more may be added later. */
+  /** Signals that all existing tasks have been added to this log subscription. */
   void offered() {
     offered = true;
     wake();

@@ -44,7 +44,8 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /**
-   * @param dataDir holds the node's certificate and task records; created if it is missing
+   * Returns a builder. {@code dataDir} holds the node's certificate and task records, and is
+   * created if missing.
    */
   public static Builder builder(Path dataDir) {
     return new Builder(dataDir);
@@ -146,7 +147,7 @@ public final class WorkerNode implements AutoCloseable {
       return this;
     }
 
-    /** Adds an engine that the node opens and closes for each membership. */
+    /** Adds an engine that the node opens when its agent starts and closes when it stops. */
     public Builder engineFactory(EngineFactory factory) {
       config.addEngineFactory(factory);
       return this;
@@ -158,7 +159,9 @@ public final class WorkerNode implements AutoCloseable {
       return this;
     }
 
-    /** The address that other nodes use if a request sets none. By default the node chooses one. */
+    /**
+     * Sets the advertise address for join requests that have none. By default the node chooses one.
+     */
     public Builder advertise(String address) {
       config.setAdvertise(address);
       return this;

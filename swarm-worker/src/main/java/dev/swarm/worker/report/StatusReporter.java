@@ -61,7 +61,6 @@ public final class StatusReporter {
     send();
   }
 
-  /** Discards the pending status of {@code taskId}. */
   public void forget(String taskId) {
     pending.remove(taskId);
   }

@@ -162,7 +162,7 @@ public final class SecretFiles {
     return root.resolve(taskId);
   }
 
-  /** Sets the file's UID or GID if the daemon is root. Other users cannot change ownership. */
+  /** Sets the file's UID or GID if the daemon is root. Only root can change ownership. */
   private static void own(Path path, String attribute, long rootId, String id) throws IOException {
     int number;
     try {

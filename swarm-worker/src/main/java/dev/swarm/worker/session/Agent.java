@@ -42,22 +42,19 @@ public final class Agent {
       return "";
     }
 
-    /**
-     * @param failed ends the session with the given cause
-     */
+    /** Called when a session opens. Calling {@code failed} with a cause ends the session. */
     void opened(AgentLink link, String sessionId, Consumer<String> failed);
 
     /** Applies an assignments message, and returns an error or an empty string. */
     String assignments(AssignmentsMessage message);
 
-    /** Returns whether this node wants overlay network updates. False by default. */
     default boolean followsNetworks() {
       return false;
     }
 
     /**
-     * Applies a combined assignment and network update, which replaces plain assignments if the
-     * node follows networks. Returns an error or an empty string.
+     * Applies an update of both assignments and networks, sent only to nodes that want network
+     * updates. Returns an error or "".
      */
     default String update(NodeUpdate update) {
       return "the manager sent a network update, but this node does not handle network updates";
@@ -114,8 +111,10 @@ public final class Agent {
   private boolean closed;
 
   /**
+   * Creates an agent.
+   *
    * @param random used only for jitter and for choosing a manager
-   * @param describe supplies the node's description; called at each registration and every 20 s
+   * @param describe supplies the node's description at each registration and every 20 s
    */
   public Agent(
       EventLoop loop,

@@ -26,7 +26,7 @@ public interface AgentListener {
   /** Receives the network encryption keys, when they change. */
   default void networkKeys(List<EncryptionKey> keys) {}
 
-  /** Receives this node's object when anything but its status or metadata changes. */
+  /** Receives this node's cluster record when it changes, except in status or metadata. */
   default void node(Node node) {}
 
   /** Called when the manager requests an immediate renewal of this node's certificate. */

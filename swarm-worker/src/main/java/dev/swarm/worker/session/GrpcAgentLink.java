@@ -60,8 +60,10 @@ public final class GrpcAgentLink implements AgentLink {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * @param standing called once for the persistent channel, which the link shuts down on close
-   * @param fresh called for each hedged heartbeat; that channel is shut down after the call
+   * Creates a link.
+   *
+   * @param standing called once for the persistent channel, which is shut down on close
+   * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -199,7 +201,6 @@ public final class GrpcAgentLink implements AgentLink {
     return () -> call.cancel("the stream was cancelled by this node's agent", null);
   }
 
-  /** Formats a gRPC error as {@code CODE: description}. */
   private static String text(Throwable error) {
     Status status = Status.fromThrowable(error);
     String description = status.getDescription();

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * persistent connection stays stalled. Confined to the event loop.
  */
 final class HeartbeatSender {
-  /** The cause reported when a heartbeat and all its retries time out. */
   static final String NO_ANSWER = "the manager did not answer a heartbeat";
 
   private final EventLoop loop;
@@ -94,8 +93,8 @@ final class HeartbeatSender {
   }
 
   /**
-   * Handles a heartbeat timeout. If the timer fired late, this node was paused and the reply may be
-   * unread, so the heartbeat is resent with a new timeout.
+   * Handles a heartbeat timeout. A late timer means that this node was paused and may not have read
+   * the reply, so the heartbeat is resent.
    */
   private void unanswered() {
     Duration late =

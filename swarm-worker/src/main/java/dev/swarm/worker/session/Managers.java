@@ -26,7 +26,6 @@ public final class Managers {
     replace(at(addresses));
   }
 
-  /** Converts addresses to peers with the default weight and no node ID. */
   static List<WeightedPeer> at(List<String> addresses) {
     return addresses.stream()
         .map(
@@ -93,7 +92,7 @@ public final class Managers {
                 : weight);
   }
 
-  /** All addresses, in the order in which they were learnt. */
+  /** Returns the managers' addresses in discovery order. */
   public List<String> addresses() {
     return weights.keySet().stream().map(Peer::getAddr).toList();
   }

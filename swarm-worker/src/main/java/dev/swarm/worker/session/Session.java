@@ -28,7 +28,6 @@ import java.util.function.Function;
 final class Session {
   /** Receives a session's events on the event loop. No event follows {@link #lost}. */
   interface Listener {
-    /** Called after the first message has arrived. */
     void registered(Session session);
 
     void message(SessionMessage message);
@@ -94,7 +93,9 @@ final class Session {
   }
 
   /**
-   * @param previousId the previous session's ID, which the manager may resume; or empty
+   * Registers with the manager.
+   *
+   * @param previousId the ID of a session to resume, or empty
    * @param patience the timeout for the manager's first message
    */
   void register(String previousId, Duration patience) {

@@ -16,7 +16,7 @@ final class ManagerContactTracker {
   static final Duration ALONE_AFTER = Duration.ofSeconds(10);
 
   /**
-   * After this long, the managers may have replaced this node's tasks and deleted their records.
+   * The disconnect time after which the managers may have replaced and deleted this node's tasks.
    */
   static final Duration AWAY_AFTER = Duration.ofMinutes(1);
 

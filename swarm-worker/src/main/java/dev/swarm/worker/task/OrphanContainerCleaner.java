@@ -26,8 +26,8 @@ final class OrphanContainerCleaner {
   private boolean closed;
 
   /**
-   * @param known whether the task with this id has a record
-   * @param cleared called when {@link #mayRun} becomes false
+   * Creates a cleaner. {@code known} tests whether a task ID has a record; {@code cleared} runs
+   * when the cleanup ends.
    */
   OrphanContainerCleaner(Engine engine, EventLoop loop, Predicate<String> known, Runnable cleared) {
     this.engine = engine;

@@ -17,8 +17,8 @@ public enum Step {
   DELETE;
 
   /**
-   * Returns the next action. A task can be held at ACCEPTED or READY, and otherwise advances. A
-   * desired state of SHUTDOWN or later stops it; COMPLETE, used by jobs, lets it run to its end.
+   * Returns the next action. A task advances until its desired state, pausing at ACCEPTED or READY.
+   * Desired SHUTDOWN or later stops the task; desired COMPLETE (jobs) lets it finish.
    */
   public static Step next(TaskState observed, TaskState desired, boolean removed) {
     if (removed) {

@@ -35,7 +35,6 @@ final class TaskRunner {
   interface RunnerListener {
     void changed(TaskRunner runner);
 
-    /** Called when the task has been removed from the engine. */
     void gone(TaskRunner runner);
 
     /** Called when the engine confirms that the task's container has stopped. */
@@ -69,7 +68,7 @@ final class TaskRunner {
   private boolean closed;
   private boolean failing;
 
-  /** The task has ended by its status, but its container is not known to have stopped. */
+  /** True if the task's status is terminal but its container may still be running. */
   private boolean stopUnconfirmed;
 
   private boolean stoppedForRemoval;
@@ -79,8 +78,7 @@ final class TaskRunner {
   private int retries;
 
   /**
-   * @param held whether to wait for {@link #release} before preparing or starting the task
-   * @param managerContactTracker tracks whether this node is in contact with the managers
+   * Creates a runner. If {@code held}, the task is not prepared or started until {@link #release}.
    */
   TaskRunner(
       TaskRecord record,
@@ -132,7 +130,6 @@ final class TaskRunner {
         .build();
   }
 
-  /** Applies a new version of the task from the manager. */
   void update(Task next) {
     TaskState wish = Step.desired(next);
     if (wish.getNumber() < desired.getNumber()) {
@@ -157,7 +154,6 @@ final class TaskRunner {
     }
   }
 
-  /** Resumes a task that was restored from disk after a daemon restart. */
   void resume() {
     if (Step.ended(status.getState())) {
       stopUnconfirmed = true;
@@ -173,7 +169,7 @@ final class TaskRunner {
     }
   }
 
-  /** Prepares and starts nothing until {@link #release}. */
+  /** Delays preparing and starting the task until {@link #release}. */
   void hold() {
     held = true;
   }
@@ -183,7 +179,7 @@ final class TaskRunner {
     advance();
   }
 
-  /** Reports an exit that was withheld for a local restart, now that a manager is reachable. */
+  /** Reports the task's exit, if the report was withheld while no manager was reachable. */
   void onReconnected() {
     Optional<Runnable> kept = withheldReport;
     withheldReport = Optional.empty();
@@ -194,7 +190,10 @@ final class TaskRunner {
     }
   }
 
-  /** Stops and fails the task, because no manager was reachable for its disconnect limit. */
+  /**
+   * Stops and fails the task, because no manager was reachable within its {@code --on-disconnect}
+   * limit.
+   */
   void stopAfterDisconnect(Duration limit) {
     if (!closed && !failing && !isEnding()) {
       withheldReport = Optional.empty();
@@ -222,7 +221,9 @@ final class TaskRunner {
     turn++;
   }
 
-  /** Starts the next step, unless that step is already in progress. */
+  /**
+   * Starts the task's next lifecycle action (prepare, start, stop, ...), unless it is in progress.
+   */
   void advance() {
     Step step = Step.next(status.getState(), desired, removed);
     if (closed || (failing && step != Step.DELETE) || step == busy || (held && isForward(step))) {
@@ -303,7 +304,10 @@ final class TaskRunner {
         error -> retry(Step.DELETE, error));
   }
 
-  /** Stops the task. After repeated failures, ignores the error so that the removal kills it. */
+  /**
+   * Stops the task before removal. After repeated failures, ignores the error so that removal kills
+   * the task.
+   */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));
     var _ =
@@ -356,7 +360,10 @@ final class TaskRunner {
         error -> handleExit(false, () -> fail(error)));
   }
 
-  /** Handles a failed step. If the engine was unreachable, keeps the task's state and retries. */
+  /**
+   * Handles a failed engine operation. If the engine was unreachable, keeps the task's state and
+   * retries.
+   */
   private void fail(Step step, Throwable error) {
     if (!TaskStatusMapper.isAway(error)) {
       if (step == Step.AWAIT) {
@@ -435,7 +442,7 @@ final class TaskRunner {
     later(step, wait, () -> take(step));
   }
 
-  /** Runs {@code next} after {@code wait}, unless another step supersedes {@code step} first. */
+  /** Runs {@code next} after {@code wait}, unless another task action supersedes {@code step}. */
   private void later(Step step, Duration wait, Runnable next) {
     busy = step;
     long mine = ++turn;
@@ -448,7 +455,7 @@ final class TaskRunner {
         });
   }
 
-  /** Runs one engine operation, and ignores its result if another step has superseded it. */
+  /** Runs one engine operation. Its result is ignored if a stop or removal superseded it. */
   private <T> void run(
       Step step,
       Supplier<CompletionStage<T>> operation,

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs and persists all tasks of this node, with one runner each. Confined to the event loop. */
+/** Runs and persists all tasks of this node. Confined to the event loop. */
 public final class TaskSet {
   /** Receives task status changes and removals. Called on the event loop. */
   public interface Listener {
@@ -59,7 +59,7 @@ public final class TaskSet {
   /** Tasks marked for shutdown while this node was disconnected. New tasks wait for them to end. */
   private final TreeSet<String> stale = new TreeSet<>();
 
-  /** Tasks that wait for a stopping task that writes one of their volumes. */
+  /** Tasks that cannot start until a stopping task stops writing to their volumes. */
   private final TreeSet<String> waitingForVolumes = new TreeSet<>();
 
   private final List<Runnable> whenEmpty = new ArrayList<>();
@@ -162,9 +162,8 @@ public final class TaskSet {
   }
 
   /**
-   * Returns a reason to wait if a stopping task or an orphan container may write the new task's
-   * volumes. The wait is unlimited. Running tasks are ignored, or start-first updates would
-   * deadlock.
+   * Returns a reason to delay a new task if a stopping task or an orphan container may write its
+   * volumes. There is no timeout. Running tasks are ignored, or start-first updates would deadlock.
    */
   private Optional<String> volumeInUse(TaskRunner starting) {
     if (starting.volumes().isEmpty()) {
@@ -307,7 +306,6 @@ public final class TaskSet {
     return Optional.ofNullable(runners.get(taskId)).map(TaskRunner::status);
   }
 
-  /** Sends the status of every task to the listener again. */
   public void reportAll() {
     for (TaskRunner runner : List.copyOf(runners.values())) {
       if (!runner.removed() && isReportable(runner.status())) {

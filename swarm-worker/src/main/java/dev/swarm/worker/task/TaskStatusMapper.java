@@ -56,7 +56,6 @@ final class TaskStatusMapper {
     return next;
   }
 
-  /** Returns whether the error only means that the engine was unreachable. */
   static boolean isAway(Throwable error) {
     return cause(error) instanceof EngineException known && known.isAway();
   }
@@ -66,7 +65,6 @@ final class TaskStatusMapper {
     return status.toBuilder().setErr(bounded(text(error)));
   }
 
-  /** Returns the user-facing text of an engine error. */
   static String text(Throwable error) {
     return Reason.of(error);
   }

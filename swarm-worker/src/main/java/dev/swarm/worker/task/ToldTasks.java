@@ -7,7 +7,7 @@ import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 
-/** Builds this node's task inventory for managers that have lost their records of some tasks. */
+/** Builds the request that lists this node's tasks for managers that have lost task records. */
 public final class ToldTasks {
   private ToldTasks() {}
 

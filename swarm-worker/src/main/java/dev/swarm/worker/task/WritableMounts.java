@@ -79,7 +79,7 @@ record WritableMounts(List<Location> locations) {
     return locations.isEmpty();
   }
 
-  /** The first of these locations that {@code other} can write too. */
+  /** Returns the first volume or host path that both tasks can write. */
   Optional<Location> sharedWith(WritableMounts other) {
     return locations.stream()
         .filter(mine -> other.locations.stream().anyMatch(mine::overlaps))

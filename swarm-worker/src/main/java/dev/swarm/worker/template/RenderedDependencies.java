@@ -18,9 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A view of one task's secrets and configs with their templates rendered. A template can read the
- * task's metadata and environment and, by file name, the task's other unrendered secrets and
- * configs. It cannot read anything else in the cluster.
+ * Provides one task's secrets and configs with their templates rendered. A template can read only
+ * the task's metadata, its environment and, by file name, its other unrendered secrets and configs.
  */
 final class RenderedDependencies implements Dependencies {
   private static final String GO_TEMPLATES = "golang";
@@ -35,7 +34,6 @@ final class RenderedDependencies implements Dependencies {
     this.stored = stored;
   }
 
-  /** Whether any secret or config of {@code task} is a template. */
   static boolean isTemplated(Task task, Dependencies stored) {
     ContainerSpec spec = task.getSpec().getContainer();
     return spec.getSecretsList().stream()

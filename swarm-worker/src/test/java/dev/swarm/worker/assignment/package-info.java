@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.assignment}. */
 @NullMarked
 package dev.swarm.worker.assignment;
 

@@ -62,7 +62,6 @@ final class ForeignTreeTest {
     assertVictimIsWhole();
   }
 
-  /** The path of the deepest directory exceeds the system's maximum path length. */
   @Test
   void treeDeeperThanMaximumPathLengthIsDeleted() throws Exception {
     Path lower = Path.of("directory", "/directory".repeat(350).substring(1).split("/", -1));

@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.disk}. */
 @NullMarked
 package dev.swarm.worker.disk;
 

@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.logs}. */
 @NullMarked
 package dev.swarm.worker.logs;
 

@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.report}. */
 @NullMarked
 package dev.swarm.worker.report;
 

@@ -56,10 +56,9 @@ public final class ScriptedEngine implements Engine {
   public long prepareMillis = 100;
   public int starts;
 
-  /** The peak number of containers running concurrently. */
+  /** The peak number of running containers. */
   public long mostAtOnce;
 
-  /** The number of task operations requested. */
   public int calls;
 
   public int lines = 3;
@@ -218,7 +217,6 @@ public final class ScriptedEngine implements Engine {
     return fakeContainer != null && fakeContainer.running;
   }
 
-  /** Simulates the container exiting with {@code code}. */
   public void exit(String taskId, int code) {
     FakeContainer fakeContainer = boxes.get(taskId);
     if (fakeContainer != null && fakeContainer.running) {

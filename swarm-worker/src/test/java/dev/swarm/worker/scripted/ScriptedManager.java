@@ -74,7 +74,6 @@ public final class ScriptedManager {
     return new Link(address);
   }
 
-  /** Assigns or updates a task, and sends the change to the agent. */
   public void assign(Task task) {
     assigned.put(task.getId(), task);
     AssignmentChange.Builder change = AssignmentChange.newBuilder();
@@ -122,7 +121,6 @@ public final class ScriptedManager {
     }
   }
 
-  /** Simulates a reset of the current connection. */
   public void reset() {
     Link link = current;
     if (link != null) {

@@ -109,7 +109,6 @@ final class SecretFilesTest {
     assertEquals(1, write().size());
   }
 
-  /** The directory was owner-only when the secret was written. */
   @Test
   void secretsAreRemovedEvenIfDirectoryPermissionsChanged() throws Exception {
     for (String opened : List.of("rwxrwxrwx", "rwxr-xr-x", "rwx--x--x", "r-x------")) {

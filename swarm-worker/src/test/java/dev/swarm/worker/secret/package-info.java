@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.secret}. */
 @NullMarked
 package dev.swarm.worker.secret;
 

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the agent recovers from an internal error. */
 class AgentFaultTest {
   private final ManualEventLoop loop = new ManualEventLoop();
   private final List<String> refused = new ArrayList<>();
@@ -92,7 +91,7 @@ class AgentFaultTest {
     }
   }
 
-  /** An event loop that runs tasks in submission order and ignores delays. */
+  /** Runs tasks in submission order and ignores delays. */
   private static final class ManualEventLoop implements EventLoop {
     private static final int STEPS_MAX = 20;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();

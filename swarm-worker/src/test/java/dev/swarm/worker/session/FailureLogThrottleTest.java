@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests that repeated connection failures do not flood the daemon log. */
 class FailureLogThrottleTest {
   private final FailureLogThrottle failureLogThrottle = new FailureLogThrottle();
   private long nowNanos = -5; // the clock's origin is arbitrary

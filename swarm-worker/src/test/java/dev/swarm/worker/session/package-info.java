@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.session}. */
 @NullMarked
 package dev.swarm.worker.session;
 

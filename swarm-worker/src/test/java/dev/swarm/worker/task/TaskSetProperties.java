@@ -23,7 +23,6 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.Tuple.Tuple3;
 
-/** Tests that under random events and faults, statuses never regress and tasks converge. */
 final class TaskSetProperties {
   enum SimulatedEvent {
     READY,
@@ -143,7 +142,6 @@ final class TaskSetProperties {
       assign();
     }
 
-    /** Sends the complete assignment, as at the start of a session. */
     private void assign() {
       AssignmentSet known = AssignmentSet.remembered(tasks.tasks());
       TreeMap<String, Task> wanted = new TreeMap<>();

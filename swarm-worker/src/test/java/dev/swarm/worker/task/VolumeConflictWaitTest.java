@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A new task waits for a stopping task that writes the same volume. */
 final class VolumeConflictWaitTest implements TaskSet.Listener {
   private static final Mount DATA = mount("VOLUME data");
   private static final Task OLD = task("old", 1, DATA);

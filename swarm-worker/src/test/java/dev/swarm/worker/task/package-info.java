@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.task}. */
 @NullMarked
 package dev.swarm.worker.task;
 

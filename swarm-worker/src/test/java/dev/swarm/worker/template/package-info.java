@@ -1,4 +1,3 @@
-/** Tests of templates on the worker. */
 @NullMarked
 package dev.swarm.worker.template;
 

@@ -2,7 +2,6 @@ package dev.swarm.worker.engine.docker;
 
 /** A Docker Engine API call that returned an error or got no response. */
 public final class ApiException extends RuntimeException {
-  /** The status value for a call that got no response. */
   static final int UNANSWERED = 0;
 
   private static final long serialVersionUID = 1L;

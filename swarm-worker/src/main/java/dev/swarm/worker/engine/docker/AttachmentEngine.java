@@ -71,7 +71,7 @@ public final class AttachmentEngine implements Engine {
   }
 
   /**
-   * Completes with the network attachment of task {@code id} once prepared; fails if the task
+   * Completes with the network attachment when task {@code id} is prepared. Fails if the task
    * fails.
    */
   public CompletionStage<ContainerNetwork> place(String id) {
@@ -88,8 +88,8 @@ public final class AttachmentEngine implements Engine {
   }
 
   /**
-   * Reports the bridge networks that an old release created instead of overlays, as node
-   * conditions.
+   * Describes this engine. Bridge networks that an old release created instead of overlays are
+   * reported as health conditions.
    */
   @Override
   public CompletionStage<EngineOffer> describe() {

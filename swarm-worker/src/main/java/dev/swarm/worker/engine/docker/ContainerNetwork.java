@@ -35,7 +35,7 @@ public record ContainerNetwork(
     driverOptions = Map.copyOf(driverOptions);
   }
 
-  /** An attachment without options. */
+  /** Creates an attachment without driver options. */
   public ContainerNetwork(
       String network,
       boolean predefined,
@@ -75,7 +75,7 @@ public record ContainerNetwork(
         network, predefined, address, resolver, nameservers, driverOptions, true);
   }
 
-  /** Whether this is the host's own network, to which a container cannot be connected. */
+  /** Whether this is Docker's built-in {@code host} network. */
   boolean isHost() {
     return predefined && network.equals("host");
   }

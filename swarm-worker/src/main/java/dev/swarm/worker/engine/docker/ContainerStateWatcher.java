@@ -111,7 +111,7 @@ final class ContainerStateWatcher implements AutoCloseable {
   }
 
   /**
-   * Completes with the container's state as soon as {@code reached} accepts it. Fails with an
+   * Completes with the container's state once the state satisfies {@code reached}. Fails with an
    * {@link EngineException} if the container no longer exists.
    */
   CompletableFuture<InspectedContainer> until(

@@ -80,6 +80,8 @@ public final class DockerEngine implements Engine {
   }
 
   /**
+   * Creates an engine.
+   *
    * @param engine {@code unix:///path/to/docker.sock}
    * @param nodeId this node's ID, which labels its containers and networks
    * @param secrets where secrets and configs are written for the engine to mount
@@ -136,7 +138,8 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * Returns an engine for standalone containers' network attachments, usable until this one closes.
+   * Returns an engine that attaches standalone containers to swarm networks. It works until this
+   * engine closes.
    */
   public AttachmentEngine attachments(Optional<Latecomers> latecomers) {
     return new AttachmentEngine(api, networks, latecomers, executor);
@@ -381,7 +384,7 @@ public final class DockerEngine implements Engine {
     return async(() -> containers.tasksOf(nodeId.get()));
   }
 
-  /** Runs the periodic poll now, which detects changes that produced no event. */
+  /** Polls the containers now, to detect changes that produced no event. */
   void checkContainers() {
     watch.checkAll();
   }

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A blocking JSON client for the local Docker Engine API, used by the worker and the API proxy. It
- * uses only docker-java's transport, whose typed model lacks fields that services need. Each call
- * opens a new connection, so an engine restart leaves no stale ones. Thread-safe.
+ * A blocking, thread-safe JSON client for the local Docker Engine API. It bypasses docker-java's
+ * typed model, which lacks fields that services need. Each call opens a new connection, so none
+ * goes stale when the engine restarts.
  */
 public final class EngineApi implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineApi.class);
@@ -55,9 +55,7 @@ public final class EngineApi implements AutoCloseable {
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
 
-  /**
-   * @param engine {@code unix:///path} or {@code tcp://host:port}
-   */
+  /** Creates a client for the engine at {@code unix:///path} or {@code tcp://host:port}. */
   public EngineApi(URI engine) {
     this(engine, CALL_TIMEOUT);
   }
@@ -77,7 +75,7 @@ public final class EngineApi implements AutoCloseable {
     return call(request("GET", path).build());
   }
 
-  /** A GET for something optional: empty if the engine answers with an error. */
+  /** Sends a GET, and returns empty if the engine answers with an error. */
   Optional<JsonNode> find(String path) {
     try {
       return Optional.of(get(path));
@@ -93,7 +91,7 @@ public final class EngineApi implements AutoCloseable {
     return call(request("POST", path).build());
   }
 
-  /** The headers of the reply to a GET, names in lower case. */
+  /** Sends a GET, and returns the response headers with lower-case names. */
   public Map<String, String> headers(String path) {
     return within(() -> headersOf(path), _ -> {});
   }
@@ -272,7 +270,6 @@ public final class EngineApi implements AutoCloseable {
     return text.isEmpty() ? "the engine returned HTTP status " + status : text;
   }
 
-  /** Encodes {@code value} for a URL's path or query. */
   static String escape(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
   }

@@ -23,7 +23,8 @@ final class EngineAvailability {
   }
 
   /**
-   * Registers a callback, run on the detecting thread, for the start and end of an engine outage.
+   * Registers a callback for the start and end of an engine outage. It runs on the detecting
+   * thread.
    */
   void whenChanged(Runnable changed) {
     this.changed = changed;
@@ -41,7 +42,7 @@ final class EngineAvailability {
     }
   }
 
-  /** Records an unanswered call. Must be called repeatedly for an outage to be detected. */
+  /** Records an unanswered engine call. Only repeated reports reveal an outage. */
   void unanswered() {
     boolean gone = false;
     synchronized (this) {

@@ -18,12 +18,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts an engine's {@code /info} and {@code /plugins} to its part of a node's description. */
+/**
+ * Builds a node's platform, resources and plugin list from the Engine API's {@code /info} and
+ * {@code /plugins}.
+ */
 final class EngineDescriptionMapper {
   private static final Comparator<PluginDescription> ORDER =
       Comparator.comparing(PluginDescription::getType).thenComparing(PluginDescription::getName);
 
-  /** Plugin types by the interface that a managed plugin implements, without its version. */
+  /** Maps a managed plugin's unversioned interface name to its plugin type. */
   private static final Map<String, String> MANAGED_TYPES =
       Map.of(
           "docker.volumedriver", "Volume",
@@ -74,9 +77,7 @@ final class EngineDescriptionMapper {
         .anyMatch(option -> option.asText().split(",", 2)[0].equals("name=" + name));
   }
 
-  /**
-   * Adds the drivers of an enabled {@code docker plugin install} plugin, which {@code /info} omits.
-   */
+  /** Adds the drivers of a managed plugin, if it is enabled. {@code /info} omits them. */
   private static void addManaged(Set<PluginDescription> plugins, JsonNode plugin) {
     if (!plugin.path("Enabled").asBoolean()) {
       return;
@@ -116,7 +117,7 @@ final class EngineDescriptionMapper {
     return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
   }
 
-  /** The first number of an engine's version; 0 if it has none. */
+  /** Returns the major version number, or 0 if there is none. */
   static int major(String version) {
     Matcher major = MAJOR.matcher(version);
     return major.lookingAt() ? Integer.parseInt(major.group()) : 0;

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class EngineDiskMonitor {
-  /** Space is low below this amount, or below a tenth of a filesystem smaller than 40 GiB. */
+  /** The low-space threshold. Filesystems under 40 GiB use a tenth of their size instead. */
   private static final long FREE_BYTES_MIN = 4L << 30;
 
   /** The default location of the containerd image store, which {@code /info} does not name. */

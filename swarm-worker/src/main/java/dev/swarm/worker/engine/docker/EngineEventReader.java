@@ -28,8 +28,10 @@ final class EngineEventReader implements AutoCloseable {
   private volatile boolean closed;
 
   /**
+   * Creates a reader.
+   *
    * @param filters the event filters, as JSON
-   * @param opened called after each connect, before which events may have been missed; runs on the
+   * @param opened called after each connect, since events may have been missed; runs on the
    *     stream's thread, like {@code event}
    * @param silent called for each attempt that the engine does not answer
    */

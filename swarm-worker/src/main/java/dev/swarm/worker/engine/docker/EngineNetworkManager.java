@@ -69,9 +69,8 @@ final class EngineNetworkManager {
   }
 
   /**
-   * Creates the task's missing networks, and runs {@code join} while they cannot be removed.
-   *
-   * @param join receives the attachments, with the networks' names in the engine
+   * Creates the task's missing networks, then passes its attachments to {@code join}. No network is
+   * removed while {@code join} runs.
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
     if (!Places.of(task).isEmpty()) {
@@ -103,12 +102,12 @@ final class EngineNetworkManager {
         });
   }
 
-  /** Ends the task's reservation, because its container has connected or never will. */
+  /** Lets the task's networks be removed again, once its container has connected or never will. */
   void endReservation(String taskId) {
     reserved.remove(taskId);
   }
 
-  /** Returns the task's attachments like {@link #joining}, but without creating networks. */
+  /** Returns the task's network attachments without creating any network. */
   List<ContainerNetwork> attachments(Task task) {
     return resolve(
         task,
@@ -126,7 +125,9 @@ final class EngineNetworkManager {
     return EngineDescriptionMapper.major(api.get("/info").path("ServerVersion").asText());
   }
 
-  /** Describes the settings of the task's attachments that this engine is too old to apply. */
+  /**
+   * Returns a warning for each of the task's network settings that the engine is too old to apply.
+   */
   List<String> warnings(Task task) {
     List<String> warnings = new ArrayList<>();
     for (NetworkAttachment attachment : task.getNetworksList()) {
@@ -221,7 +222,10 @@ final class EngineNetworkManager {
     }
   }
 
-  /** Appends the network's ID if the name is taken, because engines reject ambiguous names. */
+  /**
+   * Returns {@code name}, with the network's ID appended if it is taken. Engines reject ambiguous
+   * names.
+   */
   private String unusedName(String name, Network network) {
     for (JsonNode other : find("name", name)) {
       if (name(other).equals(name)) {

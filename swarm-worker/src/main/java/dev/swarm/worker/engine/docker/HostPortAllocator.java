@@ -10,8 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Picks free host ports for a task's host-mode ports that have no published port. The engine does
- * not pick them for tasks on the ingress network. Thread-safe.
+ * Picks free host ports for host-mode ports without a published port. Docker Engine does not do so
+ * for tasks on the ingress network. Thread-safe.
  */
 final class HostPortAllocator {
   private static final int REMEMBERED_MAX = 1024;

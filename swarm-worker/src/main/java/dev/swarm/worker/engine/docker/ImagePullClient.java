@@ -102,14 +102,13 @@ final class ImagePullClient {
     }
   }
 
-  /** Returns a progress message's {@code errorDetail}, or else its deprecated {@code error}. */
   private static String error(JsonNode message) {
     String detail = message.path("errorDetail").path("message").asText("");
     return detail.isEmpty() ? message.path("error").asText("") : detail;
   }
 
   /**
-   * Returns the API path that pulls {@code image}, with a tag or digest so that not all tags are
+   * Returns the API path that pulls {@code image}. It names a tag or digest, or all tags would be
    * pulled.
    */
   static String path(String image) {

@@ -20,9 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Provides the images of tasks. It tries the registry with the service's credentials, then with the
- * node's, then a local image with the same tag or digest. Concurrent tasks share one pull.
- * Thread-safe.
+ * Pulls the images of tasks. Tries the service's registry credentials, then the node's, then falls
+ * back to a local image with the same tag or digest. Concurrent tasks share one pull. Thread-safe.
  */
 final class ImagePuller {
   /** How long tasks of an unchanged service reuse a local image before the next pull attempt. */
@@ -70,8 +69,8 @@ final class ImagePuller {
   }
 
   /**
-   * Pulls the container's image and the images that it mounts. The result fails with an {@link
-   * EngineException} if an image is unavailable, or an {@link ApiException} if the engine is.
+   * Pulls the container's image and the images that it mounts. Fails with {@link EngineException}
+   * for an unavailable image, or {@link ApiException} for an unavailable engine.
    */
   CompletableFuture<TaskImages> pull(Task task) {
     if (preferLocal) {

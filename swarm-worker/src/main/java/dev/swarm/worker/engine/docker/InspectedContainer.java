@@ -56,7 +56,6 @@ record InspectedContainer(JsonNode inspected) {
     return LOG_ATTRIBUTES.stream().anyMatch(options::has);
   }
 
-  /** Returns whether the container is connected to the engine network with this name. */
   boolean isOn(String network) {
     return inspected.path("NetworkSettings").path("Networks").has(network);
   }

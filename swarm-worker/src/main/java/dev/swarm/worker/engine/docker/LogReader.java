@@ -43,7 +43,8 @@ final class LogReader {
   }
 
   /**
-   * Streams the log. Requests attributes only if configured, because not every engine sends them.
+   * Streams the container's log. Requests per-line attributes only if the log driver stores them,
+   * because not every engine sends them.
    */
   void read(InspectedContainer inspectedContainer, LogOptions options) {
     boolean attributes = inspectedContainer.logsAttributes();

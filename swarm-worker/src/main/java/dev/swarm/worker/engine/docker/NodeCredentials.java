@@ -9,16 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Registry credentials that a node's operator provides for pulls that fail with the service's own.
- * Any service scheduled on the node can run every image that these credentials can pull.
+ * A node's own registry credentials, used when a pull fails with the service's credentials. Any
+ * service scheduled on the node can run every image that they can pull.
  */
 @PublicApi
 public final class NodeCredentials {
   private final DockerConfig config;
 
   /**
-   * @param directory contains Docker's {@code config.json}, which is read again for each lookup
-   * @param environment for credential helpers, including the {@code PATH} on which they are found
+   * Creates a credential source.
+   *
+   * @param directory contains Docker's {@code config.json}, which is reread for each lookup
+   * @param environment for credential helpers, including the {@code PATH} to find them
    */
   public NodeCredentials(Path directory, Map<String, String> environment) {
     this.config = DockerConfig.in(directory, environment, NodeCredentials::fields);

@@ -31,8 +31,8 @@ public final class NodeLeftovers implements AutoCloseable {
   private final Executor executor;
 
   /**
-   * @param engine {@code unix:///path/to/docker.sock}
-   * @param executor stops containers concurrently; must have a thread for every task
+   * Connects to the engine at {@code unix:///path}. {@code executor} stops containers concurrently
+   * and needs a thread for each.
    */
   public NodeLeftovers(URI engine, Executor executor) {
     this.executor = executor;

@@ -8,9 +8,8 @@ import java.util.Optional;
 @PublicApi
 public interface OwnAddresses {
   /**
-   * Returns the address, which serves DNS and is the gateway on the ingress network.
-   *
-   * @param network the network's ID in the cluster
+   * Returns this node's IP on the overlay network with ID {@code network}. This IP serves DNS, and
+   * on the ingress network it is also the gateway.
    */
   Optional<Ipv4> on(String network);
 }

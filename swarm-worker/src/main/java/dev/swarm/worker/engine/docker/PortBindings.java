@@ -70,8 +70,8 @@ final class PortBindings {
   }
 
   /**
-   * Returns the host port that the engine bound for {@code port}, skipping those in {@code
-   * accounted}; 0 if none.
+   * Returns the host port that the engine bound for {@code port}, or 0 if none. Ignores host ports
+   * in {@code accounted}.
    */
   private static int chosen(PortConfig port, JsonNode bindings, List<PortConfig> accounted) {
     for (JsonNode binding : bindings) {

@@ -35,7 +35,7 @@ record PullFailure(String reason, boolean unreachable) {
     return new PullFailure(Printable.of(reason), NETWORK.matcher(message).find());
   }
 
-  /** Adds the outcome of the retry with the node's credentials. */
+  /** Returns a copy that also gives the error of a retry with the node's registry credentials. */
   PullFailure withRetry(String outcome) {
     return new PullFailure(reason + "; with the node's credentials: " + outcome, unreachable);
   }

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * Writes a task's secrets and configs so that its container can read them under user namespace
  * remapping and SELinux. Calls block.
  *
- * @param chcon sets SELinux labels; the engine relabels only bind mounts whose missing source it
- *     would recreate as a directory
+ * @param chcon sets SELinux labels. The engine relabels only bind mounts whose source it would
+ *     recreate as a directory if missing.
  */
 record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
   /**
@@ -71,9 +71,8 @@ record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand c
   }
 
   /**
-   * Gives the files the container's SELinux label. As in Docker, a failure does not fail the task.
-   *
-   * @return a warning if that failed
+   * Sets the container's SELinux label on the secret and config files. On failure, returns a
+   * warning; as in Docker, the task still runs.
    */
   Optional<String> relabel(WrittenFiles files, String containerId) {
     String label =

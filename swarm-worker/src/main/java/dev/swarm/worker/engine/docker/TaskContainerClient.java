@@ -78,7 +78,6 @@ final class TaskContainerClient {
     return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();
   }
 
-  /** Returns the sorted IDs of the tasks that have a container on this node. */
   List<String> tasksOf(String nodeId) {
     return StreamSupport.stream(list(OF_NODE + nodeId).spliterator(), false)
         .map(c -> c.path("Labels").path(ContainerCreateRequest.LABEL + "task.id").asText())
@@ -88,7 +87,7 @@ final class TaskContainerClient {
         .toList();
   }
 
-  /** Lists all task containers, including those of former node identities. */
+  /** Lists all task containers, even those created under an earlier node ID. */
   JsonNode ofAllTasks() {
     return list(OF_ANY_TASK);
   }
@@ -128,7 +127,6 @@ final class TaskContainerClient {
         : GRACE_SECONDS_DEFAULT;
   }
 
-  /** Force-removes all containers of a task. */
   void delete(String taskId) {
     for (JsonNode container : list(OF_TASK + taskId)) {
       try {

@@ -22,8 +22,8 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Adds the engine's default DNS options to a task that uses the daemon's resolver. The engine
-   * omits them for such a container.
+   * Adds Docker Engine's default DNS options if the task uses this daemon's DNS server, because the
+   * engine then omits them.
    */
   Task withDefaultOptions(Task task, List<ContainerNetwork> networks) {
     if (networks.stream().allMatch(network -> network.resolver().isEmpty())) {
@@ -41,8 +41,8 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Sorts the ingress network last, so that it is connected after the container is created.
-   * Removing its /etc/hosts entry needs the container's ID.
+   * Sorts the ingress network last, so that it is connected after container creation. Keeping its
+   * address out of /etc/hosts needs the container's ID.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
     return networks.stream()

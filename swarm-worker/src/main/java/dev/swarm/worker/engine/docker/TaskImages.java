@@ -20,7 +20,6 @@ record TaskImages(Map<String, Image> byName) {
     return byName.values().stream().flatMap(image -> image.warning().stream()).toList();
   }
 
-  /** Returns {@code task} with its images replaced by their local references. */
   Task applyTo(Task task) {
     Task.Builder local = task.toBuilder();
     ContainerSpec.Builder spec = local.getSpecBuilder().getContainerBuilder();

@@ -30,8 +30,8 @@ final class TaskNetworkMapper {
   }
 
   /**
-   * Gives the ingress network the default route, which replies to clients need. Names its interface
-   * "ingress0" if another attachment requests a name such as eth1.
+   * Makes the ingress network the default route, so that replies reach clients. Renames the ingress
+   * interface to "ingress0" if another network requests an ethN name.
    */
   private static ContainerNetwork onIngress(ContainerNetwork ingress, Task task) {
     boolean claimsDefaultName =
@@ -43,7 +43,7 @@ final class TaskNetworkMapper {
     return withOwnGateway(task).isEmpty() ? named : named.asGateway();
   }
 
-  /** The task's node-local networks from which the engine could take the default route. */
+  /** Returns the task's node-local networks that could provide its default route. */
   static List<docker.swarmkit.v1.Network> withOwnGateway(Task task) {
     return task.getNetworksList().stream()
         .map(NetworkAttachment::getNetwork)

@@ -18,10 +18,7 @@ import java.util.stream.Stream;
 record VolumeOptionsCheck(EngineApi api) {
   private static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  /**
-   * Returns a warning for each existing volume whose driver options differ from {@code spec}.
-   * Blocks.
-   */
+  /** Returns a warning for each volume whose driver options differ from {@code spec}. Blocks. */
   List<String> warnings(ContainerSpec spec) {
     return spec.getMountsList().stream()
         .filter(VolumeOptionsCheck::definesVolume)

@@ -36,8 +36,8 @@ final class CgroupMounts {
   }
 
   /**
-   * Finds cgroup directories from the lines of {@code /proc/self/mountinfo} and {@code
-   * /proc/self/cgroup} ({@code own}; empty for the top of each hierarchy).
+   * Returns cgroup directories, given the lines of {@code /proc/self/mountinfo} ({@code mounts})
+   * and {@code /proc/self/cgroup} ({@code own}). An empty {@code own} selects each hierarchy's top.
    */
   static List<Path> hierarchies(List<String> mounts, List<String> own) {
     List<Path> found = new ArrayList<>();

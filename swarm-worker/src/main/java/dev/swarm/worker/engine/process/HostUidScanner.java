@@ -51,7 +51,6 @@ final class HostUidScanner {
     return found;
   }
 
-  /** Adds one process's UIDs, unless it is a zombie. */
   private static void addIds(Path status, Set<Integer> found) {
     try {
       boolean dead = false;

@@ -61,7 +61,10 @@ final class LaunchScript {
     return String.join("\n", lines) + "\n";
   }
 
-  /** Returns shell code that sets {@code $@} to the {@code env} prefix, if one is needed. */
+  /**
+   * Returns shell code that stores in {@code $@} the {@code env} command that sets {@code
+   * variables}, if one is needed.
+   */
   private static String words(Path env, List<String> variables) {
     String set = "set -- " + quoted(env.toString()) + " -u SHLVL -u _";
     if (variables.isEmpty()) {

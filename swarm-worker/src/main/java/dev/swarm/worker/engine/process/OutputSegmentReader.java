@@ -79,7 +79,7 @@ final class OutputSegmentReader {
     }
   }
 
-  /** Returns the number of the first existing segment after the current one. */
+  /** Returns the number of the next existing output segment file. */
   private OptionalLong later() throws IOException {
     if (Files.exists(file(number + 1))) {
       return OptionalLong.of(number + 1);
@@ -108,9 +108,9 @@ final class OutputSegmentReader {
   }
 
   /**
-   * Saves the read position and deletes the segments before it.
+   * Saves the read position and deletes earlier output segment files.
    *
-   * @param again how many trailing bytes must be read again after a daemon restart
+   * @param again how many trailing bytes to reread after a daemon restart
    */
   void done(int again) throws IOException {
     if (number < 0 || !Files.exists(directory.path())) {

@@ -14,7 +14,7 @@ final class ProcessCleanupBackoff {
   private int failures;
   private long notBefore;
 
-  /** Claims an attempt if one is due. Later calls return false until {@link #failed} is called. */
+  /** Returns true if a cleanup attempt is due, then false until {@link #failed} is called. */
   synchronized boolean begin(long now) {
     if (begun || (failures > 0 && now - notBefore < 0)) {
       return false;

@@ -50,6 +50,8 @@ public final class ProcessEngine implements Engine {
   private volatile boolean closed;
 
   /**
+   * Creates the engine.
+   *
    * @throws IllegalArgumentException if the daemon is root and no task user is configured
    */
   public ProcessEngine(ProcessSettings settings, Clock clock) throws IOException {

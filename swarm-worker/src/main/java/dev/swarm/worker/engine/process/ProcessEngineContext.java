@@ -16,10 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The services that all process tasks on a node share: settings, the supervisor, cgroups, user
- * allocation and the cleanup of leftover processes.
- */
+/** Bundles the settings and helpers that all process tasks on a node share. */
 record ProcessEngineContext(
     ProcessSettings settings,
     Clock clock,
@@ -30,8 +27,10 @@ record ProcessEngineContext(
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngineContext.class);
 
   /**
-   * @throws IllegalArgumentException if the daemon is root and no task user is configured, because
-   *     creating a service would then grant root on every host
+   * Creates the context. A root daemon needs a configured task user, or creating a service would
+   * grant root on every host.
+   *
+   * @throws IllegalArgumentException if that user is missing
    */
   static ProcessEngineContext open(ProcessSettings settings, Clock clock, List<Path> hierarchies)
       throws IOException {
@@ -134,9 +133,8 @@ record ProcessEngineContext(
   }
 
   /**
-   * Prevents a task whose user record is missing from running as the daemon's user.
-   *
-   * @throws EngineException if the task needs its own user and none is recorded
+   * Throws {@link EngineException} if the task needs its own user but none is recorded, so that it
+   * never runs as the daemon's user.
    */
   void requireUser(TaskDirectory directory) {
     if (directory.user().isEmpty() && !(settings.users() instanceof TaskUsers.Own)) {

@@ -81,7 +81,6 @@ final class ProcessLog {
     }
   }
 
-  /** Splits the process's stdout or stderr into log records. */
   private final class LineSplitter {
     private final OutputSegmentReader outputSegmentReader;
     private final char letter;

@@ -102,7 +102,7 @@ final class ProcessLogReader {
     }
   }
 
-  /** Reads to the end of the file, which ends a line because records are written whole. */
+  /** Reads the log file to its end. No partial line remains, because lines are written whole. */
   private void drain(InputStream in, boolean tailing) throws IOException, InterruptedException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next >= 0 && !permits.isCancelled(); next = in.read()) {

@@ -122,8 +122,8 @@ final class Supervisor {
   }
 
   /**
-   * Returns the command line that resets signals, creates a session, runs the supervisor, switches
-   * user and starts a shell that reads the launch script.
+   * Returns the command line that launches a task: it resets signals, calls setsid, runs the
+   * supervisor script, switches user and starts a shell.
    */
   List<String> commandLine(TaskDirectory directory, TaskCgroups groups) {
     List<String> line = new ArrayList<>(defaults);
@@ -240,7 +240,7 @@ final class Supervisor {
     return LaunchScript.of(programs.env(), processCommand.command(), work, environment);
   }
 
-  /** Sends a signal to a process, or to the group led by {@code -target}. */
+  /** Sends a signal to PID {@code target}, or to a process group if it is negative. */
   void signal(String signal, long target) throws IOException, InterruptedException {
     // Use the shell builtin, because a kill executable may be missing.
     run(List.of(), "kill -s \"$1\" -- \"$2\"", signal, Long.toString(target));

@@ -29,9 +29,7 @@ public record SystemPrograms(
   private static final int OTHERS_WRITE = 0002;
   private static final int GROUP_WRITE = 0020;
 
-  /**
-   * @throws IOException if a command is missing or cannot be trusted
-   */
+  /** Locates the commands, and throws if one is missing or cannot be trusted. */
   public static SystemPrograms find() throws IOException {
     return findIn(DIRECTORIES);
   }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages one cgroup per task, so that all of a task's descendants can be killed even if they call
- * {@code setsid}. Supervisors run in the parent cgroup, so they outlive both their task's and the
- * daemon's cgroup.
+ * {@code setsid}. Supervisor scripts run in the parent cgroup, so they survive when a task's or the
+ * daemon's cgroup is killed.
  *
  * @param supervisors the parent of the tasks' cgroups; empty if cgroups cannot be created
  */
@@ -29,7 +29,6 @@ record TaskCgroups(Optional<Path> supervisors) {
 
   static final TaskCgroups NONE = new TaskCgroups(Optional.empty());
 
-  /** Tests whether a process can be moved into a cgroup. */
   interface JoinProbe {
     boolean canJoin(Path members) throws IOException, InterruptedException;
   }
@@ -61,7 +60,6 @@ record TaskCgroups(Optional<Path> supervisors) {
     return group.resolve("cgroup.procs");
   }
 
-  /** Creates a task's cgroup, if cgroups are available. */
   Optional<Path> create(String taskId) throws IOException {
     if (supervisors.isEmpty()) {
       return Optional.empty();
@@ -95,7 +93,7 @@ record TaskCgroups(Optional<Path> supervisors) {
             + " in the task's cgroup are still running after being killed");
   }
 
-  /** Kills the members one by one, with the cgroup frozen so that none can fork meanwhile. */
+  /** Kills the processes one by one, with the cgroup frozen so that none can fork. */
   private static void killEach(Path group, List<String> members) throws IOException {
     freeze(group, true);
     for (String member : members) {

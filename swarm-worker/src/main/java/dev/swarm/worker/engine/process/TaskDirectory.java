@@ -27,6 +27,8 @@ record TaskDirectory(Path path) {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
   /**
+   * Returns the task's directory under {@code all}.
+   *
    * @throws EngineException if {@code taskId} is not a safe file name
    */
   static TaskDirectory of(Path all, String taskId) {
@@ -53,7 +55,7 @@ record TaskDirectory(Path path) {
     return stderr ? "err." : "out.";
   }
 
-  /** Returns the file that stores the read position in the segments. */
+  /** Returns the file that records how much raw output has been read. */
   Path mark(boolean stderr) {
     return path.resolve(stderr ? "read.err" : "read.out");
   }
@@ -113,7 +115,6 @@ record TaskDirectory(Path path) {
     return ProcessIdentity.read(path.resolve("shim"));
   }
 
-  /** The task's own process. */
   Optional<ProcessIdentity> child() {
     return ProcessIdentity.read(path.resolve("child"));
   }

@@ -84,7 +84,6 @@ final class TaskProcess {
     }
   }
 
-  /** Waits until the supervisor has recorded the child's PID or exit code. */
   private void awaitStart() throws InterruptedException {
     long start = host.clock().nanoTime();
     while (directory.child().isEmpty() && directory.exitCode().isEmpty()) {
@@ -108,8 +107,8 @@ final class TaskProcess {
   }
 
   /**
-   * Kills an exited task's leftover processes, which may hold its output streams open and so block
-   * the supervisor. If one survives, for example in a hung system call, a retry is scheduled.
+   * Kills an exited task's leftover processes, whose open output streams may block the supervisor.
+   * Schedules a retry if one survives.
    */
   void sweep() {
     try {

@@ -20,14 +20,12 @@ final class TaskUserAllocator {
   private final TaskUsers users;
   private final UsedUidFinder usedUidFinder;
 
-  /** Finds the UIDs that still own processes or files on this host. */
   interface UsedUidFinder {
     Set<Integer> find() throws IOException;
   }
 
   /**
-   * Creates a pool that finds task directories, and stores the last assigned UID, in {@code
-   * directory}.
+   * Creates an allocator. {@code directory} holds the task directories and the last assigned UID.
    */
   TaskUserAllocator(Path directory, TaskUsers users, UsedUidFinder usedUidFinder) {
     this.directory = directory;

@@ -34,8 +34,9 @@ public sealed interface TaskUsers {
     }
 
     /**
-     * @param text {@code FIRST-LAST}
-     * @throws IllegalArgumentException if {@code text} is not a valid range
+     * Parses a UID range written as {@code FIRST-LAST}.
+     *
+     * @throws IllegalArgumentException if the range is invalid
      */
     public static Range parse(String text) {
       Matcher range = FORM.matcher(text);

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the lifetime of standalone containers' network attachments and of their networks. */
 class AttachmentEngineTest {
   private static final String HOLDER =
       """
@@ -50,7 +49,6 @@ class AttachmentEngineTest {
     docker.close();
   }
 
-  /** Simulates an engine that has the network "x". */
   private Optional<Reply> answer(Request request) {
     if (request.is("GET", "/networks")) {
       return Optional.of(Reply.ok("[{\"Id\":\"b1\",\"Name\":\"x\"}]"));

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Docker runtime against a fake engine, including outages and missing events. */
 class DockerEngineTest {
   private static final String INFO =
       "{\"NCPU\":3,\"MemTotal\":5000,\"Architecture\":\"x86_64\",\"OSType\":\"linux\","
@@ -63,7 +62,6 @@ class DockerEngineTest {
     docker.close();
   }
 
-  /** Simulates an engine with one container, for task t1. */
   private Optional<Reply> answer(Request request) {
     if (request.is("GET", "/info")) {
       return Optional.of(Reply.ok(INFO));

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests client timeouts against an engine that accepts connections and then hangs. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
 final class EngineApiTest {
   private static final Duration PATIENCE = Duration.ofMillis(200);

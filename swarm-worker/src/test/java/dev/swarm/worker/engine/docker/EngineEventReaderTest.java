@@ -44,7 +44,6 @@ final class EngineEventReaderTest {
     }
   }
 
-  /** Simulates a bug in a handler, or an unexpected kind of event. */
   @Test
   void handlerExceptionsDoNotStopEventDelivery() throws Exception {
     AtomicInteger opened = new AtomicInteger();

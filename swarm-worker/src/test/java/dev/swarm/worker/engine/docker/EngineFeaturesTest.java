@@ -36,7 +36,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Engines with managed plugins, existing volumes, user namespace remapping or SELinux. */
 class EngineFeaturesTest {
   private static final String LABEL = "system_u:object_r:container_file_t:s0:c1,c2";
   private static final AssignmentSet FILES =

@@ -23,7 +23,6 @@ import java.util.function.Function;
  * client closes them or the server is stopped.
  */
 final class FakeDocker implements AutoCloseable {
-  /** A request; its body is missing if it has none. */
   record Request(String method, String target, List<String> headers, JsonNode body) {
     boolean is(String wantedMethod, String prefix) {
       return method.equals(wantedMethod) && target.startsWith(prefix);

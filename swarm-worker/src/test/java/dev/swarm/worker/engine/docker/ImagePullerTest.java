@@ -45,7 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests image pulls and their fallbacks during a task's preparation. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ImagePullerTest {
   private static final String IMAGE = "r.example/app:1";
@@ -151,7 +150,6 @@ class ImagePullerTest {
         .toList();
   }
 
-  /** The credentials of each pull so far. */
   private List<String> pulls() {
     return docker.requests.stream()
         .filter(request -> request.is("POST", "/images/create"))

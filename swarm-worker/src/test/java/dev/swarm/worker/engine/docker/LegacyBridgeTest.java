@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An engine that still has the bridge network that release 414014ca created for an overlay. */
+/** Release 414014ca created bridge networks instead of overlays. */
 class LegacyBridgeTest {
   private static final String RUNNING = "[{\"Id\":\"c1\",\"State\":\"running\"}]";
   private static final List<NodeCondition> REPORTED =

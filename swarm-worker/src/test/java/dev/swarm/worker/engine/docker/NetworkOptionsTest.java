@@ -25,7 +25,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The requests that carry a task's network options and ports to the engine. */
 class NetworkOptionsTest {
   private static final String CONFIG_ONLY =
       """
@@ -85,7 +84,6 @@ class NetworkOptionsTest {
         .setTargetPort(target);
   }
 
-  /** Creates the task's container and returns the request for it. */
   private JsonNode create() {
     Task built = task.build();
     var _ =

@@ -1,4 +1,3 @@
-/** Tests of the container engine. */
 @NullMarked
 package dev.swarm.worker.engine.docker;
 

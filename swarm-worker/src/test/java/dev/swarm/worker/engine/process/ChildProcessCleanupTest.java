@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that a task's child processes are killed with the task, even if they call setsid. */
 @NeedsRoot
 final class ChildProcessCleanupTest {
   private static final TaskUsers RANGE = new TaskUsers.Range(1_900_000_100, 1_900_000_109);
@@ -30,7 +29,6 @@ final class ChildProcessCleanupTest {
   @TempDir Path directory;
   private final List<ProcessEngine> engines = new ArrayList<>();
 
-  /** The mechanism by which the node finds a task's processes: cgroup v2, cgroup v1 or UID. */
   enum TrackingMethod {
     VERSION_2,
     VERSION_1,

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests access to directories that hang or are modified concurrently. */
 final class DirectoryAccessTest {
   @TempDir Path directory;
 

@@ -47,7 +47,6 @@ final class LaunchScriptTest {
     return new Run(shell.waitFor(), printed);
   }
 
-  /** Covers shell metacharacters, control characters and non-ASCII text. */
   @Test
   void specialCharactersInArgumentsAndVariablesArePreserved() throws Exception {
     String strange =

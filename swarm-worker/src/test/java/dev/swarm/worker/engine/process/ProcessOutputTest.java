@@ -22,7 +22,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that heavy process output uses bounded disk space, with and without a running daemon. */
 @EnabledOnOs(OS.LINUX)
 final class ProcessOutputTest {
   private static final long LOG_BYTES_MAX = 4 << 20;

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a process task cannot gain root privileges or access other tasks. */
 @NeedsRoot
 final class ProcessPrivilegesTest {
   private static final int FIRST = 1_900_000_000;

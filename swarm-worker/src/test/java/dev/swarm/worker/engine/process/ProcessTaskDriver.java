@@ -59,7 +59,6 @@ final class ProcessTaskDriver {
     return get(engine.start(task)).container().getPid();
   }
 
-  /** Returns all output lines of a finished task. */
   List<String> printed(Task task) throws Exception {
     Reader reader = new Reader();
     engine.logs(task, new LogOptions(true, true, false, -1, Optional.empty()), reader);
@@ -67,7 +66,6 @@ final class ProcessTaskDriver {
     return List.copyOf(reader.all);
   }
 
-  /** Follows what a task prints, from its first line. */
   Reader follow(Task task) {
     Reader reader = new Reader();
     engine.logs(task, new LogOptions(true, true, true, -1, Optional.empty()), reader);
@@ -84,13 +82,11 @@ final class ProcessTaskDriver {
     return stage.toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  /** A log subscriber that collects output lines. */
   static final class Reader implements Flow.Subscriber<LogMessage> {
     private final List<String> all = new CopyOnWriteArrayList<>();
     private final LinkedBlockingQueue<String> fresh = new LinkedBlockingQueue<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /** Waits for the next line, and returns it without its line terminator. */
     String line() throws InterruptedException {
       String line = fresh.poll(SECONDS_MAX, TimeUnit.SECONDS);
       if (line == null) {

@@ -38,7 +38,6 @@ final class SystemProgramsTest {
         missing.getMessage());
   }
 
-  /** The program's directory is world-writable. */
   @Test
   void programInWorldWritableDirectoryIsRejected() throws Exception {
     Path program = Files.createFile(directory.resolve("sh"));

@@ -1,4 +1,3 @@
-/** Tests of {@code dev.swarm.worker.engine.process}. */
 @NullMarked
 package dev.swarm.worker.engine.process;
 
