@@ -157,7 +157,7 @@ final class DisconnectedWorkerTest {
   }
 
   @Test
-  void afterLongDisconnectStaleTasksStopBeforeNewOnesStart() {
+  void afterLongDisconnectUnassignedTasksStopBeforeNewOnesStart() {
     run(ALWAYS);
     loseManager();
     loop.passMillis(7_200_000);
@@ -207,7 +207,7 @@ final class DisconnectedWorkerTest {
   }
 
   @Test
-  void workerRestartedWithoutManagerSoonStopsTaskWithDisconnectLimit() {
+  void taskWithDisconnectLimitIsStoppedIfRestartedWorkerFindsNoManager() {
     manager.assign(limited(TaskState.RUNNING));
     loop.passMillis(1000);
     manager.refusing = true;

@@ -261,7 +261,7 @@ final class DockerEngineManagersTest {
   }
 
   @Test
-  void taskStartsAfterGossipArrivesAndEndpointsTrackChanges() {
+  void firstGossipStartsTaskAndLaterGossipUpdatesOverlayEndpoints() {
     register();
     manager.assign(task());
     loop.passMillis(500);

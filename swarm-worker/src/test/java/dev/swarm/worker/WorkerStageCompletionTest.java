@@ -105,7 +105,7 @@ final class WorkerStageCompletionTest {
   }
 
   @Test
-  void allAsyncWorkerAndEngineMethodsAreCoveredByThisTest() {
+  void workerAndEngineHaveNoAsyncMethodsBeyondTheTestedOnes() {
     Set<String> stages =
         Arrays.stream(Worker.class.getMethods())
             .filter(method -> !Modifier.isStatic(method.getModifiers()))
@@ -194,7 +194,7 @@ final class WorkerStageCompletionTest {
   }
 
   @Test
-  void secondStartFails() {
+  void startingWorkerTwiceFails() {
     Worker worker = builder().build();
     assertDone(worker.start(), "start");
     loop.passMillis(1000);

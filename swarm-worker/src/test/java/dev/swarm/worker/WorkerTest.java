@@ -89,7 +89,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aTaskRunsAndItsStatesAreReported() {
+  void assignedTaskIsReportedRunningThenFailedAfterNonZeroExit() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     assertEquals(TaskState.RUNNING, last("t1").getState());
@@ -186,7 +186,7 @@ final class WorkerTest {
   }
 
   @Test
-  void shutdownCancelsLongPreparation() {
+  void taskShutDownDuringLongPreparationStopsImmediately() {
     engine.prepareMillis = 600_000;
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
@@ -226,7 +226,7 @@ final class WorkerTest {
   }
 
   @Test
-  void heartbeatsFollowPeriodSetByManager() {
+  void heartbeatIntervalEqualsPeriodSetByManager() {
     manager.periodMillis = 700;
     loop.passMillis(10_000);
     List<Long> beats = List.copyOf(manager.beats);
@@ -237,7 +237,7 @@ final class WorkerTest {
   }
 
   @Test
-  void aSlowManagerIsNotLoadedWithANewConnectionForEveryHeartbeat() {
+  void slowHeartbeatRepliesDoNotCauseNewConnectionPerHeartbeat() {
     manager.heartbeatReplyMillis = 700;
     loop.passMillis(3000);
     manager.hedges.clear();
@@ -280,7 +280,7 @@ final class WorkerTest {
   }
 
   @Test
-  void pausedWorkerKeepsItsSession() {
+  void workerPausedFor20SecondsKeepsItsManagerSession() {
     manager.assign(task("t1", TaskState.RUNNING));
     for (int i = 0; i < 5; i++) {
       loop.passMillis(3000);
@@ -453,7 +453,7 @@ final class WorkerTest {
   }
 
   @Test
-  void logPublishingWaitsUntilManagerIsReady() {
+  void logLinesAreSentOnlyOnceManagerCanReceiveThem() {
     manager.assign(task("t1", TaskState.RUNNING));
     loop.passMillis(1000);
     engine.lines = 500;
@@ -469,7 +469,7 @@ final class WorkerTest {
   }
 
   @Test
-  void followSubscriptionIncludesTasksStartedLater() {
+  void logFollowSubscriptionIncludesTasksStartedLater() {
     manager.send(subscription(true).build());
     loop.passMillis(100);
     manager.assign(task("t1", TaskState.RUNNING));

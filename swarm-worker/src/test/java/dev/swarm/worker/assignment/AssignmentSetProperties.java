@@ -102,7 +102,7 @@ final class AssignmentSetProperties {
   }
 
   @Test
-  void incrementalMessageWithWrongBaseVersionYieldsGap() {
+  void incrementalMessageWithWrongBaseVersionIsRejected() {
     AssignmentSet set = applied(AssignmentSet.EMPTY, complete(List.of(), "1")).next();
     assertInstanceOf(Outcome.Gap.class, set.apply(incremental(List.of(), "2", "3")));
     assertInstanceOf(Outcome.Gap.class, set.newSession().apply(incremental(List.of(), "1", "2")));
@@ -118,7 +118,7 @@ final class AssignmentSetProperties {
   }
 
   @Test
-  void taskSpecificSecretTakesPrecedence() {
+  void secretLookupPrefersTaskSpecificVersionOverSharedOne() {
     TreeMap<String, Secret> secrets = new TreeMap<>();
     secrets.put("s", Secret.newBuilder().setId("s").build());
     secrets.put("s.t", Secret.newBuilder().setId("s.t").build());

@@ -100,7 +100,7 @@ class SimpleEngineTest {
   }
 
   @Test
-  void logKeepsTheNewestLinesAndHonorsDemand() {
+  void fullLogDropsOldestLinesAndSendsOnlyAsManyAsRequested() {
     SimpleEngine.Body chatty =
         task -> {
           for (int i = 0; i < MemoryTaskLog.LINES_MAX + 5; i++) {
@@ -122,7 +122,7 @@ class SimpleEngineTest {
   }
 
   @Test
-  void followerReceivesLaterLinesUntilTheTaskEnds() {
+  void logFollowerReceivesNewLinesUntilTheTaskEnds() {
     CountDownLatch subscribed = new CountDownLatch(1);
     SimpleEngine.Body body =
         task -> {

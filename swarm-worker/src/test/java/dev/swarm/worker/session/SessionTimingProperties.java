@@ -63,7 +63,7 @@ final class SessionTimingProperties {
   }
 
   @Test
-  void anEmptyListOfManagersChangesNothing() {
+  void emptyManagerListUpdateKeepsKnownManagers() {
     Managers managers = new Managers(List.of("a:1"));
     managers.replace(List.of());
     managers.replace(List.of(WeightedPeer.getDefaultInstance()));

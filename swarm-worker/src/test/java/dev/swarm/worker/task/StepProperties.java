@@ -24,7 +24,7 @@ final class StepProperties {
   }
 
   @Property
-  void endedTaskTakesNoFurtherStep(
+  void taskInTerminalStateNeedsNoFurtherAction(
       @ForAll("states") TaskState observed, @ForAll("states") TaskState desired) {
     if (Step.ended(observed)) {
       assertEquals(Step.HOLD, Step.next(observed, desired, false));

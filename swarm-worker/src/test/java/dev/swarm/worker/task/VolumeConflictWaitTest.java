@@ -135,7 +135,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aNewTaskWaitsForAsLongAsTheEngineCannotStopTheOldOne() {
+  void newTaskDoesNotStartWhileOldTaskOnSameVolumeCannotBeStopped() {
     assign(OLD);
     engine.stopFails = true;
     assign(shutDown(OLD), NEW);
@@ -145,7 +145,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aRedeployedStackWaitsForTheTaskOfTheRemovedStack() {
+  void redeployedTaskStartsOnlyAfterRemovedTaskOnSameVolumeStops() {
     assign(OLD);
     engine.stopMillis = 15_000;
     unassign("old");
@@ -155,7 +155,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void newTaskStillWaitsForRemovedTaskAfterAgentRestart() throws IOException {
+  void afterAgentRestartNewTaskStartsOnlyOnceRemovedTaskStops() throws IOException {
     assign(OLD);
     engine.stopFails = true;
     engine.removeFails = true;
@@ -217,7 +217,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void aWaitingTaskCanBeShutDown() {
+  void taskWaitingForBusyVolumeCanBeShutDown() {
     assign(OLD);
     engine.stopMillis = 90_000;
     assign(shutDown(OLD), NEW);

@@ -82,7 +82,7 @@ class AttachmentEngineTest {
   }
 
   @Test
-  void overlayOfAFormerNodeIdentityIsNotReused() {
+  void overlayNetworkCreatedUnderEarlierNodeIdIsNotReused() {
     String former =
         "[{\"Name\":\"x\",\"Driver\":\"swarm\",\"Labels\":{\"dev.swarm.node.id\":\"n0\"}}]";
     docker.answer =
@@ -103,7 +103,7 @@ class AttachmentEngineTest {
   }
 
   @Test
-  void staleContainerListDoesNotReleaseAttachment() {
+  void delayedEmptyContainerListDoesNotReleaseAttachmentInUse() {
     var asked = new CompletableFuture<Boolean>();
     var late = new CompletableFuture<Reply>();
     docker.answer =

@@ -82,7 +82,7 @@ final class ContainerCreateRequestTest {
   }
 
   @Test
-  void processSettingsAreMappedToRequest() {
+  void commandEnvUserAndWorkingDirAreCopiedToCreateRequest() {
     JsonNode body =
         request(
             spec()
@@ -106,7 +106,7 @@ final class ContainerCreateRequestTest {
   }
 
   @Test
-  void hostSettingsAreMappedToHostConfig() {
+  void capabilitiesSysctlsUlimitsAndDnsAreCopiedToHostConfig() {
     ContainerSpec.Builder spec =
         spec()
             .addGroups("audio")
@@ -186,7 +186,7 @@ final class ContainerCreateRequestTest {
   }
 
   @Test
-  void allMountTypesAndSecretFilesAreMapped() {
+  void allMountTypesAndSecretFilesAppearInCreateRequest() {
     ContainerSpec.Builder spec = spec();
     spec.addMountsBuilder()
         .setType(Mount.Type.BIND)
@@ -255,7 +255,7 @@ final class ContainerCreateRequestTest {
   }
 
   @Test
-  void limitsLogDriverAndGenericResourcesAreMapped() {
+  void limitsLogDriverAndGenericResourcesAppearInCreateRequest() {
     Task.Builder task = task(spec());
     task.getSpecBuilder()
         .getResourcesBuilder()
@@ -314,7 +314,7 @@ final class ContainerCreateRequestTest {
   }
 
   @Test
-  void hostNetworkSetsNetworkMode() {
+  void taskOnHostNetworkGetsNetworkModeHost() {
     Task.Builder task = task(spec());
     assertFalse(request(task.build()).path("HostConfig").has("NetworkMode"));
     task.addNetworksBuilder()

@@ -249,7 +249,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void eventLabelFilterIncludesEqualsSign() {
+  void eventsRequestFiltersOnTaskLabelWithTrailingEqualsSign() {
     done(engine.describe());
     String events =
         docker.requests.stream()

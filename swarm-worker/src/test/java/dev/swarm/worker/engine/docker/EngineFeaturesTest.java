@@ -156,7 +156,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void externalVolumesAndUnknownOptionsProduceNoWarning() {
+  void externalVolumeOrVolumeWithoutReportedOptionsProducesNoWarning() {
     replies.put("/volumes/db_data", "{'Driver':'local','Options':{'type':'nfs'}}");
     assertEquals(List.of(), volumeWarnings(Map.of(), false));
     replies.put("/volumes/db_data", "{'Driver':'ebs:latest','Options':null}");
@@ -188,7 +188,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void ownersOfSecretsAndConfigsFollowTheEnginesUserRemapping() throws IOException {
+  void usernsRemapOffsetsUidAndGidOfSecretAndConfigFiles() throws IOException {
     assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
     String info = "{'SecurityOptions':['name=%s'],'DockerRootDir':'/var/lib/docker/100000.200000'}";
     replies.put("/info", info.formatted("userns"));
@@ -206,7 +206,7 @@ class EngineFeaturesTest {
   }
 
   @Test
-  void filesGetTheContainersSelinuxLabel() throws IOException {
+  void secretAndConfigFilesGetTheContainersSelinuxLabel() throws IOException {
     Path arguments = directory.resolve("arguments");
     Path chcon = directory.resolve("chcon");
     Files.writeString(chcon, "#!/bin/sh\necho \"$@\" > " + arguments + "\n");

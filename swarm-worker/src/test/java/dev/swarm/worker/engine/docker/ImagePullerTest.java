@@ -250,7 +250,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void aSlowRegistryIsAwaitedAlthoughALocalImageExists() throws InterruptedException {
+  void slowPullCompletesWithoutFallingBackToLocalImage() throws InterruptedException {
     local = true;
     CompletableFuture<Unit> prepared =
         prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT.minusSeconds(1));
@@ -289,7 +289,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void localImageFallbackIsReusedBrieflyBySameServiceVersionOnly() {
+  void failedPullIsNotRetriedUntilServiceUpdateOrFallbackExpiry() {
     local = true;
     registry = _ -> DENIED;
     List<String> warnings = prepare(task(IMAGE)).join().warnings();
@@ -316,7 +316,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void aPinnedImageFallsBackToTheSameDigestUnderAnotherName() {
+  void failedPullByDigestUsesLocalImageWithSameDigest() {
     registry = _ -> DENIED;
     images = "[{\"RepoDigests\":[\"r.example/app@sha256:" + "cd".repeat(32) + "\"]}]";
     assertTrue(rejection(IMAGE + "@" + DIGEST).startsWith("pull failed: unauthorized"));
@@ -352,7 +352,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void failedPullAndFailedRetryAreReportedWithoutCredentials() throws IOException {
+  void errorOfFailedPullAndRetryDoesNotLeakCredentials() throws IOException {
     registry = _ -> DENIED;
     nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
     assertEquals(

@@ -108,7 +108,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void aConfigurationNetworkIsCopiedSoThatTheNetworkCanHaveLabels() {
+  void configOnlyNetworkSettingsAreCopiedIntoLabelledNetwork() {
     attach("lan", "macvlan").getNetworkBuilder().getSpecBuilder().setNetwork("lan-config");
     create();
 
@@ -160,7 +160,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void driverOptionsReachTheEngineAndAnOldEngineGivesAWarning() {
+  void interfaceNameOptionIsSentAndCausesWarningOnOldEngine() {
     attach("front", "overlay").putDriverAttachmentOpts(InterfaceName.OPTION, "front0");
     attach("back", "bridge").putDriverAttachmentOpts(InterfaceName.OPTION, "back0");
     create();

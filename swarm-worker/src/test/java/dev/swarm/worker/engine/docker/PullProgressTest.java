@@ -22,7 +22,7 @@ class PullProgressTest {
   }
 
   @Test
-  void aPullThatAdvancesHasNoTimeLimit() {
+  void pullThatKeepsProgressingNeverTimesOut() {
     for (int step = 0; step < 100; step++) {
       long now = step * (STALL - 1);
       assertEquals(Optional.empty(), progress.stall(now, 0));
@@ -31,7 +31,7 @@ class PullProgressTest {
   }
 
   @Test
-  void repeatedMessagesAreNotProgress() {
+  void pullThatRepeatsIdenticalProgressMessagesCountsAsStalled() {
     report("a", "Downloading", 5, 0);
     report("b", "Downloading", 7, 0);
     assertFalse(report("a", "Downloading", 5, STALL - 1));
@@ -40,7 +40,7 @@ class PullProgressTest {
   }
 
   @Test
-  void aQueuedLayerWaitsWhileAnotherPullAdvances() {
+  void queuedLayerDoesNotTimeOutWhileAnotherPullProgresses() {
     report("a", "Waiting", 0, 0);
     assertEquals(Optional.empty(), progress.stall(3 * STALL, 3 * STALL - 1));
     assertEquals(STALLED, progress.stall(3 * STALL, 2 * STALL));

@@ -44,7 +44,7 @@ final class TaskUserAllocatorTest {
   }
 
   @Test
-  void releasedUidIsReusedOnlyAfterAllOthers() throws Exception {
+  void releasedUidIsReusedOnlyAfterRangeWrapsAround() throws Exception {
     take("a");
     giveBack("a");
     assertEquals(1001, take("b"));
@@ -86,7 +86,7 @@ final class TaskUserAllocatorTest {
   }
 
   @Test
-  void hostUsersIncludeCurrentUid() throws Exception {
+  void hostUidScanFindsUidOfCurrentProcess() throws Exception {
     Object own = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     assertTrue(HostUidScanner.running().contains(own));
     Path file = Files.createTempFile(Path.of("/tmp"), "swarm-owned", "");
