@@ -31,8 +31,8 @@ public final class NodeLeftovers implements AutoCloseable {
   private final Executor executor;
 
   /**
-   * Connects to the engine at {@code unix:///path}. {@code executor} stops containers concurrently
-   * and needs a thread for each.
+   * Takes the engine's {@code unix:///path}, and an executor with a thread for each container to
+   * stop.
    */
   public NodeLeftovers(URI engine, Executor executor) {
     this.executor = executor;
